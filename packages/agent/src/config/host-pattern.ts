@@ -1,10 +1,10 @@
 import { domainToASCII } from 'node:url';
 
 /**
- * Reads a name of `http_config.allowed_hosts` in the form that browsers send: in lower case, umlauts as
- * punycode, and without the other parts of a pasted URL. A leading `*` stands for any names.
+ * Normalizes a host name of `http_config.allowed_hosts` to the form that browsers send: lower case,
+ * non-ASCII letters as punycode, and no scheme or port. A leading `*` matches any subdomain.
  *
- * @returns undefined when the text is no name.
+ * @returns undefined when the text is not a host name.
  */
 export function readHostPattern(text: string): string | undefined {
   const [, stars = '', name = ''] =

@@ -33,7 +33,7 @@ export const addressFields = {
 
 export type AddressSettings = SettingsOf<typeof addressFields>;
 
-/** A segment that a server bridges. */
+/** A network segment that a server connects with the rest of the datacenter. */
 export interface SegmentSettings {
   /** 1 to 64 of letters, digits, `-` and `_`. */
   readonly name: string;
@@ -132,7 +132,7 @@ export interface DnsSettings extends SettingsOf<typeof dnsFields> {
 
 /** The zone's SOA record, in seconds. */
 export const soaFields = {
-  // A TTL of DNS has 31 bits.
+  // The maximum is 2^31 - 1, because a TTL in DNS has 31 bits.
   refreshSeconds: ['count', 'Seconds.', { key: 'refresh', default: 3600, max: 2_147_483_647 }],
   retrySeconds: ['count', 'Seconds.', { key: 'retry', default: 600, max: 2_147_483_647 }],
   expireSeconds: ['count', 'Seconds.', { key: 'expire', default: 86_400, max: 2_147_483_647 }],

@@ -63,8 +63,8 @@ const INTEGER = 0x02;
 const PKCS12_VERSION = 3;
 
 /**
- * Advice for a binary file, which is chosen by the first bytes of its outermost sequence; undefined for
- * text.
+ * Explains how to convert a binary (DER) file to PEM; undefined for a text file. The first bytes of
+ * the outermost ASN.1 sequence show which kind of file it is.
  */
 function binaryProblem(bytes: Uint8Array): string | undefined {
   const [first, length = 0, third] = bytes;

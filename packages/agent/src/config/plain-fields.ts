@@ -19,10 +19,10 @@ const emptyValues: PlainValues = {
   textMap: {},
 };
 
-/** The words of a name that JSON has in capitals. */
+/** The words that are written in capitals in JSON names, such as `ID` and `TTL`. */
 const acronyms = /^(?:id|ttl|tls|tcp|udp|grpc|http)$/i;
 
-/** The table line of a field: see {@link PlainField}. */
+/** The entry that declares a field in a table of fields: see {@link PlainField}. */
 type PlainLine = readonly [type: keyof PlainValues, meaning: string, notes?: PlainNotes];
 
 interface PlainNotes {
@@ -49,9 +49,9 @@ interface PlainNotes {
 export type PlainTable = Readonly<Record<string, PlainLine>>;
 
 /**
- * A visible field of an object: a text, a yes or no, a whole number, a duration, or a list or map of texts. From
- * its table line follow the key in configuration files, the field in the HTTP API with its views and filters, and
- * the fields in the log and in files on disk.
+ * A user-visible field of an object: a string, a boolean, an integer, a duration, or a list or map
+ * of strings. One table entry declares it. Its key in configuration files, its field in the HTTP
+ * API's views and filters, and its fields in the log and on disk are all derived from that entry.
  */
 export interface PlainField extends PlainNotes {
   /** The name in the model, such as `socketPath`. */
@@ -108,7 +108,7 @@ export function eachField<Made>(
   make: (field: PlainField) => readonly [name: string, made: Made] | undefined,
 ): Readonly<Record<string, Made>> {
   const entries = fieldsOf(table).map(make);
-  // Frozen, because V8 copies an object into a literal much faster then: `{ ...fields, more }` takes
+  // Freeze the object, because V8 spreads a frozen object much faster: `{ ...fields, more }` takes
   // a fraction of a microsecond instead of several.
   return Object.freeze(Object.fromEntries(entries.filter((entry) => entry !== undefined)));
 }

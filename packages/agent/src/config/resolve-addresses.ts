@@ -53,7 +53,7 @@ type AddressKey =
   | 'retryJoinWan'
   | 'segments';
 
-/** A setting and its key in files, for findings. */
+/** The setting that an error is attributed to, and its key in configuration files. */
 type Blamed = readonly [AddressKey, string];
 
 /** Resolves every address. Failures are added to the findings. */
@@ -116,7 +116,7 @@ function plain(address: string): string {
   return address.replace(/^\[(.*)\]$/, '$1');
 }
 
-/** The first of several keys that is set, as one address that other machines can reach. */
+/** Resolves the first of these settings that is set to an address that other machines can reach. */
 function firstGiven(context: Context, keys: readonly Blamed[]): string | undefined {
   const blamed = keys.find(([setting]) => context.settings[setting] !== undefined);
   if (blamed === undefined) return undefined;

@@ -77,7 +77,7 @@ function withNeededAuthority({ connect, autoEncrypt }: AgentSettings): ConnectSe
   return autoEncrypt.isIssuing ? { ...connect, isEnabled: true } : connect;
 }
 
-/** Replaces 0, which Consul's files use for the default multiplier. */
+/** Replaces a Raft multiplier of 0 with the default, which is what 0 means in Consul's files. */
 function withDefaultMultiplier(performance: PerformanceSettings): PerformanceSettings {
   const { raftMultiplier } = defaultSettings.performance;
   return performance.raftMultiplier === 0 ? { ...performance, raftMultiplier } : performance;

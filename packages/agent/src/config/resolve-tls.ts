@@ -28,8 +28,8 @@ export function resolveTls(settings: AgentSettings, findings: Findings): TlsConf
 }
 
 /**
- * The TLS settings that a running agent takes over. Whether the agent fetches its certificate from the
- * servers is fixed at the start.
+ * The TLS settings that a running agent applies at a reload. Whether the agent fetches its
+ * certificate from the servers cannot change after the start.
  */
 export function reloadedTls(next: AgentConfig, running: AgentConfig): TlsConfig {
   if (fetchedCertificate(next.settings) === fetchedCertificate(running.settings)) return next.tls;

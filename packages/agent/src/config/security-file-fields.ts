@@ -20,7 +20,10 @@ export interface SecurityFile {
    */
   readonly certificate: string;
   readonly key: string;
-  /** Certificates by which agents that trust only former roots accept new certificates. */
+  /**
+   * Cross-signed certificates: they let agents that trust only former roots verify certificates of
+   * the new root.
+   */
   readonly bridges: readonly string[];
   readonly join_token: string;
   readonly management_token?: string | undefined;

@@ -25,14 +25,14 @@ const openers: Readonly<Record<string, Opener>> = {
   'wan.join': (servers) => ({ retry_join_wan: servers }),
 };
 
-/** The keys of the block in the documented spelling, by their letters alone. */
+/** Maps each key of the block, as {@link foldKey} normalizes it, to its documented spelling. */
 const names: ReadonlyMap<string, string> = new Map(
   Object.keys(openers).map((name) => [foldKey(name), name]),
 );
 
 /**
- * Replaces a block `server` by the keys that it stands for. The block groups the settings by which a
- * server finds other datacenters. Keys beside the block win.
+ * Expands a `server` block into the top-level keys that it stands for. The block groups the
+ * settings by which a server finds other datacenters. Keys outside the block take precedence.
  */
 export function openServerBlock(document: Document): OpenedDocument {
   const key = Object.keys(document).find((name) => foldKey(name) === 'server') ?? '';
@@ -52,7 +52,8 @@ export function openServerBlock(document: Document): OpenedDocument {
     if (typeof keys === 'string') problems.push(`server.${name}: ${keys}`);
     else opened = mergeValues(opened, keys);
   }
-  // HCL gives the block `ports` as a list, which would replace the ports of this block.
+  // HCL parses a `ports` block as a list. Convert it to an object, so that it is merged with the
+  // ports from the `server` block instead of replacing them.
   const { ports } = beside;
   const others = ports === undefined ? beside : { ...beside, ports: mergeBlocks(ports) };
   return { document: mergeValues(opened, others) as Document, problems };

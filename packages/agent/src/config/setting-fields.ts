@@ -35,8 +35,9 @@ export interface SettingNotes extends KeyNotes {
 }
 
 /**
- * Settings by their names, a line each: the type, the meaning for the reference, and notes. The key in files with its
- * bounds, the type of the setting and its default follow from the line.
+ * A table of settings by name. Each entry has the type, the description for the reference, and
+ * notes. The key in files, its bounds, the setting's type and its default are derived from the
+ * entry.
  */
 export type SettingTable = Readonly<
   Record<string, readonly [type: keyof PlainValues, meaning: string, notes?: SettingNotes]>

@@ -56,7 +56,7 @@ export interface AgentSettings
   readonly addresses: AddressSettings;
   readonly unixSockets: UnixSocketSettings;
   readonly ports: PortSettings;
-  /** Segments that a server bridges, besides the default one; at most 64. */
+  /** Segments that a server connects with the default segment; at most 64. */
   readonly segments: readonly SegmentSettings[];
   readonly gossipLan: GossipSettings;
   readonly gossipWan: GossipSettings;

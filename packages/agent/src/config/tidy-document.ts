@@ -57,7 +57,8 @@ class Tidier {
     const at = path === '' ? name : `${path}.${name}`;
     if (value === null) return undefined;
     if (value === '' && kind?.keepsEmpty !== true) return undefined;
-    // If `same` is true, the value false asks for a different behaviour, and needs a warning.
+    // A value that is off normally needs no warning. The exception is a key whose behaviour is
+    // always on (`same` is true): there, false asks for something that Konsul does not do.
     const isMeant = value !== key.same && (key.same === true || !isOff(value));
     if (refused !== undefined && isMeant) this.problems.push(`${at}: ${refused}`);
     if (idle !== undefined && isMeant) {

@@ -2,15 +2,15 @@ import type { Clock } from '@konsul/runtime';
 import type { AgentMember } from '../features/agent/local-agent.js';
 
 /**
- * How long such a member is shown as leaving: longer than it needs to object, and longer than an
- * operator looks at the result.
+ * How long a living member is shown as leaving after `force-leave`: longer than the member needs to
+ * refute the leave, and longer than an operator looks at the result.
  */
 const SHOWN_MS = 10_000;
 
 /**
- * Living members for which an operator requested `force-leave`. They object and stay, often before
- * the operator's next request. So they are shown as leaving for a while: the operator sees that the
- * request had an effect.
+ * Living members for which an operator requested `force-leave`. Such a member refutes the leave and
+ * stays, often before the operator's next request. It is shown as leaving for a while, so that the
+ * operator sees that the request had an effect.
  */
 export class AskedLeaves {
   readonly #clock: Clock;

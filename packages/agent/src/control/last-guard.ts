@@ -1,6 +1,6 @@
 import { type Clock, createOccasionalLog, type LogFields, type Logger } from '@konsul/runtime';
 
-/** Maximum number of causes to follow. The chain of causes may be a circle. */
+/** Maximum number of an error's nested causes to follow. The chain of causes may be cyclic. */
 const CAUSE_COUNT_MAX = 5;
 
 /** The events by which Node reports an error that no code has caught. */
@@ -16,7 +16,7 @@ export interface UncaughtSource {
 }
 
 export interface LastGuardOptions {
-  /** The used part of Node's `process`. */
+  /** The part of Node's `process` that the guard uses. */
   readonly source: UncaughtSource;
   readonly logger: Logger;
   readonly clock: Clock;

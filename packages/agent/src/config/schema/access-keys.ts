@@ -27,7 +27,7 @@ import {
   whole,
 } from './values.js';
 
-/** A running agent takes over changed tokens. */
+/** Marks the keys of tokens as reloadable: a running agent applies changed tokens. */
 const changeable = { isReloaded: true };
 
 /** The reason in warnings about ACL keys without effect. */

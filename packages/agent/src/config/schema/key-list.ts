@@ -19,7 +19,7 @@ export interface KeyNotes {
   readonly idle?: string;
   /** The reason why the key is refused when it is on: ignoring it would do harm. */
   readonly refused?: string;
-  /** The value that describes the behaviour here anyway, and so needs no warning. */
+  /** The value that matches Konsul's fixed behaviour. Setting the key to it causes no warning. */
   readonly same?: unknown;
   /** The default in words, if it follows from another setting. */
   readonly otherwise?: string;
@@ -58,7 +58,9 @@ export class KeyList {
   }
 }
 
-/** A key by its letters alone: all accepted spellings of a key are equal. */
+/**
+ * Removes letter case, `_` and `-` from a key, so that all its accepted spellings compare equal.
+ */
 export function foldKey(name: string): string {
   return name.toLowerCase().replaceAll(/[_-]/g, '');
 }

@@ -41,7 +41,7 @@ export type ForeignKey = KeyNotes & {
 /** Keys in the spelling of files, with their meaning. */
 export type KeyTable<T> = Readonly<Record<string, TakenKey<T> | ForeignKey>>;
 
-/** Keys that have no effect for the same reason, each with its meaning. */
+/** Declares keys that have no effect, all for the same reason. Each key has its own description. */
 export function idle(
   reason: string,
   meanings: Readonly<Record<string, string>>,

@@ -36,7 +36,7 @@ function show(input: unknown): string {
   return text.length > SHOWN_LENGTH_MAX ? `${text.slice(0, SHOWN_LENGTH_MAX)}...` : text;
 }
 
-/** The same kind, but an empty text counts as a value and is checked. */
+/** A variant of `kind` that validates an empty string instead of treating it as unset. */
 export function evenEmpty<T>(kind: ValueKind<T>): ValueKind<T> {
   return { ...kind, keepsEmpty: true };
 }

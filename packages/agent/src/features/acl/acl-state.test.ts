@@ -95,7 +95,7 @@ describe('policies', () => {
     expect(refusal({ type: 'acl-policy-delete', id: managementPolicy.id })).toBe(
       'Delete operation not permitted on the builtin root policy',
     );
-    // Ensuring the built-ins again keeps the new name.
+    // Applying the built-in policies again does not undo the renaming.
     const before = log.state;
     log.apply({ type: 'acl-built-ins', policies: builtInPolicies, tokens: [anonymousToken] });
     expect(log.state).toBe(before);

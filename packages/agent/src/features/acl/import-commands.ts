@@ -98,8 +98,9 @@ function freeName(
 }
 
 /**
- * Accepts any printable text as a secret, since old clusters had such secrets. Refuses only secrets
- * that others could know: the hidden one and accessor ids.
+ * Validates the ids of an imported token. Any printable text is accepted as a secret, since old
+ * clusters had such secrets. Only secrets that others could know are refused: the placeholder
+ * `<hidden>` and accessor ids.
  */
 function newIdsProblem(
   transaction: StateTransaction,

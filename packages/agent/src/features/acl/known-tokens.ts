@@ -58,8 +58,8 @@ export function planLookup(
 
 /**
  * Decides the rights of a caller, and the new cache entry. An answer from the servers always wins.
- * Without one, a cached answer may be used; the agent then renews its time, so that not every
- * request asks the servers in vain.
+ * Without one, a cached answer may be used; the agent then extends its expiry, so that not every
+ * request retries the unreachable servers.
  */
 export function judge(
   result: LookupResult,

@@ -18,8 +18,8 @@ export function replicationRoutes({ gateway, clock }: RouteContext): readonly Ro
           const { primary, datacenter, proofAgeSeconds, lagSeconds, lastError } = status;
           const isSecondary = primary !== '' && primary !== datacenter;
           const isRunning = isSecondary && lagSeconds !== undefined;
-          // Policies, roles and tokens share the primary's log, so one index holds for all: later
-          // changes have not arrived in this datacenter yet.
+          // Policies, roles and tokens share the primary's log, so one replication index covers all
+          // three. Changes after this index have not arrived in this datacenter yet.
           const heldIndex = isSecondary ? status.heldIndex : 0;
           const provenAtMs = clock.wallMs() - (proofAgeSeconds ?? 0) * 1000;
           const isProven = isSecondary && proofAgeSeconds !== undefined;

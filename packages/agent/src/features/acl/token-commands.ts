@@ -160,7 +160,7 @@ export function ownIdsProblem(
     ownIdProblem(transaction, 'AccessorID', accessorId) ??
     ownIdProblem(transaction, 'SecretID', secretId);
   if (problem !== undefined) return problem;
-  // Many callers may see accessor ids, so an accessor id is no secret.
+  // An accessor id must not be used as a secret, since many callers may see accessor ids.
   const isTold = tableKey(accessorId) === tableKey(secretId);
   return isTold ? 'Invalid Token: SecretID must not be the AccessorID' : undefined;
 }

@@ -196,6 +196,6 @@ export interface LocalAgent {
   readonly tokens: AgentTokens;
   /** Certificates that this agent serves to local services. */
   readonly servedLeaves: ServedLeaves;
-  /** Looks for the reason why servers do not answer. */
+  /** Diagnoses why servers do not answer. */
   readonly prober: Pick<Prober, 'lookAt'>;
 }

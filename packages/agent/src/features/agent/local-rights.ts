@@ -28,9 +28,9 @@ export function onCheck(
 }
 
 /**
- * Demands a right on a service or check of this agent. `demand` is undefined if the id is unknown,
- * or if its file cannot be read and its owner is unknown. In these cases callers who may write the
- * node may go on, and all others get the error `unknown`.
+ * Checks that the caller has a right on a service or check of this agent. `demand` is undefined if
+ * the id is unknown, or if its file cannot be read and its owner is unknown. In these cases a
+ * caller who may write the node passes, and all others get the error `unknown`.
  */
 export async function demandOwn(
   request: ApiRequest,

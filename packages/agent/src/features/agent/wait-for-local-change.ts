@@ -29,7 +29,7 @@ export function waitForLocalChange(
 
 /**
  * Waits until a condition is true, or until the caller's maximum waiting time is over. The function
- * does not report which of the two happened, so the caller must look.
+ * does not report which of the two happened, so the caller must check the condition again.
  *
  * @throws HttpError 400 for an invalid waiting time; RequestError CANCELLED when the caller has
  * disconnected.

@@ -94,8 +94,8 @@ function coveringLevel({ prefixes, lengths }: Ruled, name: string): AccessLevel 
 }
 
 /**
- * Whether any rule allows the access, for whatever name. If none does, the answer is false with a
- * rule for the empty prefix, and undefined without one.
+ * Whether any rule allows the access, for whatever name. If none does, returns false if there is a
+ * rule for the empty prefix, and otherwise undefined (no rule decides).
  */
 function decideAny({ exact, prefixes }: Ruled, access: AclDemand['access']): boolean | undefined {
   for (const levels of [exact.values(), prefixes.values()]) {
