@@ -80,7 +80,7 @@ export const deleteAuthMethod: Command<'acl-auth-method-delete', MethodInput, bo
         const text = `auth method ${JSON.stringify(name)} has tokens that count in every datacenter: delete them first`;
         return commandFailure('INVALID', text);
       }
-      // Each login made a token, so there may be very many.
+      // Delete the tokens in later steps: each login made one, so there may be very many.
       transaction.later(deletingEach(transaction, made));
       const rules = transaction.table(bindingRuleTable);
       for (const { value } of rules.entriesBy('method', methodKey(name))) {

@@ -49,7 +49,8 @@ function localityProblem(
   if (!['', 'local', 'global'].includes(tokenLocality)) {
     return "TokenLocality should be one of 'local' or 'global'";
   }
-  // Otherwise a manager of this datacenter alone could make tokens for all datacenters.
+  // Only the primary datacenter may have methods with global tokens. Otherwise an administrator of
+  // one secondary could make tokens for all datacenters.
   return tokenLocality === 'global' && primary !== undefined
     ? `TokenLocality 'global' can only be used in the primary datacenter, which is "${primary}"`
     : undefined;

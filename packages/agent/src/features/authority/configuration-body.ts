@@ -24,7 +24,7 @@ const config = record({
   CSRMaxPerSecond: optional(whole),
   CSRMaxConcurrent: optional(whole),
   SkipValidate: flag,
-  // Fields of earlier Consul releases.
+  // A field of earlier Consul releases, which is accepted and ignored.
   RotationPeriod: ignored,
 });
 

@@ -76,7 +76,7 @@ export const caConfigure: ServerEndpoint<AuthorityChange, NoRequest> = {
 };
 
 /**
- * Founds the certificate authority if there is none. The request has no fields that could do harm,
+ * Creates the certificate authority if there is none. The request has no fields that could do harm,
  * so any caller may send it.
  */
 export const caFound: ServerEndpoint<NoRequest, NoRequest> = {

@@ -17,7 +17,7 @@ export interface RootDefinition {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   readonly certificatePem: string;
-  /** Certificates by which programs that trust only a former root accept this one. */
+  /** Cross-signed certificates that let programs which trust only a former root accept this one. */
   readonly intermediatePems: readonly string[];
   readonly keyType: string;
   readonly keyBits: number;

@@ -81,7 +81,8 @@ export function stateView({
   return {
     Healthy: isHealthy,
     FailureTolerance: failureTolerance,
-    // Consul could tolerate more failures with redundancy zones, which are not supported here.
+    // Equal to `FailureTolerance`. In Consul the two differ only with redundancy zones, which
+    // Konsul does not support.
     OptimisticFailureTolerance: failureTolerance,
     Warnings: warnings,
     Servers: Object.fromEntries(

@@ -17,8 +17,8 @@ export function sessionNameOf({
   probe,
 }: Pick<CheckDefinition, 'type' | 'probe'>): string | undefined {
   if (type !== 'session' || probe.settings === undefined) return undefined;
-  // An agent may have registered any JSON here. An exception would make the server unable to start,
-  // since the log is replayed at each start.
+  // The settings may be any JSON value, including `null`, so wrap them in `Object`. An exception
+  // here would make the server unable to start, since the log is replayed at each start.
   const { SessionName: name } = Object(JSON.parse(probe.settings)) as Record<string, unknown>;
   return typeof name === 'string' && name !== '' ? name : undefined;
 }

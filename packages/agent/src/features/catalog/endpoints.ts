@@ -198,7 +198,8 @@ export const internalNodeDump: ReadEndpoint<NodesRequest, readonly NodeDump[], S
   },
   request: nodesRequestCodec,
   response: nodeDumpsCodec,
-  // Apply the filter to service instances: only the list of services uses one.
+  // Apply the filter to service instances: the route that lists services is the only caller that
+  // sends a filter.
   narrow: (dumps, filter) =>
     dumps.flatMap(({ node, services }) => {
       const instances = services.map((service) => ({ node, service }));

@@ -92,7 +92,10 @@ export interface ServiceDefinition extends ServiceFields {
   readonly proxy?: ServiceProxy;
   /** Whether the service speaks the mesh's protocol itself, without a proxy. */
   readonly isConnectNative?: true;
-  /** Never empty. The first datacenter with a healthy instance takes over. */
+  /**
+   * The datacenters to fail over to, in order: the first with a healthy instance is used. If
+   * present, the list is not empty.
+   */
   readonly failover?: readonly FailoverTarget[];
 }
 

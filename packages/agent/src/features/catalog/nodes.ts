@@ -35,7 +35,8 @@ export function ensureNode(
   if (existing !== undefined && isSame(node, existing)) return undefined;
   if (identified !== undefined && identified.node !== definition.node) {
     deleteNode(transaction, identified.node);
-    // If only the letter case differs, the removal must not meet anything registered from here on.
+    // If only the letter case differs, both names have the same key. Finish the deferred removal
+    // now, or it would also remove records that are registered after this point.
     if (tableKey(identified.node) === tableKey(definition.node)) transaction.settle();
   }
   transaction.table(nodeTable).put({ ...node, modifyIndex: transaction.index });
@@ -105,7 +106,10 @@ function* emptying(transaction: StateTransaction, node: ByteString): Generator<u
 /** How many records are looked up at once. */
 const FOUND_COUNT = 64;
 
-/** The records of a node, of which each one must be removed before the next one is taken. */
+/**
+ * Yields the records of a node. The caller must remove each record before it takes the next,
+ * because the scan restarts from the beginning.
+ */
 function* firstOnes<Value>(
   table: { scan(prefix: ByteString): Iterable<RadixEntry<Value>> },
   node: ByteString,

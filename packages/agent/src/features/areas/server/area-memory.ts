@@ -9,11 +9,14 @@ import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 export interface AreaMemory {
   /** Reads what an earlier process saved. An unreadable file is only logged, and its addresses are lost. */
   load(): Promise<void>;
-  /** Addresses to join; empty for an area whose other side was never seen. */
+  /** Addresses to join; empty if no server of the area's peer datacenter was ever seen. */
   recall(areaId: string): readonly string[];
-  /** Whether a server of the other side could not be dialled when it was last seen. */
+  /**
+   * Whether a server of the peer datacenter was dial-only (it accepted no incoming connections)
+   * when it was last seen.
+   */
   wasDialOnly(areaId: string, name: string): boolean;
-  /** Updates the memory from the current members of the other side. */
+  /** Updates the stored addresses from the current members of the peer datacenter. */
   observe(areaId: string, others: readonly PoolMember[]): void;
   forget(areaId: string): void;
   /** Resolves when everything is on disk. */
@@ -21,20 +24,24 @@ export interface AreaMemory {
 }
 
 export interface AreaMemoryOptions {
-  /** Absent: the memory ends with the process. */
+  /** Where the addresses are stored; absent: they are lost when the process ends. */
   readonly directory: { readonly path: string; readonly disk: Disk } | undefined;
   readonly logger: Logger;
 }
 
 const FILE = 'areas.json';
-/** The key in that file for servers that cannot be dialled. Older releases skip it. */
+/**
+ * The key in the stored file for the servers that accept no incoming connections. Older releases
+ * skip it.
+ */
 const DIAL_ONLY_KEY = 'dial_only';
 /** The most addresses kept for each area. One reachable address is enough to find all members. */
 const ADDRESS_COUNT_MAX = 16;
 
 /**
- * The addresses to remember of an area's other side: those of its living members that can be dialled.
- * None once all of them have left. If they have only failed, the addresses known before.
+ * Chooses which addresses of an area's peer datacenter to store: those of its living members that
+ * accept connections. Returns none once all members have left, and the previous addresses if the
+ * members have only failed.
  */
 export function rememberedAddresses(
   known: readonly string[],
@@ -61,7 +68,7 @@ function remembered(
   return haveLeft ? [] : known;
 }
 
-/** Texts about the members of each area, by its id. */
+/** Addresses or names of members, by the id of their area. */
 type Texts = Map<string, readonly string[]>;
 
 /** Makes an empty memory. Call `load` before joining areas. */
@@ -84,7 +91,7 @@ export function createAreaMemory({ directory, logger }: AreaMemoryOptions): Area
     if (String(texts.get(areaId) ?? []) === String(value)) return;
     if (value.length === 0) texts.delete(areaId);
     else texts.set(areaId, value);
-    // One write at a time; each writes the newest addresses.
+    // Run one write at a time; each stores the newest addresses.
     writing = writing.then(keep);
   };
   return {
@@ -127,7 +134,7 @@ async function readMemory({
   return { ...content };
 }
 
-/** The lists of texts in an object; all else is skipped. */
+/** The properties of an object that are lists of strings; all others are skipped. */
 function textsOf(content: unknown): [string, readonly string[]][] {
   return Object.entries(content ?? {}).flatMap(([id, value]): [string, readonly string[]][] => {
     if (!Array.isArray(value)) return [];

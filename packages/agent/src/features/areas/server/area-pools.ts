@@ -22,8 +22,8 @@ const RETRY_JOIN_INTERVAL_MS = 30_000;
 /** The most addresses in one join request: all of them are dialled at the same time. */
 const JOIN_ADDRESS_COUNT_MAX = 256;
 /**
- * How long a request waits for the pool of an area that is in the state. A former pool of that area
- * leaves first.
+ * How long a request waits for the gossip pool of an existing area to start. A previous pool of
+ * that area must finish leaving first.
  */
 const START_WAIT_MS = 15_000;
 /** How long a request waits for an area that is not in the state: this server may be behind the leader. */
@@ -35,8 +35,9 @@ interface RunningPool {
   readonly detach: () => void;
   readonly joins: Repeater;
   /**
-   * Called before leaving: stops joins and the memory. The other side answers our leave with its
-   * own, which must not make us forget its addresses.
+   * Stops joining and stops recording the peer's addresses; called before this server leaves the
+   * pool. The peer datacenter answers our leave with its own, which must not erase its stored
+   * addresses.
    */
   readonly settle: () => void;
   readonly closeWays: () => void;
@@ -52,9 +53,10 @@ export interface AreaPoolsOptions {
   readonly lan: Serf;
   readonly memory: AreaMemory;
   /**
-   * Makes both sides reach each other if only one can dial. Called when the pool runs.
+   * Sets up reverse connections, so that both datacenters reach each other even if only one of them
+   * can dial. Called once the pool runs.
    *
-   * @returns a function that ends this; it is called when the pool has stopped.
+   * @returns a function that closes them; it is called when the pool has stopped.
    */
   readonly openWays: (area: Area, pool: Serf) => () => void;
 }
@@ -269,8 +271,8 @@ export class AreaPools {
   }
 
   /**
-   * Checks the memory, which outlives this process, and the pool, which still lists members that
-   * have left.
+   * Whether a server of the peer datacenter has ever been in the area. Checks the stored addresses,
+   * which survive a restart, and the pool, which still lists members that have left.
    */
   #wasJoined({ id, peerDatacenter }: Area, pool: Serf): boolean {
     const isListed = pool.members().some(({ tags }) => tags['dc'] === peerDatacenter);

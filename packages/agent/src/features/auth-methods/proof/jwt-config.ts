@@ -41,8 +41,8 @@ export interface JwtConfig {
 }
 
 /**
- * Algorithms with public keys only. With a shared secret, anyone who knows the public key could
- * forge tokens.
+ * The accepted algorithms, all asymmetric. HMAC is excluded: the public key would serve as its
+ * shared secret, so anyone who knows that key could forge tokens.
  */
 export const SIGNATURE_ALGORITHMS: readonly string[] = [
   'RS256',

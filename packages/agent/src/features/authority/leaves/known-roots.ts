@@ -19,8 +19,8 @@ export interface RootsContext {
 
 /**
  * The roots of this datacenter from the agent's cache. The agent keeps the cache current while
- * callers ask for the roots, and uses it if no server answers. If there is no authority yet, the
- * first call founds it.
+ * callers ask for the roots, and uses it if no server answers. If there is no certificate authority
+ * yet, the first call creates it.
  */
 export async function knownRoots(
   context: RootsContext,
@@ -58,7 +58,7 @@ async function readRoots(
   options: RequestOptions,
   bounds: AgeBounds,
 ): Promise<CachedAnswer<Roots>> {
-  // Only the leader surely knows an authority that was founded a moment ago.
+  // Only the leader is sure to know a certificate authority that was created a moment ago.
   const consistency = bounds.maxAgeMs === 0 ? 'default' : 'stale';
   const reading = { ...options, consistency } as const;
   if (cachedReads !== undefined) return await cachedReads.read(caRoots, {}, reading, bounds);

@@ -1,6 +1,6 @@
 /**
- * Longer than a blocking query lasts: a service that has not asked for its certificate for this
- * time does not use it any more.
+ * A certificate counts as unused if its service has not requested it for this long. The time is
+ * longer than a blocking query can last.
  */
 const USE_MS = 900_000;
 

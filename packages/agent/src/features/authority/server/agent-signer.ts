@@ -112,8 +112,8 @@ function placeOf({ datacenter, domain }: SignerConfig): {
 }
 
 /**
- * The certificates between an agent's certificate and the roots, with the certificates that link
- * the new root to former ones.
+ * The intermediates between an agent's certificate and the roots, and the cross-signed certificates
+ * that link the new root to former ones.
  */
 function chainOf({ certificate, roots, bridges }: SecurityFile): string {
   const isRoot = roots.some((root) => root.trim() === certificate.trim());

@@ -111,7 +111,7 @@ export class Authority {
     this.#looks.stop();
   }
 
-  /** Founds the authority if there is none. */
+  /** Creates the certificate authority if there is none. */
   async found(): Promise<Record<string, never>> {
     refuseDisabled(this.#options.config);
     const awaited = this.#awaitedPrimary();
@@ -133,8 +133,8 @@ export class Authority {
   }
 
   /**
-   * Lets the primary datacenter found the authority for all datacenters. The root is then
-   * replicated to this datacenter.
+   * Asks the primary datacenter to create the certificate authority for all datacenters. The root
+   * is then replicated to this datacenter.
    */
   async #foundBy(primary: string): Promise<Record<string, never>> {
     const { state, config } = this.#options;

@@ -19,7 +19,7 @@ import { autoEncryptSign } from '../endpoints.js';
  */
 export const CERTIFICATE_PROTOCOL = 'certificate';
 
-/** Far more than a certificate request needs. */
+/** The size limit of a request; far more than a certificate request needs. */
 const REQUEST_BYTES_MAX = 65_536;
 /** The time limit for sending a request, and then for answering it. */
 const PATIENCE_MS = 10_000;

@@ -67,9 +67,9 @@ export async function makeRoot(
 }
 
 /**
- * Certificates by which programs that trust only former roots accept a new one. The key that has
- * signed so far signs them. That need not be the key of the latest root, which can be lost with a
- * leader.
+ * Cross-signs a new root, so that programs that trust only former roots accept it. The current
+ * signing key signs. That need not be the key of the latest root, which can be lost when a leader
+ * fails.
  */
 async function vouchFor(
   certificatePem: string,

@@ -22,7 +22,7 @@ export interface SigningDeskOptions {
   readonly config: Pick<AgentConfig, 'datacenter' | 'connect' | 'autoEncrypt' | 'domain'>;
   readonly state: () => State;
   readonly clock: Clock;
-  /** Founds the authority if necessary, and waits a little until `isHere` is true. */
+  /** Creates the certificate authority if necessary, and waits briefly until `isHere` is true. */
   readonly found: (isHere: () => boolean) => Promise<void>;
 }
 

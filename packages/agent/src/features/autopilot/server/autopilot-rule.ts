@@ -46,8 +46,8 @@ export interface AutopilotPlan {
 }
 
 /**
- * A leader must watch for the stabilization time multiplied by this before it can judge which
- * servers are stable.
+ * A new leader must observe the servers for this multiple of the stabilization time before it can
+ * judge which are stable.
  */
 const WATCHED_SHARE = 1.1;
 

@@ -114,8 +114,8 @@ export class Autopilot {
   }
 
   /**
-   * The present health of the servers. Only a leader knows how long it has lasted. Any other server
-   * knows them through gossip alone, and reports them as unhealthy.
+   * The current health of the servers. Only the leader knows since when each has been healthy. A
+   * server that does not lead knows the others through gossip alone, and reports them as unhealthy.
    */
   report(): AutopilotReport {
     const { clock, raft } = this.#options;
@@ -141,7 +141,10 @@ export class Autopilot {
     };
   }
 
-  /** Counts elections whether or not this server leads, so that every leader knows them. */
+  /**
+   * Counts elections whether or not this server leads, so that it knows the recent ones when it
+   * becomes the leader.
+   */
   #countElections(): void {
     const { raft, clock } = this.#options;
     const log = createOccasionalLog(this.#options);

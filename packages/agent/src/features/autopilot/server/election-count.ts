@@ -1,6 +1,9 @@
 const SPAN_MINUTES = 10;
 const SPAN_MS = SPAN_MINUTES * 60_000;
-/** Restarting five servers one by one, as in an upgrade, takes five elections at most. */
+/**
+ * More recent elections than this cause a warning. A rolling restart of five servers, as in an
+ * upgrade, takes five at most.
+ */
 const COUNT_MAX = 5;
 
 /** Counts how often the servers have elected a leader lately. Pure. */

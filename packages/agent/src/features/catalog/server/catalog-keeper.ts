@@ -54,7 +54,7 @@ export class CatalogKeeper {
       task: () => this.#reconcile(),
       onError: (error) => logger.warn('failed to reconcile members', { error }),
     });
-    // A restored backup may say of dead members that they are alive, so compare it with gossip.
+    // A restored backup may list dead members as alive, so compare it with gossip.
     this.#stopListening = parts.holder.onChanged((touched) => {
       if (touched === undefined) this.membersChanged();
     });

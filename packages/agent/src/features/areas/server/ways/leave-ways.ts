@@ -31,10 +31,11 @@ export interface WayOptions {
 }
 
 /**
- * Keeps idle connections open with every server of the other side, which reaches this one by them. For
- * a server that cannot be dialled. Gauges `area.ways.idle`.
+ * Runs on a server that accepts no incoming connections. Keeps idle connections open to every
+ * server of the peer datacenter, which uses them in reverse to call this one. The gauge
+ * `area.ways.idle` has their number.
  *
- * @returns a function that ends this and closes the idle connections.
+ * @returns a function that stops this and closes the idle connections.
  */
 export function leaveWays(options: WayOptions): () => void {
   const { context, area, pool, connections, listener } = options;
@@ -76,8 +77,8 @@ export function leaveWays(options: WayOptions): () => void {
     }
   };
   /**
-   * Joins a server that does not know this one, for example because it has restarted: it cannot join
-   * this one by itself.
+   * Sends a gossip join to a peer that does not know this server, for example after the peer has
+   * restarted. The peer cannot start the join, because it cannot dial this server.
    */
   const introduce = async (name: string): Promise<void> => {
     const { host, port } = pool.member(name)?.endpoint ?? {};

@@ -12,10 +12,11 @@ interface Sender {
 }
 
 /**
- * Reaches servers of the other side that cannot be dialled by connections that they leave here. Only
- * members of the area can leave them, each in its own name. Counts `area.ways.refused` by reason.
+ * Accepts the idle connections that dial-only servers of the peer datacenter open, so that this
+ * server can call them in reverse. Only members of the area may open such connections, each in its
+ * own name. The counter `area.ways.refused` counts refusals by reason.
  *
- * @returns a function that ends this and closes the idle connections.
+ * @returns a function that stops this and closes the idle connections.
  */
 export function takeWays(options: WayOptions): () => void {
   const { context, area, pool, memory, connections, listener } = options;
@@ -31,7 +32,8 @@ export function takeWays(options: WayOptions): () => void {
   const peerObjection = (sender: Sender): string | undefined => {
     const name = nameOf(sender);
     const member = pool.member(name);
-    // A server may leave connections before gossip has told this one of it. It then tries again.
+    // A peer may connect before gossip has announced it to this server. It is refused and tries
+    // again.
     if (member === undefined || member.status === 'left')
       return refuse('no-member', `"${name}" is no member of the area here`);
     if (!isDialOnly(member.tags)) return refuse('can-be-dialled', `"${name}" can be dialled`);
@@ -42,7 +44,8 @@ export function takeWays(options: WayOptions): () => void {
   };
   const stopExpecting = connections.returnWays.expect((name) => {
     const tags = pool.member(name)?.tags;
-    // After a restart its packets may come before the news that it is a member.
+    // After a restart, a peer's packets may arrive before gossip lists it as a member, so use the
+    // stored information.
     if (tags === undefined) return memory.wasDialOnly(area.id, name);
     return tags['dc'] === peerDatacenter && isDialOnly(tags);
   });
@@ -52,7 +55,8 @@ export function takeWays(options: WayOptions): () => void {
     fromDatacenters: [peerDatacenter],
     ...(connections.usesTls ? { isEncrypted: useTls } : {}),
     peerObjection,
-    // All servers of a site may have one address. The pool limits the connections of each of them.
+    // Do not limit connections by source address: all servers behind one NAT share it. The
+    // connection pool has a limit for each server instead.
     isCountedBySource: false,
   };
   const stopHandling = listener.handle(route, (connection) =>

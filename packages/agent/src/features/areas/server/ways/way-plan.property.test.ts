@@ -16,7 +16,10 @@ const events = fc.array(
   { maxLength: 200 },
 );
 
-/** Runs a plan, and notes the dials under way and the idle connections as its driver does. */
+/**
+ * Drives a `WayPlan` as the real driver does, and records the pending dials and the idle
+ * connections.
+ */
 class World {
   readonly plan: WayPlan;
   readonly dialling = new Map<string, number>();

@@ -1,23 +1,29 @@
 import { type ProtocolCore, type Rng, randomBetween, TokenBucket } from '@konsul/runtime/core';
 
-/** Idle connections that each server of the other side has of this one. */
+/**
+ * The number of idle connections that this server keeps open to each server of the peer datacenter.
+ */
 const IDLE_COUNT = 2;
 
 /** Pause after a failure. It doubles with each further one, up to the longest pause. */
 const PAUSE_MS_MIN = 200;
 const PAUSE_MS_MAX = 5_000;
 
-/** A connection that was idle for so long before it was lost shows that the server takes them. */
+/**
+ * A connection that stayed open and idle this long before it was lost shows that the peer accepts
+ * our idle connections.
+ */
 const STABLE_MS = 10_000;
 
 /**
- * A server may use many connections at once, for example after its start. In the long run it gets one
- * per interval, so that a defect there cannot keep this server busy.
+ * The rate limit of dials to one peer. The burst lets a peer use many connections at once, for
+ * example after its start. The refill rate keeps a faulty peer from making this server dial all the
+ * time.
  */
 const DIALS = { capacityCount: 20, refillMs: 100 };
 
 export type WayInput =
-  /** The servers of the other side that take connections. */
+  /** The servers of the peer datacenter that accept connections. */
   | { readonly type: 'servers'; readonly names: readonly string[] }
   | ServerNews
   | { readonly type: 'tick' };
@@ -28,13 +34,16 @@ type ServerNews =
   | { readonly type: 'refused'; readonly name: string }
   /** An idle connection is no longer idle: the server uses it, or it was lost. */
   | { readonly type: 'ended'; readonly name: string; readonly isUsed: boolean }
-  /** The connections to a server were forgotten on the way, which neither end notices. */
+  /**
+   * The network, for example a NAT, has silently dropped the connections to a server: neither end
+   * sees them close.
+   */
   | { readonly type: 'forgotten'; readonly name: string };
 
 export type WayEffect =
-  /** Open a connection; answer with `opened` or `refused`. */
+  /** Open a connection; report the result with the input `opened` or `refused`. */
   | { readonly type: 'dial'; readonly name: string }
-  /** Close the idle connections to a server, without an answer. */
+  /** Close the idle connections to a server. No input reports the result. */
   | { readonly type: 'close'; readonly name: string };
 
 interface Server {
@@ -47,7 +56,9 @@ interface Server {
   readonly allowance: TokenBucket;
 }
 
-/** Decides when a server that cannot be dialled opens connections to those that want to reach it. */
+/**
+ * Decides when a server that accepts no incoming connections dials the peers that need to call it.
+ */
 export class WayPlan implements ProtocolCore<WayInput, WayEffect> {
   readonly #rng: Rng;
   readonly #servers = new Map<string, Server>();
@@ -56,7 +67,7 @@ export class WayPlan implements ProtocolCore<WayInput, WayEffect> {
     this.#rng = rng;
   }
 
-  /** Idle connections with all servers. */
+  /** The total number of idle connections to all servers. */
   get idleCount(): number {
     let count = 0;
     for (const { idleCount } of this.#servers.values()) count += idleCount;
@@ -134,8 +145,8 @@ export class WayPlan implements ProtocolCore<WayInput, WayEffect> {
   }
 
   /**
-   * Waits for a random part of the pause: all servers of a site lose their connections together, and
-   * must not return together.
+   * Backs off with jitter: all servers of a site lose their connections together, and must not all
+   * reconnect at once.
    */
   #pause(server: Server, nowMs: number): void {
     // Connections that are lost together count as one failure.

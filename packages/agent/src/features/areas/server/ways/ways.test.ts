@@ -92,7 +92,8 @@ function member(name: string, endpoint: Endpoint, isDialOnly: boolean): SerfMemb
 }
 
 const call = async (from: Site, name: string): Promise<string> => {
-  // The address is that of the caller itself, as it happens where private addresses repeat.
+  // Give the peer the caller's own address, as happens when two sites use the same private
+  // addresses.
   const peer = { ...from.endpoint, name, datacenter: 'dc2' };
   return Buffer.from(await from.connections.call(peer, 'whoAmI', new Uint8Array())).toString();
 };
