@@ -53,7 +53,7 @@ export interface ServiceIndex {
 export const serviceIndexTable: Table<ServiceIndex> = defineTable({
   name: 'serviceIndexes',
   number: 9,
-  // Snapshots hold these records right after the services, as in the first release.
+  // Sorts these records right after the services in snapshots, where the first release wrote them.
   place: 3.5,
   isIndexed: false,
   indexFields: ['index'],

@@ -4,9 +4,9 @@ import { objectionTo } from './fields/shape.js';
 import type { JsonObject } from './table.js';
 
 /**
- * Puts a valid source of the same name in the place of every source that the present entry has, too. An older
- * release may have accepted fields there that are refused today, and they must not stand in the way of a change to
- * another source, such as one that denies.
+ * Prepares an entry for validation: replaces each source that is unchanged from the stored entry
+ * with a valid placeholder of the same name. An older release may have accepted fields that are
+ * refused today, and they must not block a change to another source, such as a new denial.
  */
 export function withoutKnownSources(content: JsonObject, present: JsonObject): JsonObject {
   const [sources, known] = [content, present].map(({ Sources: list }) => list);

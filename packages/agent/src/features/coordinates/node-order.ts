@@ -63,8 +63,8 @@ function positionsOf(state: State, node: string): Positions {
 }
 
 /**
- * The segment in which the positions of two nodes are compared. A server is in several segments,
- * and a client in one, which decides.
+ * The segment in which the positions of two nodes are compared. A server is in several segments and
+ * a client in only one, so the client's segment is used; two servers use the default segment.
  */
 export function sharedSegment(left: Positions, right: Positions): string {
   const [only] = right.size === 1 ? right.keys() : left.size === 1 ? left.keys() : [''];

@@ -62,9 +62,8 @@ function testOf(expression: string): (text: string) => boolean {
 const HALF_DIGIT_COUNT = 16;
 
 /**
- * The `X-Consul-Index` of a list that ends with this event: both halves of the event's id, one
- * folded onto the other. A different index means a new event; a higher one does not mean a later
- * one.
+ * The `X-Consul-Index` of a list that ends with this event: the XOR of the two halves of the
+ * event's id. A different index means a new event; a higher one does not mean a later one.
  */
 export function eventIndex(id: string): bigint {
   const digits = id.replaceAll('-', '').toLowerCase();

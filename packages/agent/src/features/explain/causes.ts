@@ -1,4 +1,7 @@
-/** A cause in words. `text` is a sentence about its subject, which is put before it. */
+/**
+ * The texts for a cause. `text` continues a sentence that begins with the name of the cause's
+ * subject; `cure` is the advice.
+ */
 interface CauseWords {
   readonly text: string;
   readonly cure: string;
@@ -45,8 +48,8 @@ export type CauseName =
   | 'unknown';
 
 /**
- * All causes of failures that can be named, the deepest first: a full disk can be the reason why a
- * server is gone, and a server that is gone can be the reason why there is no leader.
+ * All causes of failures that can be reported, root causes first: a full disk can be the reason why
+ * a server is gone, and a server that is gone can be the reason why there is no leader.
  */
 export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'agent-down': {
@@ -217,9 +220,7 @@ export function causeText({ cause, subject }: Pick<Cause, 'cause' | 'subject'>):
   return `${subject} ${causeTable[cause].text}`;
 }
 
-/**
- * Sorts causes, the deepest first, and puts the evidence of equal ones together.
- */
+/** Sorts causes, root causes first, and merges the evidence of equal ones. */
 export function sortCauses(found: readonly Cause[]): readonly Cause[] {
   const merged = new Map<string, Cause>();
   for (const one of found) {

@@ -2,12 +2,12 @@ import type { HealthCheck } from '../catalog/model.js';
 import { SERF_CHECK_ID } from '../catalog/reserved-names.js';
 import type { Cause } from './causes.js';
 
-/** The beginning of the ids of the checks by which nodes and services are in maintenance. */
+/** Matches the ids of the checks that put a node or a service into maintenance. */
 const MAINTENANCE = /^_(?:node|service)_maintenance/;
 /** The longest part of a check's output that is shown. */
 const OUTPUT_LENGTH_MAX = 300;
 
-/** The causes that failing checks give. `subject` has all of these checks. */
+/** Converts failing checks into causes. All the checks belong to `subject`. */
 export function checkCauses(subject: string, checks: readonly HealthCheck[]): readonly Cause[] {
   return checks.flatMap(({ checkId, name, node, status, output, notes }): readonly Cause[] => {
     if (status === 'passing') return [];

@@ -12,8 +12,8 @@ import {
 } from './messages.js';
 
 /**
- * The condition of the answering server. The name begins with `Status`, so no rate limit keeps an
- * overloaded server from saying how it is.
+ * The status of the answering server. The method's name begins with `Status`, which exempts it from
+ * rate limits, so that an overloaded server can still report its status.
  */
 export const statusCondition: ServerEndpoint<ConditionRequest, ServerCondition> = {
   name: 'Status.Condition',

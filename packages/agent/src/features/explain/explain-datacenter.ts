@@ -1,10 +1,16 @@
 import { type Cause, type CauseName, sortCauses } from './causes.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
 
-/** Smaller differences of clocks can come from the time that an answer takes. */
+/**
+ * The least clock skew that is reported. A smaller difference can come from the latency of the
+ * response.
+ */
 const APART_MS_MIN = 3000;
 
-/** A fault of a certificate that a server sees at this side, as this side must call it. */
+/**
+ * Translates a failure that a remote server saw when it dialled back to this one into the cause
+ * from this server's point of view.
+ */
 const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
   'certificate-expired': 'own-certificate-expired',
   'certificate-foreign': 'certificate-refused',
@@ -19,7 +25,9 @@ export interface Verdict {
   readonly causes: readonly Cause[];
 }
 
-/** Names the causes behind findings about a datacenter. A pure function. */
+/**
+ * Derives the causes of a datacenter's problems from the findings of the probes. A pure function.
+ */
 export function explainDatacenter(findings: DatacenterFindings): Verdict {
   const { datacenter, servers, joins } = findings;
   const answering = servers.filter(({ condition }) => condition !== undefined);

@@ -17,7 +17,7 @@ export interface NodeFindings {
   readonly checks: readonly HealthCheck[];
 }
 
-/** Names the causes behind findings about a node. A pure function. */
+/** Derives the causes of a node's problems from the findings about it. A pure function. */
 export function explainNode(findings: NodeFindings): Verdict {
   const { name, status, isDiskFull, failure, checks } = findings;
   const causes: Cause[] = [...checkCauses(name, checks)];

@@ -2,7 +2,7 @@ import { type Cause, causeTable, causeText, sortCauses } from './causes.js';
 import type { Verdict } from './explain-datacenter.js';
 import type { Explanation } from './messages.js';
 
-/** Puts the findings about one name into words. */
+/** Builds the explanation for a datacenter, service or node from the findings about it. */
 export function explanationOf(
   name: string,
   kinds: readonly string[],

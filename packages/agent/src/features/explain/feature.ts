@@ -3,7 +3,7 @@ import { explainName, statusCondition } from './endpoints.js';
 import { explainRoutes } from './routes.js';
 import { explainServer } from './server/explain-server.js';
 
-/** Says why a datacenter, a service or a node does not work, and what helps. */
+/** Diagnoses why a datacenter, a service or a node does not work, and suggests a remedy. */
 export const explain: Feature = defineFeature({
   endpoints: [explainName, statusCondition],
   routes: explainRoutes,

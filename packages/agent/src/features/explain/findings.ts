@@ -29,9 +29,11 @@ export interface ServerFinding {
   readonly address: string;
   /** Absent: a connection was opened. */
   readonly failure?: LinkFailure;
-  /** Absent: the server did not answer the question. */
+  /** The status that the server reported; absent: it did not answer the request. */
   readonly condition?: ServerCondition;
-  /** Whether it has announced that its disk is full, perhaps before it ended. */
+  /**
+   * Whether the server has announced by gossip that its disk is full, perhaps before it stopped.
+   */
   readonly hasToldFullDisk?: boolean;
   /** How far its clock is ahead of ours; absent: unknown. */
   readonly aheadMs?: number;

@@ -5,8 +5,8 @@ import type { ServerCondition } from './findings.js';
 /** Asks a server for its condition. */
 export interface ConditionRequest {
   /**
-   * The name and the datacenter of a server to which the asked one tries to connect. It only tries
-   * servers that it knows. Empty: none.
+   * The name and the datacenter of a server that the receiver should dial back, to test the reverse
+   * direction. The receiver only dials servers that it knows. Empty: no test.
    */
   readonly backNode: string;
   readonly backDatacenter: string;
@@ -42,7 +42,9 @@ export const explainRequestCodec: Codec<ExplainRequest> = messageCodec<ExplainRe
   name: text(1),
 });
 
-/** A cause as it travels. A newer release may send names that this one does not know. */
+/**
+ * A cause as it is sent between agents. A newer release may send names that this one does not know.
+ */
 export interface SentCause {
   readonly cause: string;
   readonly subject: string;

@@ -9,9 +9,12 @@ import { explainDatacenter } from './explain-datacenter.js';
 import { explanationOf, explanationView } from './explanation.js';
 import type { Explanation } from './messages.js';
 
-/** Time for the servers to answer, so that the agent can still look by itself if they do not. */
+/**
+ * The timeout for the servers' answer. It leaves the agent time to probe the servers itself if they
+ * do not answer.
+ */
 const SERVERS_TIMEOUT_MS = 7500;
-/** After this time, the agent looks by itself for the reason of the servers' silence. */
+/** If the servers have not answered after this time, the agent starts to probe them itself. */
 const PATIENCE_MS = 1000;
 
 /** The route that explains failures. */
@@ -27,8 +30,8 @@ export function explainRoutes(context: RouteContext): readonly Route[] {
 }
 
 /**
- * Asks the servers of the datacenter that the request names. If they do not answer, the way to them
- * is the reason.
+ * Requests an explanation from the servers of the datacenter that the request names. If they do not
+ * answer, explains instead why that datacenter cannot be reached.
  */
 async function explain(context: RouteContext, request: ApiRequest): Promise<Explanation> {
   const { config } = context;
@@ -47,7 +50,10 @@ async function explain(context: RouteContext, request: ApiRequest): Promise<Expl
   }
 }
 
-/** Asks the servers of the own datacenter, and looks at them if none answers. */
+/**
+ * Requests an explanation from the servers of this datacenter. If none answers, probes the servers
+ * to explain why.
+ */
 async function askOrLook(
   { gateway, local, config, clock }: RouteContext,
   { options }: ApiRequest,

@@ -57,8 +57,8 @@ export function isGuest(message: Uint8Array): boolean {
 export const federationCall: ServerEndpoint<FederationCall, Uint8Array> = {
   name: 'Federation.Call',
   kind: 'server',
-  // Members prove that they know the federation's secret. A datacenter that joins cannot, but
-  // receives the secret and all tokens, so it needs `acl:write`.
+  // Members prove that they know the federation's secret. A joining datacenter does not know it
+  // yet, but receives the secret and all tokens, so it needs `acl:write`.
   rule: demandAll(({ message }) => (isGuest(message) ? [aclWrite] : [])),
   request: federationCallCodec,
   response: bytesCodec,
@@ -112,8 +112,8 @@ export const federationPreview: ServerEndpoint<string, JoinForecast> = {
   isRepeatable: true,
 };
 
-// Demands rights in all datacenters: an operator with rights in a single one must not make that one
-// the primary.
+// Requires rights that are valid in all datacenters: an operator with rights in a single one must
+// not make that one the primary.
 const deciding: AccessRule<FederationWish, never> = demandGlobally(() => [operatorWrite]);
 
 /**

@@ -49,8 +49,8 @@ export interface GlobalKind<Value = unknown> {
   put(transaction: StateTransaction, key: ByteString, bytes: Uint8Array): void;
   delete(transaction: StateTransaction, key: ByteString): void;
   /**
-   * Drops the data that only the primary keeps with its items. Called when this datacenter follows
-   * another one.
+   * Drops the data that only the primary keeps with its items. Called when this datacenter becomes
+   * a secondary of another one.
    */
   follow?(transaction: StateTransaction): void;
   /**

@@ -39,15 +39,15 @@ export const writeBackRequestCodec: Codec<WriteBackRequest> = messageCodec({
   isPlan: flag(3),
 });
 
-/** The fate of an item, and the write that is needed for it; absent: none. */
+/** The outcome for an item, and the write that it needs, if any. */
 export interface WriteBackStep {
   readonly fate: WriteBackFate;
   readonly operation?: WriteOperation;
 }
 
 /**
- * Decides the fate of each named item, in their order. The writes state the versions that were
- * seen, so they fail if somebody else writes first.
+ * Decides the outcome for each named item, in their order. The writes are conditional on the
+ * versions that were read, so they fail if somebody else writes first.
  */
 export function planWriteBack(
   state: State,

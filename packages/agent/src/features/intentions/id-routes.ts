@@ -127,8 +127,9 @@ async function changeEntry(
 }
 
 /**
- * Reads an entry. A caller who may not read it may not write it either: deleting it on the condition that it does
- * not exist changes nothing, and is refused with the name of the right that a change needs.
+ * Reads an entry in order to change it. If the read is denied, the error should name the missing
+ * write permission. To get that error, this function sends a conditional delete that could change
+ * nothing (it requires that the entry does not exist).
  */
 async function readToChange(
   gateway: RouteContext['gateway'],

@@ -3,9 +3,10 @@ import { causeTable } from '../causes.js';
 import { linkFailure } from './link-cause.js';
 
 /**
- * The cure for a request that got no answer, as `konsul explain` words it.
+ * Advice for a request that got no answer, in the words of `konsul explain`.
  *
- * @param lasting the failures of the servers there, for a call that was not even tried.
+ * @param lasting the ongoing failures of that datacenter's servers; they give the cause if the call
+ * was not even attempted.
  */
 export function adviceFor(
   datacenter: string,

@@ -9,7 +9,9 @@ import { Explainer } from './explainer.js';
 import { Prober } from './prober.js';
 import { watchSelf } from './self-watch.js';
 
-/** Finds out why datacenters, services and nodes do not work, and says how this server is. */
+/**
+ * Diagnoses why datacenters, services and nodes do not work, and reports this server's own status.
+ */
 export function explainServer(server: ServerParts): ServerHalf {
   const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
   const explainer = new Explainer(server, prober);
@@ -50,7 +52,7 @@ async function conditionOf(
   };
 }
 
-/** Connects to the server that asks, if this one knows it. */
+/** Dials back to the requesting server, if this server knows it, to test the reverse direction. */
 async function wayBack(
   { router }: ServerParts,
   prober: Prober,

@@ -28,7 +28,7 @@ import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 /** The longest wait for a datacenter that is reached through others. */
 const FAR_TIMEOUT_MS = 4000;
 
-/** Finds out what a name belongs to, and what is wrong with it. */
+/** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
 export class Explainer {
   readonly #server: ServerParts;
   readonly #prober: Prober;
@@ -83,7 +83,10 @@ export class Explainer {
     return { ...verdict, causes: [{ cause: 'not-joined', subject: datacenter, evidence }] };
   }
 
-  /** Adds what a server has announced by gossip, for one that cannot be asked any more. */
+  /**
+   * Adds to the finding about a server that does not answer whether it has announced a full disk by
+   * gossip.
+   */
   #withWords(finding: ServerFinding): ServerFinding {
     const { lan, widePools } = this.#server;
     const members = [lan, ...widePools()].flatMap((pool) => pool.member(finding.name) ?? []);
@@ -93,7 +96,7 @@ export class Explainer {
       : finding;
   }
 
-  /** Asks a datacenter for its condition through those that pass calls on to it. */
+  /** Requests the status of a datacenter that is reached only through relaying datacenters. */
   async #behind(datacenter: string, path: readonly string[]): Promise<Verdict> {
     const { gateway } = this.#server;
     const server = { name: datacenter, address: path.join(' -> ') };
@@ -141,7 +144,10 @@ export class Explainer {
     return this.#prober.touch({ host: endpoint.host, port });
   }
 
-  /** Perhaps the name is that of a datacenter that cannot be joined, or to which no way leads. */
+  /**
+   * Explains an unknown name: it may belong to a datacenter that cannot be joined, or to which
+   * there is no route.
+   */
   async #unknown(name: string): Promise<Explanation> {
     const datacenter = name.toLowerCase();
     const { holder, use } = this.#server;

@@ -5,8 +5,9 @@ import type { CauseName } from '../causes.js';
 import type { LinkFailure } from '../findings.js';
 
 /**
- * Causes by patterns in an error's codes and text, the first that fits. The codes come from the
- * system, from OpenSSL, and from the refusals of the server port and of gossip.
+ * Patterns in an error's codes and text, each with its cause; the first match counts. The codes
+ * come from the operating system, from OpenSSL, and from the refusals of the server port and of
+ * gossip.
  */
 const SIGNS: readonly (readonly [CauseName, RegExp])[] = [
   ['relay-denied', /passes on no calls/],

@@ -13,12 +13,15 @@ import { linkFailure } from './link-cause.js';
 import { touch } from './touch.js';
 
 const DIAL_TIMEOUT_MS = 2000;
-/** Shorter, since the server that asked waits for the answer. */
+/**
+ * Shorter than the normal dial timeout, because the server that requested the dial-back is waiting
+ * for the result.
+ */
 const DIAL_BACK_TIMEOUT_MS = 1500;
 const TOUCH_TIMEOUT_MS = 500;
 const ANSWER_TIMEOUT_MS = 2500;
 const JOIN_TIMEOUT_MS = 3000;
-/** The longest time for one server. */
+/** The time limit for probing one server. */
 const LOOK_TIMEOUT_MS = 4500;
 /** The most servers and addresses of a datacenter that are tried. */
 const TRIED_COUNT_MAX = 9;
@@ -44,7 +47,7 @@ async function certificateFailure(
   }
 }
 
-/** Whether a failure can come from an address that leads nowhere. */
+/** Whether a failure can be caused by a wrong or unreachable address. */
 function isOfAddress(failure: LinkFailure | undefined): boolean {
   return failure !== undefined && ['refused', 'no-answer', 'no-route'].includes(failure.cause);
 }
@@ -55,7 +58,7 @@ export interface Door {
   readonly addresses: readonly string[];
 }
 
-/** The parts of an agent through which it looks at others. */
+/** The parts of an agent that the prober uses to test other agents. */
 export interface ProberParts {
   readonly context: Pick<PoolContext, 'config' | 'clock'>;
   readonly connections: ConnectionPool;
@@ -65,7 +68,10 @@ export interface ProberParts {
   readonly usesTls: boolean;
 }
 
-/** Looks at the servers of datacenters by new connections, since a kept one can hide a fault. */
+/**
+ * Probes the servers of datacenters over new connections, since a pooled connection can hide a
+ * fault.
+ */
 export class Prober {
   readonly #parts: ProberParts;
 
@@ -74,15 +80,16 @@ export class Prober {
   }
 
   /**
-   * Tries all that leads to a datacenter. Never rejects, and takes at most some seconds.
+   * Probes a datacenter's known servers and join addresses. Never rejects, and takes a few seconds
+   * at most.
    *
-   * @param doors where to join it besides the configured addresses.
+   * @param doors pools and addresses through which to join it, besides the configured addresses.
    */
   async lookAt(datacenter: string, doors: readonly Door[] = []): Promise<DatacenterFindings> {
     const known = this.#serversOf(datacenter);
     const others = known.filter(({ name }) => !this.#isSelf(name));
     const joins = others.length === 0 ? await this.#tryJoins(datacenter, doors) : [];
-    // A join that succeeds makes the servers known.
+    // List the servers again: a successful join has added them.
     const servers = others.length === 0 ? this.#serversOf(datacenter) : known;
     const findings = await Promise.all(servers.map((one) => this.look(one)));
     const isLost = findings.length > 0 && findings.every(({ failure }) => isOfAddress(failure));
@@ -91,8 +98,8 @@ export class Prober {
   }
 
   /**
-   * Tries the configured addresses of a datacenter whose announced ones do not lead there. A server
-   * behind a NAT often announces its private address.
+   * Tries the configured addresses of a datacenter whose servers cannot be reached at their
+   * advertised addresses. A server behind a NAT often advertises its private address.
    */
   async #otherAddress(
     servers: readonly RouterServer[],
@@ -125,7 +132,10 @@ export class Prober {
     return (await Promise.all(tries)).flat();
   }
 
-  /** Why this agent cannot connect to a server that asks for that; undefined: it can. */
+  /**
+   * Dials a server that requested a dial-back.
+   * @returns why the connection failed; undefined: it succeeded.
+   */
   dialBack(server: RouterServer): Promise<LinkFailure | undefined> {
     return this.#dial(server, DIAL_BACK_TIMEOUT_MS);
   }
@@ -188,7 +198,8 @@ export class Prober {
       return { ...place, condition, aheadMs };
     };
     try {
-      // The kept connection may wait after a failure, although a new one was possible just now.
+      // Retry on a renewed connection: the pooled one may still be backing off after a failure,
+      // although a new connection succeeded just now.
       return await answerWithin(LOOK_TIMEOUT_MS, clock, () =>
         ask().catch(async (error) => {
           if (linkFailure(error).cause === 'overloaded') throw error;
@@ -205,7 +216,7 @@ export class Prober {
     return { ...endpoint, datacenter, useTls: useTls ?? this.#parts.usesTls };
   }
 
-  /** Joins through the configured addresses, as the agent itself tries all the time. */
+  /** Tries to join through the configured addresses, as the agent's own retry loop does. */
   async #tryJoins(datacenter: string, doors: readonly Door[]): Promise<readonly JoinFinding[]> {
     const { context, lan, wan } = this.#parts;
     const { config, clock } = context;

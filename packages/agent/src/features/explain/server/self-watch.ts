@@ -9,11 +9,11 @@ export const DISK_TAG = 'disk';
 export const DISK_IS_FULL = 'full';
 
 /**
- * Looks at this server at short intervals. Tells the other members when its disk is full, since a
- * server that cannot write its log ends and cannot be asked any more. Also measures which part of
- * the other datacenters' servers gossip holds for alive.
+ * Checks this server at short intervals. Announces by gossip when its disk is full, since a server
+ * that cannot write its log stops and cannot be asked any more. Also measures the fraction of the
+ * other datacenters' servers that gossip lists as alive.
  *
- * @returns a function that stops this.
+ * @returns a function that stops the checks.
  */
 export function watchSelf(server: ServerParts): () => void {
   const { context, dataDirectory, lan, widePools } = server;
@@ -42,7 +42,10 @@ export function watchSelf(server: ServerParts): () => void {
   return () => repeater.stop();
 }
 
-/** The alive part of the servers in pools with other datacenters; 1 if there are no others. */
+/**
+ * The fraction of servers that are alive in the pools shared with other datacenters; 1 if these
+ * pools have no members.
+ */
 function aliveShareOf({ widePools }: ServerParts): number {
   const members = widePools().flatMap((pool) => pool.members());
   const present = members.filter(({ status }) => status !== 'left');

@@ -4,10 +4,10 @@ import type { LinkFailure } from '../findings.js';
 import { linkFailure } from './link-cause.js';
 
 /**
- * Opens a connection to a port and closes it without a word. The system accepts it even for a
- * process that hangs.
+ * Opens a connection to a port and closes it without sending data. The operating system accepts the
+ * connection even if the listening process hangs.
  *
- * @returns the reason if that fails.
+ * @returns the reason if the connection fails.
  */
 export function touch(
   { host, port }: Endpoint,

@@ -29,7 +29,7 @@ const PATIENCE_MS = 10_000;
 /** If a leader does not report for this long, the check becomes critical. */
 const TTL_MS = 60_000;
 /**
- * The check fails if a secondary has not been level with the primary for this long: it is cut off,
+ * The check fails if a secondary has not caught up with the primary for this long: it is cut off,
  * or cannot keep up.
  */
 const LAG_SECONDS_MAX = 60;
@@ -118,7 +118,8 @@ class HealthKeeper {
     if (standing === undefined) {
       this.#told = undefined;
       this.#leadsSinceMs = undefined;
-      // The service exists from an earlier leadership of this server, perhaps before a restart.
+      // Remove the service if it is left over from an earlier term of this server as leader,
+      // perhaps before a restart.
       if (isThere) await local.deregisterService(SERVICE);
       return;
     }

@@ -36,8 +36,8 @@ export function federationServer(server: ServerParts): FederationHalf {
       bind(federationPreview, (datacenter, { neighbour }) => {
         // The preview contains keys of the other datacenter. With access control, the caller needs
         // a right on all tokens of this datacenter, so nothing more is checked here. Without access
-        // control, a caller from a third datacenter may only see the preview if its datacenter has
-        // a way to the other one.
+        // control, a caller from a third datacenter may only see the preview if its datacenter can
+        // reach the other one.
         if (acl.isEnabled === true || use(reachServer).mayLearn(neighbour, datacenter)) {
           return federation.preview(datacenter);
         }

@@ -44,7 +44,10 @@ import { writeItemsBack } from './write-items-back.js';
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
 const ANSWER_BYTES_MAX = 262_144;
 const NAME_LENGTH_SHOWN = 64;
-/** Time between two attempts to begin a run, in which this datacenter numbers its global writes. */
+/**
+ * Time between two attempts to begin a run: a new series of version numbers for this datacenter's
+ * global writes.
+ */
 const RETRY_INTERVAL_MS = 1000;
 
 export interface FederationOptions {
@@ -71,9 +74,15 @@ export class Federation {
   #replicator: Replicator | undefined;
   readonly #upkeep: FederationUpkeep;
   readonly #configured: ConfiguredPrimary;
-  /** False: no other server has led since the start, so the data may come from a backup. */
+  /**
+   * Whether this server has followed another leader since it started. If not, its data may come
+   * from a backup.
+   */
   #hasFollowed = false;
-  /** Resolves when the new run has begun; global writes wait for it. */
+  /**
+   * Resolves when the new run (a new series of version numbers) has begun; global writes wait for
+   * it.
+   */
   #runBegun: Promise<void> = Promise.resolve();
   /** All datacenters ever seen in a pool. Those that have left may still hold data that is nowhere else. */
   readonly #datacenters: Set<string> = new Set();
@@ -167,8 +176,8 @@ export class Federation {
   }
 
   /**
-   * Begins a new run, which gives new names to the versions of global writes. Without it, a new
-   * write could get the same version as one that was lost with the disk.
+   * Begins a new run: a new series of version numbers for global writes. Without it, a new write
+   * could get the same version as one that was lost with the disk.
    */
   async #coldStart(replicator: Replicator): Promise<void> {
     const { clock, logger } = this.#options.context;
@@ -203,7 +212,8 @@ export class Federation {
 
   /** Answers a message from the leader of another datacenter. */
   async handle({ from, message }: FederationCall): Promise<Uint8Array> {
-    // Callers state their own name. An invented one would stay in the list of members for ever.
+    // Refuse unknown datacenters: callers state their own name, and an invented one would stay in
+    // the list of members for ever.
     const { members = [] } = this.#store.state.record ?? {};
     if (!members.includes(from) && !this.#seenDatacenters().includes(from)) {
       const name = from.slice(0, NAME_LENGTH_SHOWN);

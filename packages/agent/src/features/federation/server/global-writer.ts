@@ -116,7 +116,7 @@ interface Failed {
 
 type Verdict = Done | Failed;
 
-/** Refusals whose cause passes with time. Nothing was written. */
+/** Refusals that are temporary. Nothing was written. */
 const PASSING: ReadonlySet<string> = new Set<RoleRefusal>([
   'not-primary',
   'closed',

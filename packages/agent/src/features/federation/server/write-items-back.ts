@@ -14,7 +14,7 @@ export interface WriteBackHost {
 /**
  * Writes set-aside items again, except those that somebody has written since.
  *
- * @returns the fate of each item.
+ * @returns the outcome for each item.
  */
 export async function writeItemsBack(
   request: WriteBackRequest,
