@@ -213,7 +213,10 @@ export function putTombstone(transaction: StateTransaction, key: ByteString): vo
   transaction.table(tombstoneTable).put({ key, modifyIndex: transaction.index });
 }
 
-/** Reading this many tombstones takes about as long as deleting one. */
+/**
+ * The number of tombstones that one step scans. Scanning this many takes about as long as deleting
+ * one.
+ */
 const LOOKED_AT_PER_STEP = 100;
 
 /**

@@ -2,9 +2,14 @@ import { HOP_COUNT_MAX, routeProblem } from '../../request/route-problem.js';
 import { type Codec, isMalformed } from '../../store/codec.js';
 import { decimal, listCodec, messageCodec, texts } from '../../store/message.js';
 
-/** A datacenter that a neighbour reaches, and to which it passes on calls of the receiver. */
+/**
+ * A route advertisement: a datacenter that a neighbour reaches, and to which it relays the
+ * receiver's calls.
+ */
 export interface Advert {
-  /** The datacenters from behind the neighbour to the advertised one, which is the last. */
+  /**
+   * The datacenters on the route after the neighbour. The last one is the advertised datacenter.
+   */
   readonly path: readonly string[];
   /** Estimated round trip from the neighbour, in milliseconds. */
   readonly costMs: number;
@@ -12,7 +17,10 @@ export interface Advert {
 
 /** Most datacenters that one message advertises. */
 export const ADVERT_COUNT_MAX = 256;
-/** Room for the most adverts, each with the longest path of the longest names. */
+/**
+ * The size limit of a message: enough for the maximum number of adverts, each with the longest path
+ * and the longest names.
+ */
 const ADVERT_BYTES_MAX: number = ADVERT_COUNT_MAX * (HOP_COUNT_MAX * 65 + 16);
 
 const plainCodec: Codec<readonly Advert[]> = listCodec(

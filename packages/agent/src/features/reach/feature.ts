@@ -3,7 +3,7 @@ import { reachList } from './endpoints.js';
 import { reachRoutes } from './routes.js';
 import { reachServer } from './server/reach-server.js';
 
-/** Ways to other datacenters, also through further ones. */
+/** Routes to other datacenters, direct or relayed through further datacenters. */
 export const reach: Feature = defineFeature({
   endpoints: [reachList],
   routes: reachRoutes,

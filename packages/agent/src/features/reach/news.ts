@@ -1,7 +1,7 @@
 import type { Advert } from './adverts.js';
 import { haveSamePaths } from './ways.js';
 
-/** Least time between two messages that tell a datacenter changed adverts. */
+/** The minimum time between two messages that send changed adverts to one datacenter. */
 const PAUSE_MS = 20;
 
 interface Told {
@@ -9,12 +9,12 @@ interface Told {
   readonly atMs: number;
 }
 
-/** Decides which neighbouring datacenters are told that their adverts changed, and when. */
+/** Decides which neighbouring datacenters are sent their changed adverts, and when. */
 export class News {
   readonly #told = new Map<string, Told>();
   #dueAtMs: number | undefined;
 
-  /** When `take` must be called next; undefined: there are no news. */
+  /** When `take` must be called next; undefined: there are no changes to send. */
   get dueAtMs(): number | undefined {
     return this.#dueAtMs;
   }
@@ -24,12 +24,12 @@ export class News {
     this.#dueAtMs ??= nowMs;
   }
 
-  /** The datacenter may have missed what it was told. */
+  /** Forgets which adverts a datacenter was sent, because it may have missed them. */
   forget(datacenter: string): void {
     this.#told.delete(datacenter);
   }
 
-  /** The datacenters to tell now, each with its adverts. */
+  /** The datacenters to notify now, each with its adverts. */
   take(
     datacenters: ReadonlySet<string>,
     advertsFor: (datacenter: string) => readonly Advert[],

@@ -8,7 +8,7 @@ export interface Neighbour {
   readonly server: RouterServer;
 }
 
-/** The cause of a failed beat. */
+/** The cause of a failed heartbeat. */
 export type BeatFailure = Pick<WayFailure, 'type' | 'reason'>;
 
 /** A failure with the time at which it began, on the clock of the core. */
@@ -17,12 +17,12 @@ export interface LastingFailure extends BeatFailure {
 }
 
 /**
- * The part of the measured round trip by which an old, smaller one grows with each beat. The smallest
- * recent value counts, since others include waiting at one of the two servers.
+ * The factor by which the stored round-trip time may grow with each heartbeat. The estimate is the
+ * smallest recent measurement, since larger ones include queueing at one of the two servers.
  */
 const RTT_GROWTH = 1.05;
 
-/** The result of the beats to one server. */
+/** The state of one server in a neighbouring datacenter, as learned from the heartbeats to it. */
 export class Peer {
   readonly neighbour: Neighbour;
   /** When the last answer arrived; at first, when the server became known. */
@@ -31,7 +31,10 @@ export class Peer {
   rttMs: number | undefined;
   /** Datacenters behind the server. */
   adverts: readonly Advert[] = [];
-  /** When the server last sent its adverts by itself. Answers to earlier beats are older. */
+  /**
+   * When the server last pushed its adverts without being asked. Responses to heartbeats sent
+   * before this time contain older adverts.
+   */
   toldAtMs: number = Number.NEGATIVE_INFINITY;
   isSilent = false;
   /** For a silent server: when to renew its connections next. */

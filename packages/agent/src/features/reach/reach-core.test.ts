@@ -32,7 +32,7 @@ class Scene {
     mayRelay: (neighbour, datacenter) => this.relayTo.get(neighbour)?.includes(datacenter) === true,
   });
 
-  /** Runs the core, and returns all effects except usual beats, each with its time. */
+  /** Runs the core, and returns all effects except routine heartbeats, each with its time. */
   pass(durationMs: number): readonly (readonly [number, ReachEffect])[] {
     const untilMs = this.nowMs + durationMs;
     const seen: [number, ReachEffect][] = [];
@@ -65,7 +65,7 @@ class Scene {
     return seen;
   }
 
-  /** Goes on to the next round of beats. */
+  /** Advances to the next round of heartbeats. */
   beat(): readonly ReachEffect[] {
     this.nowMs = this.core.nextDeadlineMs();
     return this.core.step({ type: 'tick' }, this.nowMs);

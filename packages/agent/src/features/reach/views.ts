@@ -1,7 +1,9 @@
 import type { WayFailure } from '../../request/way-failure.js';
 import type { ReachedDatacenter } from './messages.js';
 
-/** A datacenter, and how it is reached. The round trip is in nanoseconds; -1 where there is no way. */
+/**
+ * A datacenter, and how it is reached. The round trip is in nanoseconds; -1 if there is no route.
+ */
 export function reachedDatacenterView(
   reached: ReachedDatacenter,
 ): Readonly<Record<string, unknown>> {

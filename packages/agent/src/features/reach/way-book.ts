@@ -1,13 +1,13 @@
 import type { Advert } from './adverts.js';
 import { avoids, listWays, type Way, type WayStart, type WayTable } from './ways.js';
 
-/** A datacenter that is reached by another way than before; without a path: by none. */
+/** A datacenter whose route has changed. Without a path, it has become unreachable. */
 export interface WayChange {
   readonly datacenter: string;
   readonly path: Way['path'] | undefined;
 }
 
-/** The ways to all datacenters, and the datacenters that lost theirs a moment ago. */
+/** The routes to all datacenters, and the datacenters that have recently become unreachable. */
 export class WayBook {
   readonly #own: string;
   #ways: WayTable = new Map();
@@ -18,8 +18,8 @@ export class WayBook {
   }
 
   /**
-   * Lists the ways anew. Datacenters that have been without a way for longer than `memoryMs` are
-   * forgotten.
+   * Recomputes the routes. Datacenters that have been without a route for longer than `memoryMs`
+   * are forgotten.
    */
   renew(starts: readonly WayStart[], nowMs: number, memoryMs: number): readonly WayChange[] {
     const before = this.#ways;
@@ -42,19 +42,18 @@ export class WayBook {
     return [...this.#ways.keys()];
   }
 
-  /** The ways to a datacenter that avoid those passed, the best first. */
+  /** The routes to a datacenter that avoid the datacenters already passed, the best first. */
   waysTo(datacenter: string, passed: readonly string[]): readonly Way[] {
     return (this.#ways.get(datacenter) ?? []).filter((way) => avoids(way, passed));
   }
 
-  /** When a datacenter lost its last way; undefined: it has one, or was never reached. */
+  /** When a datacenter lost its last route; undefined: it has one, or was never reached. */
   lostAtMs(datacenter: string): number | undefined {
     return this.#lostAtMs.get(datacenter);
   }
 
   /**
-   * The ways that calls of a neighbour would take from here, in the order of the names of the
-   * datacenters.
+   * The routes that a neighbour's calls would take from here, sorted by the name of the datacenter.
    */
   advertsFor(neighbour: string, mayReach: (datacenter: string) => boolean): readonly Advert[] {
     const adverts: Advert[] = [];

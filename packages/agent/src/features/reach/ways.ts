@@ -1,12 +1,12 @@
 import type { Advert } from './adverts.js';
 
-/** One way to a datacenter, which begins at one server of a neighbour. */
+/** One route to a datacenter. Its first hop is a server of a neighbouring datacenter. */
 export interface Way extends Advert {
   /** The name of that server in its gossip pool. */
   readonly serverName: string;
 }
 
-/** The part of a neighbour's server that ways are made of. */
+/** The data about a neighbour's server from which routes are computed. */
 export interface WayStart {
   readonly datacenter: string;
   readonly serverName: string;
@@ -14,12 +14,12 @@ export interface WayStart {
   readonly adverts: readonly Advert[];
 }
 
-/** All ways to each datacenter, the best first. */
+/** All routes to each datacenter, the best first. */
 export type WayTable = ReadonlyMap<string, readonly Way[]>;
 
 /**
- * Lists the ways that begin at these servers. An own link comes before a relay, however cheap that
- * is, because calls go the same way.
+ * Lists the routes whose first hop is one of these servers. A direct link ranks before a relayed
+ * route, however cheap that is, because calls are routed in the same order.
  */
 export function listWays(own: string, starts: readonly WayStart[]): WayTable {
   const table = new Map<string, Way[]>();
@@ -45,12 +45,12 @@ function compareWays(a: Way, b: Way): number {
   return isLink(a) - isLink(b) || a.costMs - b.costMs || (a.serverName < b.serverName ? -1 : 1);
 }
 
-/** Whether a way passes none of these datacenters. */
+/** Whether a route passes through none of these datacenters. */
 export function avoids({ path }: Pick<Way, 'path'>, datacenters: readonly string[]): boolean {
   return !datacenters.some((datacenter) => path.includes(datacenter));
 }
 
-/** Whether two lists name the same ways; their costs may differ. */
+/** Whether two lists contain the same routes; their costs may differ. */
 export function haveSamePaths(a: readonly Advert[], b: readonly Advert[]): boolean {
   return (
     a.length === b.length &&

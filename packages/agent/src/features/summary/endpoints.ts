@@ -29,8 +29,8 @@ const everything: readonly AclDemand[] = [
 export const statusSummary: ServerEndpoint<SummaryRequest, SummaryPage> = {
   name: 'Status.Summary',
   kind: 'server',
-  // A member of the same federation proves that by its seals. It has all tokens anyway, and shows
-  // its own callers only what their tokens may read.
+  // A member of the same federation needs no rights: its seals prove its membership. It holds all
+  // tokens anyway, and shows its own callers only what their tokens may read.
   rule: demandAll(({ seals }) => (seals.length > 0 ? [] : everything)),
   request: summaryRequestCodec,
   response: summaryPageCodec,

@@ -24,7 +24,7 @@ export interface GlobalRoute {
   readonly viewOf: (instance: ServiceHealth, addresses: AddressView) => unknown;
 }
 
-/** How often a request that waits for a change looks again. */
+/** The polling interval of a blocking query. */
 const LOOK_INTERVAL_MS = 1000;
 
 /**
@@ -51,7 +51,7 @@ export function globalScopeOf(request: ApiRequest): GlobalScope | undefined {
 
 /**
  * Answers with the instances of a service in several datacenters. The header `X-Konsul-Datacenters`
- * names each of these, with the age of its part and the way on which that came.
+ * names each of these, with the age of its data and the kind of link over which the data came.
  */
 export async function answerGlobally(
   { gateway, config, clock }: AnswerContext,
@@ -109,12 +109,13 @@ function datacenterText({ covered }: GlobalPiece): readonly string[] {
 }
 
 /**
- * The index of a list. The datacenters share no index of their changes, so it follows from the
- * content: another index means another list, and not a later one.
+ * The index of a list: a hash of its content, because the datacenters have no common index of
+ * changes. A different index means a different list, not a later one.
  */
 function indexOf(views: readonly unknown[]): number {
   const hash = createHash('sha256');
-  // The order depends on chance while callers are led back to a datacenter.
+  // Sort before hashing: the order is random while traffic is shifted back to a recovered
+  // datacenter.
   for (const text of views.map((view) => JSON.stringify(view)).sort()) hash.update(`${text}\n`);
   return hash.digest().readUIntBE(0, 6) + 1;
 }

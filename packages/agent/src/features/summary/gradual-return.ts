@@ -1,6 +1,12 @@
-/** The shares of callers in the steps before all of them are back. Each step takes equally long. */
+/**
+ * The share of requests that recovered instances get in each step of the ramp-up, before they get
+ * all. The steps are equally long.
+ */
 const SHARES = [0.1, 0.25, 0.5, 0.75] as const;
-/** Above this number of places, the one that was seen first is forgotten. */
+/**
+ * The maximum number of tracked places (a service in a datacenter). Beyond it, the oldest is
+ * forgotten.
+ */
 const PLACE_COUNT_MAX = 10_000;
 
 /** The instances that a lookup found at a place: a service in a datacenter. */
@@ -13,19 +19,22 @@ export interface PlaceSeen {
 interface Absence {
   /** The last time that callers were sent elsewhere. */
   readonly awayAtMs: number;
-  /** Undefined until instances are back. */
+  /** When usable instances appeared again; undefined until then. */
   readonly backAtMs?: number;
 }
 
 /**
- * Leads callers back to a place whose instances have returned, in steps. If all came at once, they
- * would overload the first instance that is healthy again.
+ * Shifts traffic back in steps to a service whose instances have recovered. If all callers came
+ * back at once, they would overload the first instance that is healthy again.
  */
 export class GradualReturn {
   readonly #durationMs: number;
   readonly #absences = new Map<string, Absence>();
 
-  /** @param durationMs the time until all callers are back; 0: they come at once. */
+  /**
+   * @param durationMs the time until the recovered instances get all traffic; 0: they get it at
+   * once.
+   */
   constructor(durationMs: number) {
     this.#durationMs = durationMs;
   }
@@ -39,7 +48,7 @@ export class GradualReturn {
     const known = this.#absences.get(place);
     if (known === undefined) return 1;
     const { awayAtMs, backAtMs = nowMs } = known;
-    // No caller was sent elsewhere for long, so there is none to lead back.
+    // If no caller has been sent elsewhere for a long time, there is no traffic to shift back.
     const isForgotten = known.backAtMs === undefined && nowMs - awayAtMs >= this.#durationMs;
     const share = SHARES[Math.floor(((nowMs - backAtMs) / this.#durationMs) * SHARES.length)];
     if (isForgotten || share === undefined) {

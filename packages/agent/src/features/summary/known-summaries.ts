@@ -3,17 +3,21 @@ import { START, type SummaryEntry, type SummaryPage, type SummaryPlace } from '.
 /** A datacenter that has not answered for this long is left out of all answers. */
 export const SILENCE_MS = 4000;
 /**
- * A server may lag behind the one that was asked before. After this time, the datacenter has rather
- * lost the end of its log, and everything is asked for again.
+ * How long a datacenter may answer with an older log index than before. For a short time this only
+ * means that the answering server lags. After this time, assume that the datacenter has lost the
+ * end of its log, and request the whole summary again.
  */
 const BEHIND_MS_MAX = 10_000;
 /** Largest size of the summary of one datacenter. */
 const SUMMARY_BYTES_MAX = 33_554_432;
-/** Pages that are asked for one after the other. The next look asks for further ones. */
+/** The most pages that are requested in a row. Further pages wait for the next poll. */
 const PAGES_IN_ROW_MAX = 32;
 
 export type SummaryInput =
-  /** Time to ask all datacenters that can be called. Those that are not among them are forgotten. */
+  /**
+   * Time to poll the listed datacenters, which are all that can be called. Datacenters that are not
+   * listed are forgotten.
+   */
   | { readonly type: 'look'; readonly datacenters: readonly string[] }
   | { readonly type: 'answered'; readonly datacenter: string; readonly page: SummaryPage }
   | { readonly type: 'failed'; readonly datacenter: string };
@@ -25,7 +29,7 @@ export type SummaryEffect =
       readonly clusterId: string;
       readonly after: SummaryPlace;
     }
-  /** A page, or a part of it, was not taken. */
+  /** A page, or a part of it, was rejected. */
   | { readonly type: 'refused'; readonly datacenter: string; readonly reason: SummaryRefusal };
 
 /** `foreign`: the page is about another datacenter. `too-large`: the summary exceeds its limit. */
@@ -45,16 +49,16 @@ interface Known {
   clusterId: string;
   place: SummaryPlace;
   byteCount: number;
-  /** While everything is sent again: the services that no page has named yet. */
+  /** While the whole summary is being sent again: the services that no page has contained yet. */
   unconfirmed: Set<string> | undefined;
   heardAtMs: number;
   behindSinceMs: number | undefined;
   isAsked: boolean;
-  /** Pages since the last look. */
+  /** The number of pages received since the last poll. */
   pageCount: number;
 }
 
-/** The summaries of other datacenters, and the questions that keep them up to date. */
+/** The summaries of other datacenters, and the requests that keep them up to date. */
 export class KnownSummaries {
   readonly #known = new Map<string, Known>();
 
@@ -86,7 +90,9 @@ export class KnownSummaries {
     for (const [, { services }] of this.#heard(nowMs)) yield* services.values();
   }
 
-  /** The datacenters that had a service when they last answered, which is too long ago. */
+  /**
+   * The datacenters that have stopped answering, and that had the service when they last answered.
+   */
   lost(service: string, nowMs: number): readonly string[] {
     const heard = new Set(this.#heard(nowMs).map(([datacenter]) => datacenter));
     return [...this.#known].flatMap(([datacenter, { services }]) =>
@@ -122,7 +128,7 @@ export class KnownSummaries {
   ): readonly SummaryEffect[] {
     const known = this.#settle(datacenter);
     if (known === undefined) return [];
-    // A datacenter speaks for itself alone.
+    // A datacenter may only send its own summary.
     if (page.datacenter !== datacenter) return [{ type: 'refused', datacenter, reason: 'foreign' }];
     known.heardAtMs = nowMs;
     if (page.isFirst) known.unconfirmed = new Set(known.services.keys());
@@ -182,7 +188,10 @@ function sizeOf(key: string, body: Uint8Array): number {
   return key.length + body.length;
 }
 
-/** Goes on to the place behind a page, but not back to that of a server that lags behind. */
+/**
+ * Advances the cursor to the end of a page. A page from a lagging server does not move the cursor
+ * back.
+ */
 function advance(known: Known, { isFirst, upTo }: SummaryPage, nowMs: number): void {
   if (isFirst || upTo.index >= known.place.index) {
     known.place = upTo;

@@ -39,9 +39,9 @@ export interface CoveredDatacenter {
   readonly datacenter: string;
   /** The service that the caller must be allowed to read to see the counts. */
   readonly service: string;
-  /** Time since the datacenter last confirmed its part; 0 for the own one. */
+  /** Time since the datacenter last confirmed its data; 0 for the local datacenter. */
   readonly ageMs: number;
-  /** `own`, `wan`, `area` or `relay`: how its part came here. */
+  /** `own`, `wan`, `area` or `relay`: the kind of link over which the datacenter's data came. */
   readonly way: string;
   /** Instances whose checks all pass. */
   readonly passing: number;

@@ -3,7 +3,7 @@ import { bytes, count, flag, many, messageCodec, nested, text } from '../../stor
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
 
 /**
- * A place in the changes of a datacenter. Everything up to it is known: all changes with a lower
+ * A cursor in the changes of a datacenter. Everything up to it is known: all changes with a lower
  * index, and those with this index up to the service `key`. An empty key means all of them.
  */
 export interface SummaryPlace {
@@ -13,7 +13,7 @@ export interface SummaryPlace {
   readonly goneUpTo: number;
 }
 
-/** The place before all changes. */
+/** The cursor before all changes. */
 export const START: SummaryPlace = { index: 0, key: '', goneUpTo: 0 };
 
 /** The summary of one service, as one datacenter sends it to another. */
@@ -33,7 +33,10 @@ export interface SummaryRequest {
   /** The cluster that `after` belongs to. */
   readonly clusterId: string;
   readonly after: SummaryPlace;
-  /** Prove by the secrets of the federation that a member asks; none: the rights of callers without a token decide. */
+  /**
+   * Proofs, made with the federation's secrets, that the caller is a member. Without any, the
+   * rights of anonymous callers apply.
+   */
   readonly seals: readonly Uint8Array[];
 }
 
@@ -42,7 +45,10 @@ export interface SummaryPage {
   /** The datacenter that the summary is about. */
   readonly datacenter: string;
   readonly clusterId: string;
-  /** The page begins with the first service. Services that are on no page any more are gone. */
+  /**
+   * Whether this page starts a full listing. Services that are missing in all pages of that listing
+   * are gone.
+   */
   readonly isFirst: boolean;
   /** No further page follows at present. */
   readonly isLast: boolean;

@@ -21,7 +21,7 @@ export interface ToldInstance {
   readonly hasWarning: boolean;
 }
 
-/** The facts about a service that its datacenter tells the others. */
+/** The facts about a service that its datacenter sends to the others. */
 export interface ServiceSummary {
   readonly service: string;
   /** Instances whose checks all pass. */
@@ -91,7 +91,9 @@ export function* summarise(
 
 const abroad = { isTranslated: true } as const;
 
-/** Keeps the WAN addresses, and leaves out all fields that are of use in the own datacenter only. */
+/**
+ * Keeps the WAN addresses, and leaves out all fields that are only useful inside this datacenter.
+ */
 function toldOf({ node, service }: ServiceHealth, status: CheckStatus): ToldInstance {
   return {
     node: {

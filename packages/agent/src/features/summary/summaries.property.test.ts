@@ -40,7 +40,9 @@ const step = fc.oneof(
     size: fc.integer({ min: 0, max: 40 }),
   }),
   fc.record({ type: fc.constant('restart' as const), server: fc.nat({ max: 1 }) }),
-  /** One answer. The question may go to any server, and the answer may be lost. */
+  /**
+   * One request and its response. The request may go to any server, and the response may be lost.
+   */
   fc.record({
     type: fc.constant('answer' as const),
     server: fc.nat({ max: 1 }),

@@ -1,7 +1,10 @@
 import { isSameBytes } from '../../store/structural-equality.js';
 import type { SummaryEntry, SummaryPage, SummaryPlace } from './messages.js';
 
-/** A page is decoded in one turn of the event loop. One entry may exceed this size. */
+/**
+ * The size limit of a page, which is decoded in one turn of the event loop. A single entry may
+ * exceed it.
+ */
 const PAGE_BYTES_MAX = 131_072;
 /** Each entry takes about this many bytes besides its name and its summary. */
 const ENTRY_BYTES = 16;
@@ -9,11 +12,11 @@ const ENTRY_BYTES = 16;
 const GONE_COUNT_MAX = 10_000;
 
 /**
- * The summary of this datacenter in the order of its changes. Every server of the datacenter has the
- * same places, since they follow from the log, so another datacenter may ask any server next.
+ * The summary of this datacenter in the order of its changes. Cursors are derived from the Raft log
+ * and are valid on every server, so another datacenter may send its next request to any server.
  */
 export class SummaryLog {
-  /** By service. A changed service goes to the end. */
+  /** The entries by service, in the order of their changes: a changed service moves to the end. */
   readonly #entries = new Map<string, SummaryEntry>();
   /** Services that disappeared up to this index are unknown here. */
   #floor: number;
@@ -28,7 +31,7 @@ export class SummaryLog {
   }
 
   /**
-   * Takes the present summary of a service. Entries must come in the order of their indexes, and
+   * Stores the current summary of a service. Entries must come in the order of their indexes, and
    * those of one index in the order of their keys.
    */
   put(entry: SummaryEntry): void {
@@ -45,9 +48,9 @@ export class SummaryLog {
   }
 
   /**
-   * The changes behind a place, as many as fit into a page.
+   * The changes after a cursor, as many as fit into a page.
    *
-   * @param index the log index up to which all changes were put.
+   * @param index the log index up to which all changes were stored.
    */
   pageAfter(
     place: SummaryPlace,

@@ -11,9 +11,9 @@ interface Unwell {
 }
 
 /**
- * Every service with the number of its instances by health. An instance is as healthy as the worst
- * check of it and of its node. Instances that are well are only counted, which takes the same time
- * however many there are.
+ * Every service with the number of its instances by health. An instance has the worst status among
+ * its own checks and those of its node. Healthy instances are not visited, only counted, which
+ * takes constant time.
  */
 export function countServices(
   state: State,
@@ -43,7 +43,7 @@ export function countServices(
 
 function unwellInstances(state: State): ReadonlyMap<string, Unwell> {
   const found = new Map<string, Unwell>();
-  // Critical checks come last, since they count more.
+  // Process critical checks last, so that they overwrite warnings.
   for (const status of ['warning', 'critical'] as const) {
     for (const { value } of treeOf(state, checkTable, 'status').entries(tableKey(status))) {
       const { node, serviceId, serviceName } = value;

@@ -30,7 +30,7 @@ export function farServers(
     .filter(({ datacenter }) => datacenter !== own)
     .flatMap(({ datacenter, servers }) =>
       servers
-        // A server with a name in its endpoint cannot be dialled.
+        // Skip servers that accept no incoming connections; their endpoints carry a name.
         .filter(({ endpoint }) => endpoint.name === undefined)
         .slice(0, SERVERS_PER_DATACENTER_MAX)
         .map(({ name, endpoint, useTls }) => ({
@@ -82,9 +82,10 @@ export class FarServers {
   }
 
   /**
-   * Gives the router the servers of other datacenters.
+   * Adds the remembered servers of other datacenters to the router, so that this client calls them
+   * directly.
    *
-   * @returns whether servers of this datacenter are known.
+   * @returns whether any server of `datacenter` is known.
    */
   open(datacenter: string): boolean {
     if (!this.#known.some((server) => server.datacenter === datacenter)) return false;
@@ -97,8 +98,8 @@ export class FarServers {
   }
 
   /**
-   * Asks a server of this datacenter for the list. If one answers, it also forwards calls again, so
-   * direct calls end.
+   * Refreshes the list from a server of this datacenter. A server that answers can also forward
+   * calls again, so the client stops calling other datacenters directly.
    */
   async #look(): Promise<void> {
     const known = (await this.#gateway?.serve(statusFarServers, {})) ?? [];

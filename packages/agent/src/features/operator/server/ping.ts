@@ -11,7 +11,7 @@ const PING_TIMEOUT_MS = 10_000;
 const PEERS_TIMEOUT_MS = 5000;
 
 /**
- * The longest time for an answer that contains the server's time. After a slower answer it is too
+ * The slowest response from which the clock skew is still estimated. With a slower one, it is too
  * uncertain when the server read its clock.
  */
 const CLOCK_ANSWER_MS_MAX = 2000;

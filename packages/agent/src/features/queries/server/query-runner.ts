@@ -22,7 +22,7 @@ export interface QueryRunnerOptions {
   readonly state: () => State;
   /** Whether another datacenter that asks may learn of a third one. */
   readonly mayLearn: (neighbour: string, datacenter: string) => boolean;
-  /** Leads callers back after their datacenter had no instance. */
+  /** Shifts traffic back to this datacenter in steps once its instances have recovered. */
   readonly returns: GradualReturn;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -91,8 +91,9 @@ export class QueryRunner {
   }
 
   /**
-   * Whether this caller is among those that this datacenter gets, if its instances just returned. `asked` holds all
-   * that decides about the instances: a query or a token that finds none must send nobody else away.
+   * Decides at random whether this request is served here; while recovered instances are being
+   * ramped up, only a share of the requests is. The ramp-up is tracked for each query and token
+   * (`asked`), so that a query or token that finds no instances does not divert other callers.
    */
   #isReady(asked: readonly [service: QueryService, token: string], isUsable: boolean): boolean {
     const { returns, rng, clock } = this.#options;

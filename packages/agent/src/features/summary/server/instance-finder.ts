@@ -113,7 +113,10 @@ export class InstanceFinder {
     return areas.includes(WAN_AREA_ID) ? 'wan' : 'area';
   }
 
-  /** Puts datacenters whose instances have just returned behind the others, for some callers. */
+  /**
+   * Moves datacenters whose instances have just recovered to the end of the list for a share of the
+   * requests, so that their traffic returns gradually.
+   */
   #inOrder(places: readonly Place[], lookup: GlobalLookup): readonly Place[] {
     const { server, keeper } = this.#options;
     for (const lost of keeper.known.lost(keyOf(lookup), server.context.clock.nowMs())) {
@@ -148,7 +151,10 @@ export class InstanceFinder {
     return this.#isDrawn(covered.datacenter, lookup, isUsable);
   }
 
-  /** Whether this caller is among those that a datacenter gets. */
+  /**
+   * Decides at random whether this request may go to a datacenter, which gets only a share of the
+   * requests while its recovered instances are ramped up.
+   */
   #isDrawn(datacenter: string, lookup: GlobalLookup, isUsable: boolean): boolean {
     const { returns, server } = this.#options;
     const { clock, rng } = server.context;

@@ -72,7 +72,7 @@ export class OwnSummary {
     const log = this.#log ?? new SummaryLog(appliedIndex);
     this.#log = log;
     const changed = isNew ? new Map<string, number>() : this.#changed;
-    // Changes from here on are for the next time.
+    // Collect changes from here on for the next update.
     this.#changed = new Map();
     const pace = paceOf(this.#clock);
     for (const { value } of isNew ? treeOf(state, serviceIndexTable).entries('') : []) {

@@ -12,7 +12,7 @@ const LOOK_INTERVAL_MS = 1000;
 /** A datacenter that is slower than this is asked again. */
 const ANSWER_MS_MAX = 2000;
 
-/** The words that a proof of membership is for. */
+/** The subject of the proof of membership that a request for a summary carries. */
 export const SUMMARY_SUBJECT = 'summary';
 
 /** Asks the other datacenters for their summaries, and keeps them in memory. */
@@ -52,7 +52,8 @@ export class SummaryKeeper {
 
   async #look(): Promise<void> {
     const { datacenter: own } = this.#server.context.config;
-    // A busy server may refuse the question. The list rarely changes, so the last one will do.
+    // A busy server may refuse the request. The list rarely changes, so the previous one is good
+    // enough.
     const listed = await this.#gateway?.serve(catalogDatacenters, {}).catch(() => undefined);
     if (listed !== undefined) this.#others = listed.filter((datacenter) => datacenter !== own);
     this.#step({ type: 'look', datacenters: this.#others });
@@ -83,7 +84,8 @@ export class SummaryKeeper {
     const request = { from, clusterId, after, seals };
     try {
       const page = await answerWithin(ANSWER_MS_MAX, clock, (signal) =>
-        // Show no token: the other datacenter may be a stranger in the WAN pool, who would keep it.
+        // Send no token: the other datacenter may be an untrusted member of the WAN pool, which
+        // could keep it.
         gateway().serve(statusSummary, request, { datacenter, signal }),
       );
       this.#step({ type: 'answered', datacenter, page });

@@ -30,7 +30,7 @@ interface Site {
 let clock: VirtualClock;
 let sites: Map<string, Site>;
 let refusals: unknown[];
-/** The name in which dc3 speaks. */
+/** The datacenter name that dc3 claims in its answers. */
 let mask: string;
 
 beforeEach(() => {

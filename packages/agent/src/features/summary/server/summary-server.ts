@@ -9,7 +9,10 @@ import { listServicesOf } from './list-services.js';
 import { OwnSummary } from './own-summary.js';
 import { SUMMARY_SUBJECT, SummaryKeeper } from './summary-keeper.js';
 
-/** Tells the other datacenters of the services here, and answers for services everywhere. */
+/**
+ * Serves this datacenter's summary to the others, and answers lookups of services in all
+ * datacenters.
+ */
 export function summaryServer(server: ServerParts): ServerHalf {
   const { context, holder, clusterId } = server;
   const { datacenter, acl, failoverReturnMs } = context.config;
@@ -33,7 +36,8 @@ export function summaryServer(server: ServerParts): ServerHalf {
       bind(statusSummary, tell),
       bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
       bind(summaryServices, (_, { neighbour }) =>
-        // Another datacenter asks each datacenter itself.
+        // List only local services if the caller is another datacenter: it asks each datacenter
+        // directly.
         listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known),
       ),
     ],
