@@ -115,8 +115,8 @@ class LastingAgent implements Agent {
   }
 
   /**
-   * The running agent as the renewal of certificates needs it. A renewal changes certificates, but
-   * no configuration file.
+   * Wraps the running agent for the code that renews certificates. A renewal changes certificates,
+   * but no configuration file.
    */
   #renewed(): CertifiedAgent {
     const running = (): Agent => this.#running;

@@ -26,7 +26,7 @@ export function plainView(
     if (isLeftOutEmpty && prefix === '' && isEmptyValue(value)) continue;
     view[shownName] = shown(type, value);
   }
-  // Frozen for the same reason as in `eachField`.
+  // Freeze the view, because V8 spreads a frozen object into a literal much faster.
   return Object.freeze(view);
 }
 
@@ -36,7 +36,10 @@ interface ShownField extends PlainField {
 
 const shownByPrefix = new Map<string, WeakMap<PlainTable, readonly ShownField[]>>();
 
-/** The fields with their names in a view. They are kept, since joining names takes long. */
+/**
+ * The fields of a table with their prefixed names in a view. The result is cached, because
+ * concatenating the names for every view is slow.
+ */
 function shownFields(table: PlainTable, prefix: string): readonly ShownField[] {
   const byTable = shownByPrefix.get(prefix) ?? new WeakMap<PlainTable, readonly ShownField[]>();
   shownByPrefix.set(prefix, byTable);
@@ -54,7 +57,7 @@ export function filledView(table: PlainTable, object: object): Readonly<Record<s
   for (const { name, json, type } of fieldsOf(table)) {
     if (!isEmptyValue(values[name])) view[json] = shown(type, values[name]);
   }
-  // Frozen for the same reason as in `eachField`.
+  // Freeze the view, because V8 spreads a frozen object into a literal much faster.
   return Object.freeze(view);
 }
 

@@ -124,8 +124,8 @@ export class AntiEntropy {
     // Wait until the end of this turn of the event loop, to send its changes together.
     this.#options.clock.defer(() => {
       this.#isKickPending = false;
-      // Start no run without work. An ending run may have sent these changes, too, and an empty run
-      // would end before `#running` is set.
+      // Start a run only if work is left: a run that was just ending may have sent these changes
+      // already, and an empty run would finish before `#running` is set.
       if (this.#wanted !== 'nothing') this.#running ??= this.#run();
     });
   }

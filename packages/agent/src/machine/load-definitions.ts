@@ -97,8 +97,9 @@ function configuredChecksOf({ services, checks }: ConfiguredRecords): readonly C
 }
 
 /**
- * The configured checks whose service is registered. The others wait until the API registers their
- * service. It may also have removed the service, which must not prevent the agent's start.
+ * The configured checks whose service is registered. The others wait until their service is
+ * registered over the API. A missing service is no error, because it may have been removed over the
+ * API, which must not prevent the agent's start.
  */
 function checksWithService(
   configured: ConfiguredRecords,

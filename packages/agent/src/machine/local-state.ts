@@ -203,13 +203,14 @@ export class LocalState implements LocalCatalog {
 
   /**
    * Applies the result of a comparison. `compared` is the copy of this state that was compared.
-   * Records that have changed since then keep their marks.
+   * Records that have changed since then stay flagged as out of sync.
    */
   applyComparison(comparison: Comparison, compared: LocalCatalog = this): void {
     this.#isNodeStale = comparison.isNodeStale || compared.node !== this.#node;
     if (!this.#isCompared) {
-      // Before the first comparison, all records are marked as changed. Keep only the marks of
-      // those that changed during the comparison. Its result adds the real differences.
+      // Before the first comparison, all records are flagged as out of sync. Keep the flag only on
+      // those that changed during the comparison. The comparison's result adds the real
+      // differences.
       deleteSame(this.#staleServices, this.#services, compared.services);
       deleteSame(this.#staleChecks, this.#checks, compared.checks);
       this.#isCompared = true;
@@ -219,8 +220,8 @@ export class LocalState implements LocalCatalog {
       if (record === undefined || record !== compared.services.get(id)) continue;
       this.#setService({ ...record, service: { ...record.service, tags } });
     }
-    // After later comparisons, keep all marks: the catalogue's answer may be older than this
-    // machine's last change.
+    // After later comparisons, clear no out-of-sync flags: the catalogue's answer may be older than
+    // this machine's last change.
     addKnown(this.#staleServices, comparison.services, this.#services);
     addKnown(this.#staleChecks, comparison.checks, this.#checks);
     addMissing(this.#goneServices, comparison.goneServices, this.#services);
@@ -228,8 +229,8 @@ export class LocalState implements LocalCatalog {
   }
 
   /**
-   * Removes the marks of the records in an operation, because the catalogue has accepted it, or
-   * refused it for good.
+   * Clears the out-of-sync flags of the records in an operation, because the catalogue has accepted
+   * it, or refused it for good.
    */
   settle(operation: SyncOperation): void {
     switch (operation.type) {
@@ -248,8 +249,8 @@ export class LocalState implements LocalCatalog {
   }
 
   /**
-   * Removes the marks of the records that were just registered in the catalogue. A record that was
-   * replaced during the call keeps its mark.
+   * Clears the out-of-sync flags of the records that were just registered in the catalogue. A
+   * record that was replaced during the call stays flagged.
    */
   #settleRegistration({ service, checks }: SyncOperation & { readonly type: 'register' }): void {
     if (service !== undefined && this.#services.get(service.service.id) === service) {

@@ -94,8 +94,8 @@ const service: z.ZodType<ServiceDefinition> = z.object({
 });
 
 /**
- * Fields of a service that the first release does not know, with their empty values. It refuses a
- * file with such fields, so leave them out while they are empty.
+ * Fields of a service that the first release does not know, with their empty values. That release
+ * refuses a file with such fields, so they are left out while they are empty.
  */
 const laterFields: Readonly<Partial<ServiceDefinition>> = Object.fromEntries(
   fieldsOf(serviceFields)

@@ -44,7 +44,7 @@ export interface RecordContext {
 }
 
 /**
- * Id of the check by which a node is in maintenance. It is critical, so clients get no services of
+ * Id of the check that puts a node into maintenance. It is critical, so clients get no services of
  * this node.
  */
 export const NODE_MAINTENANCE_CHECK_ID = '_node_maintenance';
@@ -53,7 +53,7 @@ export const UNREAD_CHECK_ID = '_unread_registrations';
 const SERVICE_MAINTENANCE_PREFIX = '_service_maintenance:';
 
 /**
- * Id of the check by which a service is in maintenance. It is critical, so clients do not get this
+ * Id of the check that puts a service into maintenance. It is critical, so clients do not get this
  * service.
  */
 export function serviceMaintenanceCheckId(serviceId: string): string {
@@ -88,7 +88,7 @@ export function checkRecordOf(
       type: checkTypeOf(registration),
       interval: durationText(registration.intervalMs),
       timeout: durationText(registration.timeoutMs),
-      // The definition has the same names for these fields.
+      // The registration names these fields as the probe does, so they can be copied.
       probe: { ...plainPart(probeFields, registration), header: registration.header ?? {} },
     }),
   };

@@ -136,7 +136,9 @@ function remoteOf(gateway: CatalogGateway): RemoteCatalog {
   return { node: dump?.node, services: dump?.services ?? [], checks: dump?.checks ?? [] };
 }
 
-/** The local catalogue with the tags that the catalogue may change. */
+/**
+ * The local catalogue after it has adopted the tags that were changed in the servers' catalogue.
+ */
 function adopted(local: LocalCatalog, gateway: CatalogGateway): LocalCatalog {
   const { adoptedTags } = compareCatalogs(local, remoteOf(gateway));
   const taken = new Map(local.services);

@@ -19,7 +19,10 @@ import { KeptRoots } from './kept-roots.js';
 const COMMON_NAME_LENGTH_MAX = 64;
 const DAY_MS = 86_400_000;
 const LOOK_INTERVAL_MS = 10_000;
-/** Pause after the servers have refused a new certificate: they would refuse the next one, too. */
+/**
+ * The pause before another request if the servers refuse a certificate that was just issued: they
+ * would refuse the next one, too.
+ */
 const REFUSAL_PAUSE_MS = 5000;
 const WAITING = 'this agent has no certificate yet';
 const NOBODY_TO_ASK = `${WAITING}: no server is known to ask`;

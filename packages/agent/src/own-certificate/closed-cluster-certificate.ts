@@ -57,8 +57,8 @@ export async function prepareCertificates(
  */
 export function renewCertificates(agent: CertifiedAgent, world: CertificateWorld): () => void {
   if (agent.config.security === undefined) return () => undefined;
-  // Only request a certificate with the configured addresses once: the servers may refuse an
-  // address.
+  // Renew only once because of missing configured addresses: the servers may refuse an address, and
+  // then no certificate would ever contain it.
   let isNameDue = !agent.config.isServer;
   // Do not log the first failure of a client, since it sends its request before it has joined the
   // cluster.

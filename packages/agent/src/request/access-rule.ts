@@ -99,7 +99,7 @@ export interface AccessRule<Request, Response> {
   show(response: Response, may: AclVerdict): Visible<Response>;
 }
 
-/** Callers without a token, or with one that exists, may ask and see everything. */
+/** Allows every caller to ask and see everything, unless it sends a token that does not exist. */
 const callerRule: AccessRule<unknown, never> = {
   authorise: () => undefined,
   show: (value) => ({ value, isTrimmed: false }),
@@ -156,8 +156,8 @@ export function listOf<Item>(
 }
 
 /**
- * The refusal for a caller whose rights are unknown. It also takes the place of lists: an empty
- * list would say that everything is gone.
+ * The refusal for a caller whose rights are unknown. List requests get it, too: an empty list would
+ * suggest that everything is gone.
  */
 export function unknownRights(cause: string): string {
   const refusal = 'Permission denied: no server says what the token may do';

@@ -1,6 +1,6 @@
 /**
- * Whether the servers take calls from this agent. They do not while it lacks a certificate that
- * they ask for. A call then waits for a moment, and fails with the cause.
+ * Tracks whether the servers accept calls from this agent. They do not while it lacks a certificate
+ * that they require. A call then waits briefly, and fails with the cause.
  */
 export class Admission {
   readonly #listeners = new Set<() => void>();
@@ -22,7 +22,7 @@ export class Admission {
   /**
    * Calls back when calls can be sent again, and when they no longer can.
    *
-   * @returns a function that ends it.
+   * @returns a function that removes the listener.
    */
   readonly onChanged = (listener: () => void): (() => void) => {
     this.#listeners.add(listener);

@@ -5,7 +5,7 @@ import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { REQUEST_METHOD } from './forwarder.js';
 
 /**
- * Asks one certain server a question that every server answers, even without a leader and to
+ * Sends one specific server a request that every server answers, even without a leader and to
  * callers without a token. Rejects if there is no answer, or one that cannot be read.
  */
 export async function askServer<Request, Response>(

@@ -4,7 +4,7 @@ import type { AclVerdict } from './access-rule.js';
 export interface Authorizer {
   /** Throws RequestError DENIED for a token that does not exist. */
   verdictOf(token: string): AclVerdict;
-  /** The token to show to another datacenter; empty for one that only counts here. */
+  /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
 }
 

@@ -71,7 +71,7 @@ interface Step {
 }
 
 /**
- * Finds the field that a selector names, and the way to it. If the way leads through lists, each
+ * Finds the field that a selector names, and the path to it. If the path leads through lists, each
  * item is searched.
  */
 function resolve(

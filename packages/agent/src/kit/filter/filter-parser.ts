@@ -1,6 +1,6 @@
 import { FilterSyntaxError, type FilterToken, lexFilter } from './filter-lexer.js';
 
-/** The way in which a field is compared. */
+/** The operator with which a field is compared. */
 export type FilterOperator = 'equal' | 'in' | 'matches' | 'empty';
 
 /** A parsed filter expression. */

@@ -3,7 +3,7 @@ import type { CheckStatus } from '../../features/catalog/model.js';
 import type { CheckRunner, Probe, ProbeResult, ReportResult } from './probe.js';
 
 /**
- * Minimum interval. It prevents that a typing error makes a check send requests without a pause.
+ * The minimum interval, so that a typing error cannot make a check send requests without a pause.
  */
 const INTERVAL_MS_MIN = 1000;
 
