@@ -4,6 +4,7 @@ import { kvApply, kvGet } from '../../src/features/kv/endpoints.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { CutKind, Link } from './relay-network.js';
 import { RelayOracle, type RelayPolicy } from './relay-oracle.js';
+import { drawTopology, type Topology } from './relay-topologies.js';
 import { RelayWorld, type SimulatedServer, type Tampering } from './relay-world.js';
 
 const DURATION_MS = 30_000;
@@ -25,19 +26,29 @@ export interface RelayRun {
   readonly callCount: number;
   /** Answered calls that went through another datacenter. */
   readonly relayedCount: number;
+  /** The longest read between two datacenters that had a permitted way all the time. */
+  readonly slowestReadMs: number;
+}
+
+export interface RelayRunOptions {
+  /** Default: 4 to 13 datacenters with random links and policies. */
+  readonly topology?: Topology;
+  readonly tampering?: Tampering;
+  /** Whether the event loops of servers stop for a moment. Default true. */
+  readonly hasHangs?: boolean;
 }
 
 /**
- * Calls between 4 to 13 datacenters while links are cut and servers hang. These promises must hold:
+ * Makes calls between datacenters while links are cut and servers hang. These promises must hold:
  *
  * 1. No call is answered if the policies allow no way.
- * 2. A call succeeds if a permitted way has been there for a moment and stays. A write may fail if a
- *    link has just failed, or fails under it.
+ * 2. Every call ends. It succeeds if a permitted way has been there for a moment and stays. A write
+ *    may fail if a link has just failed, or fails under it.
  * 3. A write that fails although a way stayed has an unknown outcome.
  * 4. No write is applied twice, and one that succeeded is applied once.
  */
-export async function runRelays(seed: number, tampering: Tampering = {}): Promise<RelayRun> {
-  return await new Run(seed, tampering).run();
+export async function runRelays(seed: number, options: RelayRunOptions = {}): Promise<RelayRun> {
+  return await new Run(seed, options).run();
 }
 
 class Run {
@@ -49,16 +60,20 @@ class Run {
   readonly #world: RelayWorld;
   readonly #history: RelayOracle[] = [];
   readonly #violations: string[] = [];
-  readonly #calls: Promise<void>[] = [];
+  readonly #hasHangs: boolean;
+  /** Descriptions of the calls that have not ended yet. */
+  readonly #openCalls = new Set<string>();
+  #slowestReadMs = 0;
   #callCount = 0;
   #relayedCount = 0;
 
-  constructor(seed: number, tampering: Tampering) {
+  constructor(seed: number, { topology, tampering = {}, hasHangs = true }: RelayRunOptions) {
     this.#rng = seededRng(seed);
-    const count = 4 + randomBelow(this.#rng, 10);
-    this.#names = Array.from({ length: count }, (_, at) => `d${at}`);
-    this.#links = drawLinks(this.#rng, this.#names);
-    this.#mayRelay = drawPolicy(this.#rng, this.#names);
+    const { names, links, mayRelay } = topology ?? drawTopology(this.#rng);
+    this.#names = names;
+    this.#links = links;
+    this.#mayRelay = mayRelay;
+    this.#hasHangs = hasHangs;
     this.#world = new RelayWorld({
       clock: this.#clock,
       seed,
@@ -73,7 +88,7 @@ class Run {
   async run(): Promise<RelayRun> {
     const at = (atMs: number, act: () => void): void => void this.#clock.schedule(atMs, act);
     for (let atMs = START_MS; atMs < DURATION_MS; atMs += CALL_INTERVAL_MS) {
-      at(atMs, () => void this.#calls.push(this.#call()));
+      at(atMs, () => void this.#call());
     }
     for (
       let atMs = START_MS + 2000;
@@ -81,16 +96,22 @@ class Run {
       atMs += randomBetween(this.#rng, 2000, 6000)
     ) {
       at(atMs, () => this.#changeLink());
-      at(atMs + 500, () => this.#hang());
+      if (this.#hasHangs) at(atMs + 500, () => this.#hang());
     }
-    while (this.#clock.nowMs() < DURATION_MS + END_MS && this.#clock.runNext()) {
-      await new Promise<void>((resolve) => void setImmediate(resolve));
-    }
+    await this.#world.runWhile(() => this.#clock.nowMs() < DURATION_MS);
+    await this.#world.runWhile(
+      () => this.#openCalls.size > 0 && this.#clock.nowMs() < DURATION_MS + END_MS,
+    );
+    for (const what of this.#openCalls) this.#violations.push(`2: ${what} never ended`);
     for (const [place, times] of this.#world.applied) {
       if (times > 1) this.#violations.push(`4: ${place} was applied ${times} times`);
     }
-    const [violations, callCount] = [this.#violations, this.#callCount];
-    return { violations, callCount, relayedCount: this.#relayedCount };
+    return {
+      violations: this.#violations,
+      callCount: this.#callCount,
+      relayedCount: this.#relayedCount,
+      slowestReadMs: this.#slowestReadMs,
+    };
   }
 
   /** Cuts a link that works, or heals one that is cut. */
@@ -135,8 +156,12 @@ class Run {
     const startedAtMs = this.#clock.nowMs();
     const what = `${isWrite ? 'write' : 'read'} ${key} ${caller.name}>${to} at ${startedAtMs} ms`;
     const journey = { from: caller.datacenter, to, sinceMs: startedAtMs - SETTLE_MS };
+    this.#openCalls.add(what);
     try {
       const route = await send(caller, to, isWrite ? key : undefined);
+      if (!isWrite && this.#hadWay(journey)) {
+        this.#slowestReadMs = Math.max(this.#slowestReadMs, this.#clock.nowMs() - startedAtMs);
+      }
       if (route.length > 1) this.#relayedCount += 1;
       const everyLink = new RelayOracle(this.#links, this.#mayRelay, 0);
       if (!everyLink.hasWay(journey.from, to)) this.#violations.push(`1: ${what} by ${route}`);
@@ -148,6 +173,8 @@ class Run {
       const isUnknown = error instanceof RequestError && error.code === 'UNKNOWN_OUTCOME';
       if (isWrite && isChanged && isUnknown) return;
       this.#violations.push(`${isWrite && isChanged ? 3 : 2}: ${what} failed: ${error}`);
+    } finally {
+      this.#openCalls.delete(what);
     }
   }
 
@@ -163,10 +190,10 @@ interface Journey {
 }
 
 /** Makes a call. @returns the datacenters that it went through. */
-async function send(
+export async function send(
   { path }: SimulatedServer,
   datacenter: string,
-  key: string | undefined,
+  key?: string,
 ): Promise<readonly string[]> {
   let route: readonly string[] = [];
   const onRoute = (found: readonly string[]): void => {
@@ -179,38 +206,4 @@ async function send(
     await path.write(kvApply, { type: 'kv-set', key, value, flags: 0n }, options);
   }
   return route;
-}
-
-/** A chain or another tree, which connects all datacenters, and some further links. */
-function drawLinks(rng: Rng, names: readonly string[]): readonly Link[] {
-  const links = new Map<string, Link>();
-  const add = (one: string, other: string): void => {
-    const ends = [one, other].sort() as [string, string];
-    if (one === other || links.has(ends.join())) return;
-    links.set(ends.join(), { ends, latencyMs: randomBetween(rng, 1, 60), cut: undefined });
-  };
-  const isChain = randomBelow(rng, 4) === 0;
-  for (const [at, name] of names.entries()) {
-    if (at > 0) add(name, names[isChain ? at - 1 : randomBelow(rng, at)] as string);
-  }
-  const moreCount = randomBelow(rng, isChain ? 2 : names.length);
-  for (let count = 0; count < moreCount; count += 1) {
-    const [one, other] = [0, 0].map(() => names[randomBelow(rng, names.length)] as string);
-    add(one as string, other as string);
-  }
-  return [...links.values()];
-}
-
-/** In some runs everything may pass, in others a part of all calls. */
-function drawPolicy(rng: Rng, names: readonly string[]): RelayPolicy {
-  const percent = [100, 100, 70, 40][randomBelow(rng, 4)] as number;
-  const forbidden = new Set<string>();
-  for (const relay of names) {
-    for (const neighbour of names) {
-      for (const target of names) {
-        if (randomBelow(rng, 100) >= percent) forbidden.add(`${relay} ${neighbour} ${target}`);
-      }
-    }
-  }
-  return (relay, neighbour, target) => !forbidden.has(`${relay} ${neighbour} ${target}`);
 }

@@ -79,6 +79,14 @@ export class RelayWorld {
     for (const { reach } of this.servers) reach.start();
   }
 
+  /** Advances the virtual time as long as the condition holds. */
+  async runWhile(condition: () => boolean): Promise<void> {
+    while (condition() && this.#options.clock.runNext()) {
+      // A callback of `nextTick` that is queued by a promise runs after all other promises.
+      await new Promise<void>((resolve) => queueMicrotask(() => process.nextTick(resolve)));
+    }
+  }
+
   #createServer(datacenter: string, nodeName: string): SimulatedServer {
     const { clock: base, seed, mayRelay, tampering = {} } = this.#options;
     const clock = base.view();

@@ -40,7 +40,7 @@ describe('the simulation finds a planted mistake', () => {
   ])(
     '%s',
     async (_name, promise, tampering, seed) => {
-      const { violations } = await runRelays(seed, tampering);
+      const { violations } = await runRelays(seed, { tampering });
       expect(violations.filter((text) => text.startsWith(promise))).not.toEqual([]);
     },
     60_000,
