@@ -5,8 +5,8 @@ import type { ReadAnswer, ReadOptions, RequestGateway } from './gateway.js';
 import { RequestError } from './request-error.js';
 
 /**
- * Largest number of answers that are kept. When it is reached, the answer that was not asked for
- * the longest is dropped.
+ * Maximum number of cached answers. When it is reached, the least recently requested answer is
+ * dropped.
  */
 const ANSWER_COUNT_MAX = 256;
 /** An answer that nobody asks for during this time is no longer kept up to date. */
@@ -71,8 +71,8 @@ export class CachedReads {
     try {
       const answer = await this.#gateway.read(endpoint, request, options);
       if (answer.rest === undefined) {
-        // Only take these two of the options. The others belong to the request that is being
-        // answered.
+        // Copy only these two options for the background refresh. The others belong to the request
+        // that is being answered.
         const { consistency = 'default', maxStaleMs = 0 } = options;
         this.#keep(key, answer, (entry) =>
           this.#gateway.read(endpoint, request, {
@@ -116,7 +116,8 @@ export class CachedReads {
     if (entry.answer.isTrimmed === true) options.onTrimmed?.();
     entry.usedAtMs = this.#clock.nowMs();
     if (this.#entries.delete(key)) this.#entries.set(key, entry);
-    // The key contains the name of the endpoint, whose answers all have this type.
+    // The cast is safe: the cache key contains the name of the endpoint, whose answers all have
+    // this type.
     return { answer: entry.answer as ReadAnswer<Response>, isHit: true, ageMs };
   }
 
@@ -146,7 +147,8 @@ export class CachedReads {
       try {
         answer = await next(entry);
       } catch (error) {
-        // A caller that has lost the right to see the answer must not get it as an old one, either.
+        // Drop the cached answer if access is denied: a caller that has lost its right must not get
+        // a stale copy either.
         if (isDenied(error) && !entry.abort.signal.aborted) return this.#drop(key);
         // Keep the answer for callers that prefer an old one to none.
         entry.endedAtMs = this.#clock.nowMs();

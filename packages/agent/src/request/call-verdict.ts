@@ -2,7 +2,7 @@ import { type AttemptVerdict, isRouterError } from '@konsul/federation-router';
 import { isRpcError, type RpcErrorCode } from '@konsul/rpc';
 import type { WayFailureType } from './way-failure.js';
 
-/** Failures of a call that neither the server nor the way to it caused. */
+/** Failures of a call that were caused by neither the server nor the network. */
 const BLAMELESS: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
   'CANCELLED',
   'CLOSED',
@@ -18,8 +18,8 @@ export function isCertificateRefused(error: unknown): boolean {
 }
 
 /**
- * The meaning of a failure for the call. A server that answers is healthy, even if it answers with
- * an error.
+ * Classifies a failed call: it was answered, did not run, or may have run. A server that answers is
+ * healthy, even if it answers with an error.
  */
 export function verdictOf(error: unknown): AttemptVerdict {
   if (!isRpcError(error)) return 'may-have-run';
@@ -32,7 +32,10 @@ export function hasNotRun(error: unknown): boolean {
   return isRouterError(error) || verdictOf(error) === 'not-run';
 }
 
-/** The kind of failure that an error of the router or of a call means for the way that the call took. */
+/**
+ * Converts an error of the router or of a call into the type of failure of the route that the call
+ * took.
+ */
 export function wayFailureTypeOf(error: unknown): WayFailureType {
   if (isRouterError(error)) return error.code === 'DATACENTER_UNREACHABLE' ? 'silent' : 'no-link';
   if (!isRpcError(error)) return 'lost';

@@ -39,7 +39,9 @@ export interface ReadEndpoint<Request, Response, Found = Response> {
 
 /** Facts about the server that commands may depend on. */
 export interface ServerFacts {
-  /** The server has a certificate, and authorities by which it judges others. */
+  /**
+   * Whether the server has a certificate, and certificate authorities by which it verifies others.
+   */
   readonly hasTls: boolean;
   /** The server refuses connections without TLS. */
   readonly isTlsRequired: boolean;

@@ -34,7 +34,8 @@ export class FarCallMetrics {
     if (error instanceof RequestError && error.code === 'NO_PATH_TO_DATACENTER') return;
     const ends = { source_dc: own, target_dc: datacenter };
     metrics.increment('cross_dc.queries_total', 1, { ...ends, service: this.#serviceOf(call) });
-    // A request that waits for a change says nothing about the way.
+    // Do not record the duration of a blocking query: it says nothing about the latency of the
+    // route.
     if (call.options.minIndex > 0) return;
     const seconds = (clock.nowMs() - startedAtMs) / 1000;
     metrics.sample('cross_dc.query_duration_seconds', seconds, ends);

@@ -12,7 +12,9 @@ import type { WayFailure } from './way-failure.js';
 
 /** How long a call waits for a datacenter that was reachable a moment ago. */
 const PATIENCE_MS = 4000;
-/** The first and the longest pause between two attempts. News of another way end it. */
+/**
+ * The first and the longest pause between two attempts. A change of routes ends the pause early.
+ */
 const PAUSE_MS = { min: 50, max: 500 };
 /** Most servers of a datacenter whose failures an error names. */
 const NAMED_SERVER_COUNT_MAX = 3;
@@ -26,24 +28,26 @@ export interface FarCallsOptions {
     datacenter: string,
     canTake?: (server: RouterServer) => boolean,
   ) => Promise<Answer>;
-  /** The advice that ends the text of an error if no way takes a call. */
+  /** Returns the advice that is appended to the error if no route can deliver a call. */
   readonly advise?: ((datacenter: string, error: unknown) => string) | undefined;
   readonly metrics?: FarCallMetrics | undefined;
   readonly clock: Clock;
 }
 
-/** A way that failed, with the error for the caller if there is no other way. */
+/** A route that failed, with the error for the caller if there is no other route. */
 interface FailedWay {
   readonly failure: WayFailure;
   readonly error: unknown;
 }
 
 /**
- * Sends calls to other datacenters: by an own link if there is one, and otherwise through relays.
+ * Sends calls to other datacenters: over a direct link if there is one, and otherwise through
+ * relays.
  *
- * A call that was not begun goes on by the next way. After a loss, when it may have run, only a read
- * does: a write ends with `UNKNOWN_OUTCOME`. If all ways are closed, but one was open a moment ago, the
- * call waits unsent. Only the first datacenter waits, so that the patience of relays does not add up.
+ * A call that has not run is retried on the next route. If the connection is lost and the call may
+ * have run, only a read is retried: a write ends with `UNKNOWN_OUTCOME`. If no route works, but one
+ * did a moment ago, the call waits unsent. Only the datacenter where the call began waits, so that
+ * the waiting times of relays do not add up.
  */
 export class FarCalls {
   readonly #options: FarCallsOptions;
@@ -55,7 +59,7 @@ export class FarCalls {
   /** Rejects with a RequestError. */
   async send(call: Call, datacenter: string): Promise<Answer> {
     const startedAtMs = this.#options.clock.nowMs();
-    // Requests that are only passed on count where they began.
+    // Do not count relayed requests: the datacenter where they began counts them.
     const metrics = passedBy(call).length === 0 ? this.#options.metrics : undefined;
     try {
       const answer = await this.#send(call, datacenter);
@@ -93,7 +97,7 @@ export class FarCalls {
     return noWay(call, found, isFirst ? advise?.(datacenter, found[0]?.error) : undefined);
   }
 
-  /** @returns the answer, or all ways that failed. Rejects if the call must not go on. */
+  /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
   async #byAnyWay(call: Call, datacenter: string): Promise<Answer | readonly FailedWay[]> {
     const { relays, toServers } = this.#options;
     const failed: FailedWay[] = [];
@@ -138,7 +142,7 @@ function passedBy({ options }: Call): readonly string[] {
   return options.route ?? [];
 }
 
-/** Whether a call may be sent by another way after this error. */
+/** Whether a call may be retried on another route after this error. */
 function mayGoOn(error: unknown, isRead: boolean): boolean {
   if (isRouterError(error)) return true;
   if (isRpcError(error) && error.remote !== undefined) {
@@ -146,13 +150,14 @@ function mayGoOn(error: unknown, isRead: boolean): boolean {
     const isUnsent = code === 'NO_PATH_TO_DATACENTER' || code === 'DATACENTER_UNREACHABLE';
     return error.mayHaveRun ? isRead && code === 'UNKNOWN_OUTCOME' : isUnsent;
   }
-  // An answer that cannot be read would come again, and after the deadline nobody waits any more.
+  // Do not retry these: an unreadable answer would be the same again, and after the deadline the
+  // caller no longer waits.
   if (!isRpcError(error) || error.code === 'DEADLINE_EXCEEDED') return false;
   const verdict = verdictOf(error);
   return verdict === 'not-run' || (verdict === 'may-have-run' && isRead);
 }
 
-/** The error for a call that no way takes. */
+/** The error for a call that no route can deliver. */
 function noWay(call: Call, failed: readonly FailedWay[], advice: string | undefined): RequestError {
   const ways = failed.map(({ failure }) => failure);
   const reasons = [...new Set(ways.map(({ reason }) => reason)), ...(advice ? [advice] : [])];
@@ -161,7 +166,8 @@ function noWay(call: Call, failed: readonly FailedWay[], advice: string | undefi
   if (lost !== undefined) {
     return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, ways });
   }
-  // The datacenter that asked this one to pass the call on would take `NO_PATH` for a refusal.
+  // A relay never answers `NO_PATH_TO_DATACENTER`: the datacenter that sent the call would read it
+  // as a refusal to relay.
   const isUnknown = ways[0]?.type === 'no-link' && passedBy(call).length === 0;
   const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
   return new RequestError(code, detail, { cause: failed.at(-1)?.error, ways });

@@ -7,9 +7,10 @@ export interface Rate {
 }
 
 /**
- * Takes one event from a limit that may change meanwhile. After a change, the bucket is full again.
+ * Makes a rate limiter whose rate may change at run time. After a change, its token bucket is full
+ * again.
  *
- * @returns false if none is left.
+ * @returns a function that takes one token, and returns false if none is left.
  */
 export function createLiveBucket(rateOf: () => Rate, clock: Clock): () => boolean {
   let rate: Rate = { perSecond: 0, burst: 0 };

@@ -46,8 +46,8 @@ export async function readLocally<Request, Found>(
   let { result, watch } = read();
   if (minIndex === 0) return result;
   const { restoredIndex = 0 } = role;
-  // The caller saw this index before a restore, and the restored state is older: waiting for more
-  // would be in vain.
+  // Answer at once if the caller saw its index before a restore and the restored state is older:
+  // the index that it waits for may never come.
   if (result.index < minIndex && minIndex <= restoredIndex) return result;
   const untilMs = world.clock.nowMs() + jitteredWaitMs(options.waitMs, world.rng);
   while (result.index <= minIndex) {
@@ -56,8 +56,8 @@ export async function readLocally<Request, Found>(
     onWake?.();
     const { index } = result;
     ({ result, watch } = read());
-    // After a restore, and where tombstones were forgotten, the index can go back. The caller would
-    // then wait in vain.
+    // The index can go back after a restore, and after tombstones were deleted. Answer in these
+    // cases, since the caller would otherwise wait for an index that may never come.
     const isRestored = (role.restoredIndex ?? 0) !== restoredIndex;
     if (!isFired || isRestored || result.index < index) break;
   }

@@ -35,10 +35,13 @@ export function isList(value: unknown): value is Iterable<unknown> {
   );
 }
 
-/** Looking at an item in the state takes as long as handling this many bytes of an answer. */
+/**
+ * The weight of an item that is examined and skipped: examining it takes as long as handling this
+ * many bytes of an answer.
+ */
 const PASSED_OVER_WEIGHT = 128;
 
-/** Cuts a list into parts that are light enough for one turn of the event loop. */
+/** Cuts a list into parts that are small enough for one turn of the event loop. */
 export class ListParts {
   readonly #items: Iterator<unknown>;
   readonly #weightMax: number;
@@ -115,7 +118,8 @@ export function foreignLongAnswer(
     messages: () => messages,
     async *values() {
       for await (const message of messages) {
-        // Several messages may have arrived at once.
+        // Decode each message in its own turn of the event loop, since several may have arrived at
+        // once.
         await turns.next();
         const value = codec.decode(message);
         if (isMalformed(value)) {

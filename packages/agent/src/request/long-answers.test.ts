@@ -174,7 +174,8 @@ describe('lists that are longer than a frame', () => {
     const client = createPath({ datacenter: 'dc2', servers: { dc2: far } });
     const { value } = await client.read(kvList, everything, { datacenter: 'dc1' });
     expect(keysOf(value)).toEqual(keys);
-    // The agents on the way ask once whether it is long, and then pass its parts on.
+    // The first request finds out that the answer is long, and the second fetches its parts. The
+    // forwarding agents do not repeat the first.
     expect(calls).toEqual([REQUEST_METHOD, LONG_REQUEST_METHOD]);
   });
 
@@ -184,7 +185,7 @@ describe('lists that are longer than a frame', () => {
     const client = createPath({ servers: { dc1: leader } });
     const { value, rest } = await client.read(kvList, everything, { inParts: true });
     expect(keysOf(value)).toEqual(keys.slice(0, 1));
-    // Long enough for the whole answer to arrive, if nothing held it back.
+    // Wait long enough for the whole answer to arrive if there were no backpressure.
     const before = turns.count;
     for (let turn = 0; turn < 2000; turn += 1) {
       await new Promise((resolve) => setImmediate(resolve));

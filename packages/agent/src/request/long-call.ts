@@ -12,8 +12,8 @@ import type { Turns } from './turns.js';
 export const LONG_REQUEST_METHOD = 'konsul.request-long';
 
 /**
- * The most bytes that another datacenter may send before they are read. With less, a distant one
- * would wait for us again and again.
+ * The flow-control window for answers from another datacenter. With a smaller one, a distant sender
+ * would stall again and again while it waits for acknowledgements.
  */
 const FAR_WINDOW_BYTES = 1_048_576;
 
@@ -30,8 +30,9 @@ export interface LongCall {
 }
 
 /**
- * Asks for an answer that is known to be long. The connection's window limits how much arrives
- * before it is read. A reader may take any time, and the keep-alive notices one that is gone.
+ * Requests an answer that is known to be long. The connection's flow-control window limits how much
+ * arrives before it is read. The reader has no time limit; the keep-alive detects a reader that is
+ * gone.
  */
 export async function askForParts(
   { endpoint, signal }: Call,

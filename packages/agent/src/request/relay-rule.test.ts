@@ -12,7 +12,8 @@ test('a call of a neighbour passes only if its area allows it for the target', (
   expect(judge('dc3', ['dc1'])).toBeUndefined();
   expect(judge('dc4', ['dc1'])).toBe('denied');
   expect(judge('dc1', ['dc3'])).toBe('denied');
-  // Only the nearest datacenter showed a certificate. All others are its claim.
+  // Only the nearest datacenter is authenticated by its certificate. The earlier ones in the route
+  // are only what it claims.
   expect(judge('dc3', ['dc1', 'tenant'])).toBe('denied');
   expect(judge('dc3', [])).toBeUndefined();
   expect(judge('hub', ['tenant'])).toBeUndefined();

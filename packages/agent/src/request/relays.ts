@@ -4,21 +4,27 @@ import type { WayFailure } from './way-failure.js';
 /** A datacenter that passes calls on to another one. */
 export interface Relay {
   readonly datacenter: string;
-  /** Whether a server of the relay has a way to the target. */
+  /** Whether a server of the relay has a route to the target. */
   readonly hasWay: (serverName: string) => boolean;
 }
 
-/** The knowledge of a server about ways that lead through other datacenters. */
+/** A server's knowledge of the routes that lead through other datacenters. */
 export interface Relays {
-  /** The relays to a datacenter, the cheapest first, without ways through those passed. */
+  /**
+   * The relays to a datacenter, the cheapest first. Routes through datacenters that the call has
+   * already passed are left out.
+   */
   relaysTo(datacenter: string, passed: readonly string[]): readonly Relay[];
-  /** Whether calls of a neighbour may pass here to a datacenter. */
+  /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   mayRelay(neighbour: string, datacenter: string): boolean;
-  /** Whether the datacenter was reachable a moment ago, so that a call may wait for a new way. */
+  /** Whether the datacenter was reachable a moment ago, so that a call may wait for a new route. */
   isExpected(datacenter: string): boolean;
   /** Why servers of a linked datacenter cannot be called. */
   failuresOf(datacenter: string): readonly Pick<WayFailure, 'server' | 'reason'>[];
-  /** Calls back when a datacenter is reached by another way than before. @returns a function that ends it. */
+  /**
+   * Calls back when the route to a datacenter changes.
+   * @returns a function that removes the listener.
+   */
   onChanged(listener: () => void): () => void;
   /** Counts a call of a neighbour that was passed on, or the reason why it was not. */
   noteCall(outcome: 'passed' | RelayRefusal): void;

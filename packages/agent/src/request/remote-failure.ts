@@ -46,7 +46,7 @@ export function fromRpcError(error: unknown): RequestError {
   return new RequestError(code, HOP_PREFIX + error.detail, { cause: error });
 }
 
-/** Sorts a failed call by the way in which it may be repeated. */
+/** Classifies a failed call by whether and how it may be retried. */
 export function forwardFailureOf(error: unknown): ForwardFailure {
   if (error instanceof RequestError) {
     if (error.code === 'DATACENTER_UNREACHABLE') return 'not-sent';

@@ -41,7 +41,7 @@ export class RequestError extends Error {
   override readonly name = 'RequestError';
   readonly code: RequestErrorCode;
   readonly detail: string;
-  /** For a request to another datacenter: why each way there failed. */
+  /** For a request to another datacenter: why each route to it failed. */
   readonly ways: readonly WayFailure[];
 
   constructor(

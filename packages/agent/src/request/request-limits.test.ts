@@ -23,7 +23,7 @@ function rig(settings: RequestRates) {
         admit(endpoint);
         admitted += 1;
       } catch {
-        // The caller counts refused requests by those that were admitted.
+        // Ignore the refusal: the test only counts the admitted requests.
       }
     }
     return admitted;

@@ -258,7 +258,8 @@ describe('on the leader', () => {
     await path.write(kvApply, put('k', 'v2'));
     for (let before = answerCount; answerCount < waiting.length; before = answerCount) {
       await new Promise((resolve) => setImmediate(resolve));
-      // Two turns may lie between two looks: the end of one and the whole next.
+      // Allow two batches: between two checks lie the end of one turn of the event loop and the
+      // whole next turn.
       expect(answerCount - before).toBeLessThanOrEqual(2 * CROWD_PER_TURN);
     }
     expect(new Set(await Promise.all(waiting))).toEqual(new Set([2]));

@@ -2,9 +2,9 @@ import type { Clock } from '@konsul/runtime';
 import { cancelled } from './local-read.js';
 
 /**
- * Remembers news, such as another leader, while a call is busy with an attempt, and wakes a call that
- * waits for the next attempt. It only listens from `listen` to `stop`, since most calls need no second
- * attempt.
+ * Remembers events that justify an early retry, such as a new leader, while a call is busy with an
+ * attempt, and wakes a call that waits for its next attempt. It only listens from `listen` to
+ * `stop`, since most calls need no second attempt.
  */
 export class RetryNews {
   readonly #onChanged: (listener: () => void) => () => void;
@@ -30,15 +30,15 @@ export class RetryNews {
     this.#wake = undefined;
   }
 
-  /** Forgets the news so far, because the caller is about to look for itself. */
+  /** Discards the events so far, because the caller is about to read the current state anyway. */
   forget(): void {
     this.#hasCome = false;
   }
 
   /**
-   * Waits, unless there are news already.
+   * Waits, unless an event has already occurred.
    *
-   * @returns whether news ended the wait. Rejects if the caller gives up.
+   * @returns whether an event ended the wait. Rejects if the caller gives up.
    */
   wait(durationMs: number, clock: Clock, signal: AbortSignal | undefined): Promise<boolean> {
     if (signal?.aborted === true) return Promise.reject(cancelled());

@@ -23,9 +23,9 @@ export interface Found {
 }
 
 /**
- * The answer with only those parts that the caller may see. Lists that are too heavy for this turn
- * of the event loop are sent in parts. The header that tells about missing items comes first, so
- * the whole list is searched for them before.
+ * The answer with only those parts that the caller may see. Lists that are too large for this turn
+ * of the event loop are sent in parts. The header that reports hidden items is sent first, so the
+ * whole list is searched for such items beforehand.
  */
 export async function showAnswer(
   call: Call,
@@ -65,9 +65,9 @@ export async function showAnswer(
 }
 
 /**
- * Whether the caller is told that a part lacks items. It must have shown a token, and its filter
- * must select such items. Without the second condition, filters would reveal what the caller may
- * not see.
+ * Makes the test of whether to tell the caller that items were hidden from a part. The caller must
+ * have sent a token, and its filter must match a hidden item. Without the second condition, filters
+ * would reveal what the caller may not see.
  */
 function toldOf(
   { endpoint, options }: Call,

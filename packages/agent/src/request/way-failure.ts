@@ -19,10 +19,10 @@ export type WayFailureType =
   | 'relay-without-way'
   | 'lost';
 
-/** Why one way to another datacenter does not work. */
+/** Why one route to another datacenter does not work. */
 export interface WayFailure {
   readonly type: WayFailureType;
-  /** The next datacenter on the way: the target itself, or a relay. */
+  /** The next datacenter on the route: the target itself, or a relay. */
   readonly datacenter: string;
   /** The server there, by its name in the gossip pool; absent: the failure concerns all servers. */
   readonly server?: string;

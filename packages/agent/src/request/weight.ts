@@ -1,7 +1,13 @@
-/** Largest weight of a part that is handled in one turn of the event loop. */
+/**
+ * The largest weight (approximate size in bytes) of a part that is handled in one turn of the event
+ * loop.
+ */
 export const PART_WEIGHT_MAX = 65_536;
 
-/** The cost of a value beyond its bytes: it is read, named and copied. */
+/**
+ * The fixed weight that is added for every value, since reading, naming and copying it takes time
+ * whatever its size.
+ */
 const VALUE_WEIGHT = 16;
 
 /**

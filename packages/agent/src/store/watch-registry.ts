@@ -169,8 +169,8 @@ export class WatchRegistry {
         failures.push(error);
       }
     }
-    // Throw the error of a callback only after all others have run, so that it neither hides nor
-    // keeps requests waiting.
+    // Throw a callback's error only after all other callbacks have run, so that the error is not
+    // lost and no request is left waiting.
     if (failures.length > 0) throw failures[0];
   }
 

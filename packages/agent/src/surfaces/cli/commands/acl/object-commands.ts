@@ -32,7 +32,7 @@ export function defined(fields: Fields): Fields {
 
 /** A command that makes one call and shows the object in the answer. */
 interface ShownCommand extends Omit<CliCommand, 'run'> {
-  /** Precedes the reason if the call fails. */
+  /** The text that is printed before the reason if the call fails. */
   readonly failure: string;
   readonly render: Render;
   /** The call that the flags ask for. @throws AgentError */
