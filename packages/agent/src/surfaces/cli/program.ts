@@ -38,9 +38,9 @@ export function runCli(argv: readonly string[], host: CliHost): Promise<number> 
 function explain(error: unknown, command: string): string | undefined {
   // Print the system's message for an unreadable file, since it contains the file's name.
   if (error instanceof Error && 'syscall' in error && 'path' in error) return `${error.message}\n`;
-  // The same for a port that is taken: the message contains the port.
+  // Print the system's message for a port that is in use, since it contains the port.
   if (error instanceof Error && 'syscall' in error && 'port' in error) return `${error.message}\n`;
-  // Errors of the libraries for applications begin with their code.
+  // Errors of the discovery and mesh libraries begin with their code in brackets. Remove it.
   if (error instanceof Error && /^(Discovery|Mesh)Error$/.test(error.name)) {
     return `${error.message.replace(/^\[\w+\] /, '')}\n`;
   }

@@ -93,7 +93,8 @@ describe('a plan names the members that would not reach the new primary', () => 
   const answers: Record<string, unknown> = {
     [`GET ${PATH}?dc=dc3`]: own,
     [`GET ${PATH}/check?dc=dc3&epoch=3&without=silent&action=promote`]: { Refusal: '' },
-    // dc1 is reached and reaches dc3; dc2 is reached, but its calls are not passed on; dc4 is lost.
+    // The new primary dc3 and dc1 reach each other. dc3 reaches dc2 through dc1, but dc2's calls
+    // are not relayed back. dc4 is lost.
     ...reachOf('dc3', ['dc1'], ['dc1', 'dc2']),
     ...reachOf('dc1', ['dc3'], ['dc2']),
     ...reachOf('dc2', ['dc1']),

@@ -6,7 +6,9 @@ import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
 import { JsonView } from '../json-view.js';
 
-/** An agent that runs answers earlier, whatever else is broken. */
+/**
+ * The timeout of the request. A running agent answers sooner than this, whatever else is broken.
+ */
 const TIMEOUT_MS = 8500;
 
 /** `explain`. */

@@ -4,7 +4,7 @@ import { attempt, refuseMore, view } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 
-/** Ids of the checks by which a node or service is in maintenance. */
+/** Ids of the checks that put a node or service into maintenance. */
 const NODE_CHECK = '_node_maintenance';
 const SERVICE_CHECK = '_service_maintenance:';
 

@@ -7,11 +7,11 @@ import { unionsOf } from './rival-federations.js';
  * reconciled.
  */
 export interface FederationView {
-  /** The member whose claim about the primary wins everywhere. */
+  /** The member whose claim about which datacenter is the primary wins over all other claims. */
   readonly leading: Member;
   /** Datacenters of the same federation that answer. */
   readonly members: readonly Member[];
-  /** Members that still follow another claim, which loses. */
+  /** Members that still follow a losing claim about which datacenter is the primary. */
   readonly dissenting: readonly Member[];
   /** Datacenters that answer and belong to another federation. */
   readonly foreign: readonly Member[];

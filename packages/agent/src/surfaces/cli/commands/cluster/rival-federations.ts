@@ -44,8 +44,9 @@ function federationsOf(all: readonly Member[]): readonly Federation[] {
 }
 
 /**
- * Compares how much two federations would lose. A datacenter that lost its data founds a federation
- * of one member, in the first epoch and with few items. That federation must give way.
+ * Compares how much two federations would lose by joining the other. A datacenter that lost its
+ * data founds a federation of one member, in the first epoch and with few items. That federation
+ * must be the one that joins.
  */
 function compareWeights(one: Member, other: Member): number {
   return (

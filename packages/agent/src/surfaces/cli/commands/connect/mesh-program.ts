@@ -21,7 +21,7 @@ export const meshFlags: readonly FlagSpec[] = valueFlags({
 
 /** A part of the program that takes connections. */
 export interface MeshPart {
-  /** Takes no new connections. Resolves when the open ones have ended. */
+  /** Stops accepting connections. Resolves when the open ones have ended. */
   readonly drain: () => Promise<void>;
   readonly stop: () => void;
 }
@@ -60,7 +60,7 @@ export async function runUntilSignal(
   const drainMs = drainTimeOf(flags);
   const serving = serveMetrics(flags.text('metrics'), metrics);
   const server = await serving.catch(async (error: unknown) => {
-    // The command fails: open ports would keep its process running.
+    // Stop the listeners before the command fails: open ports would keep the process running.
     part.stop();
     await leave();
     throw error;

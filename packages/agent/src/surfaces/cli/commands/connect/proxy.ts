@@ -107,7 +107,7 @@ async function runRegistered(
     context.say(describe(first));
     return await runUntilSignal(context, world, proxy);
   } finally {
-    // An open read would keep the process running.
+    // Stop following the registration: its open blocking query would keep the process running.
     registration.stop();
   }
 }

@@ -4,8 +4,9 @@ import { JsonView } from '../../json-view.js';
 const PATH = 'operator/reach';
 
 /**
- * Warns of members that would not reach a new primary, for example because the datacenter that passed
- * their calls on is gone. No lines: all of them reach it, or its release cannot tell.
+ * Warns of members that would not reach a new primary, for example because the datacenter that
+ * relayed their calls is gone. Returns no lines if all members reach it, or if its release does not
+ * report routes.
  */
 export async function warnOfCutOff(
   client: ApiClient,
@@ -15,7 +16,7 @@ export async function warnOfCutOff(
   if (reached === undefined) return [];
   const isCutOff = async (member: string): Promise<boolean> => {
     if (!reached.has(member)) return true;
-    // A relay may pass on calls in one direction only.
+    // Check the reverse direction, too: a relay may forward calls in one direction only.
     return (await reachedFrom(client, member))?.has(primary) === false;
   };
   const answers = await Promise.all(others.map(isCutOff));
@@ -27,7 +28,7 @@ export async function warnOfCutOff(
   ];
 }
 
-/** The datacenters that a datacenter reaches; undefined: it does not tell. */
+/** The datacenters that a datacenter reaches; undefined: it does not report them. */
 async function reachedFrom(client: ApiClient, dc: string): Promise<Set<string> | undefined> {
   try {
     const list = new JsonView(await client.json({ path: PATH, query: { dc } }));

@@ -94,7 +94,8 @@ export async function planOfPromotion(
     ];
   }
   const proof = standing.field('ProofAge').text();
-  // A primary that lost its data and founded another federation cannot hand over anything.
+  // Check that the old primary is still in this federation. If it lost its data and founded another
+  // one, it has nothing to hand over.
   const mark = standing.field('Federation').text();
   const isThere = await standingOf(client, primary).then(
     (other) => other.field('Federation').text() === mark,

@@ -20,7 +20,7 @@ export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags
 export async function standingOf(client: ApiClient, datacenter?: string): Promise<JsonView> {
   const standing = await lastKnownStandingOf(client, datacenter);
   if (standing.field('State').text() !== LEADERLESS) return standing;
-  // This request waits for a leader: an election may be running.
+  // Ask again with a consistent read, which waits for a leader: an election may be running.
   return await ask(client, datacenter, { consistent: true });
 }
 

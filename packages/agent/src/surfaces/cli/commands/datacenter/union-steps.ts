@@ -76,7 +76,8 @@ async function wordsOf(
     case 'switch':
       return planOfSwitch(step.at, step.name);
     case 'join':
-      // Without a primary, there is no data to compare with yet.
+      // If an earlier step of this plan creates the primary, it does not exist yet, so its data
+      // cannot be compared.
       return steps.some(({ type, at }) => ['found', 'promote'].includes(type) && at === step.name)
         ? [
             `${step.at} joins it; of its own items (${count}) those that ${step.name} does not have alike are set aside.`,

@@ -58,8 +58,8 @@ export class DemoCluster {
   }
 
   /**
-   * The agent on which the commands of a datacenter are typed: its first client agent of the default
-   * segment, or its first server.
+   * The agent that receives the demo's commands for a datacenter: its first client agent of the
+   * default segment, or its first server.
    */
   agentOf(datacenter: string): DemoNode {
     const agents = this.topology.nodes.filter((node) => node.datacenter === datacenter);

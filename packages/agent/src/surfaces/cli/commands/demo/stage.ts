@@ -54,7 +54,9 @@ export class DemoStage {
     this.#runCommandLine = runCommandLine;
   }
 
-  /** The agent itself, or the one on which the commands of a datacenter are typed. */
+  /**
+   * The given agent; for a datacenter's name, the agent that receives the demo's commands for it.
+   */
   nodeOf(agent: Agent): DemoNode {
     return typeof agent === 'string' ? this.cluster.agentOf(agent) : agent;
   }

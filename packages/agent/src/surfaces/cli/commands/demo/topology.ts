@@ -19,7 +19,7 @@ export interface DemoTopology {
   readonly segments: readonly string[];
 }
 
-/** Servers of a datacenter that survives the loss of one. */
+/** The number of servers in a datacenter: enough to survive the loss of one. */
 export const SERVER_COUNT = 3;
 
 /**

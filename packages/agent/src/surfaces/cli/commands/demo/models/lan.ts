@@ -6,7 +6,10 @@ import { type DemoNode, datacenter, SERVER_COUNT } from '../topology.js';
 
 const nodes = datacenter('dc1', SERVER_COUNT, { 'client-1': '', 'client-2': '' });
 const [one, two] = nodes.filter(({ isServer }) => !isServer) as [DemoNode, DemoNode];
-/** Gossip suspects a silent member for some seconds before it counts as failed. */
+/**
+ * The time limit for a killed member to be listed as failed. Gossip first suspects it for some
+ * seconds.
+ */
 const FAILED_WITHIN_MS = 30_000;
 const QUESTION = { name: 'web.service.consul', type: 'SRV' } as const;
 

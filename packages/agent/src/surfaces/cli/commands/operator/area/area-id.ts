@@ -43,7 +43,7 @@ export async function areaId({ client, flags }: CommandContext): Promise<string>
   );
 }
 
-/** Servers keep the names of datacenters in small letters, however they were typed. */
+/** Compares names of datacenters. Servers store them in lower case, however they were typed. */
 function isSameName(name: string, typed = ''): boolean {
   return name.toLowerCase() === typed.trim().toLowerCase();
 }

@@ -12,7 +12,8 @@ export const areaList: CliCommand = {
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
     const areas = (await view('Error listing areas', client, { path: 'operator/area' })).items();
-    // Without relays, the table is that of Consul.
+    // Show the column `RelayTo` only if an area has relays, so that the table is otherwise the same
+    // as Consul's.
     const hasRelays = areas.some((area) => area.field('RelayTo').items().length > 0);
     const rows = areas.map((area) => [
       area.field('ID').text(),

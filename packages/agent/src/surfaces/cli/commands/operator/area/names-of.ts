@@ -1,6 +1,6 @@
 /**
- * The datacenters that a flag names, with commas or spaces between them or one a flag. Undefined: the
- * flag was not given. An empty value names none.
+ * The datacenters that a flag names. The names may be separated by commas or spaces, or the flag
+ * may be repeated. Undefined: the flag was not given. An empty value names none.
  */
 export function namesOf(values: readonly string[]): readonly string[] | undefined {
   if (values.length === 0) return undefined;
