@@ -257,7 +257,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Status.Leader': open,
   'Status.Peers': open,
   'Status.Ping': open,
-  // A member of the federation proves that instead.
+  // These rights are not needed by a caller that proves that it is a member of the federation.
   'Status.Summary': refused('node:read', 'service:read')(),
   // Everybody may ask these two. `summary/endpoints.test.ts` checks what the answers show.
   'Summary.Instances': anybody,

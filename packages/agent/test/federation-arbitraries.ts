@@ -60,7 +60,10 @@ const write: fc.Arbitrary<Action<'write'>> = fc.record({
   operations: fc.array(operation, { maxLength: 2 }),
 });
 
-/** An answer with a line and its items. The version of each item belongs to a run of the line. */
+/**
+ * A replication answer: the history of the primary's runs (`line`), and items whose versions belong
+ * to one of these runs.
+ */
 const answer = fc
   .tuple(run, fc.uniqueArray(key, { maxLength: 3 }), value)
   .map(([top, keys, bytes]) => ({

@@ -24,8 +24,9 @@ const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const roles = ['server', 'client'] as const;
 const nameOf = (role: string): string => `konsul-${role}-security.json`;
 const pathOf = (role: string): string => join(cluster.directory, nameOf(role));
-// Certificates live for a minute instead of days, so that each is renewed during the test.
-// Every refused write counts here, so a busy machine must not elect another leader: heartbeats have more time.
+// Certificates live for a minute instead of days, so that each is renewed during the test. Raft's
+// timeouts are longer than usual, so that a busy machine does not cause an election: the test
+// counts every refused write.
 const shared = {
   certificate_ttl: '1m',
   acl: { tokens: { default: token } },

@@ -193,7 +193,7 @@ describe('three servers and a client', () => {
     }
     await second.put('/v1/kv/watched', 'two');
     const { text, headers } = await waiting;
-    // An unrelated write that woke the query would have made it answer with the old value.
+    // If the unrelated write had woken the query, it would have answered with the old value.
     expect(text).toBe('two');
     expect(Number(headers.get('x-consul-index'))).toBeGreaterThan(Number(index));
   });

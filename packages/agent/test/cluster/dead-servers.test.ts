@@ -11,7 +11,7 @@ interface RaftServer {
   readonly Voter: boolean;
 }
 
-/** Time for gossip to declare a server dead, and for autopilot to look twice. */
+/** Time for gossip to declare a server dead, and for autopilot to check the servers twice. */
 const REPLACED_WITHIN_MS = 90_000;
 const config = { autopilot: { server_stabilization_time: '2s' } };
 const cluster = await clusterOfThisFile();

@@ -47,8 +47,8 @@ test('the survivor of three servers continues alone after a command, and accepts
   await eventually(async () =>
     expect((await survivor.http('/v1/kv/before?raw&stale')).text).toBe('kept'),
   );
-  // Make the survivor the leader first. That is the harder case: a follower already notes when it last heard
-  // a leader.
+  // Make the survivor the leader first. That is the harder case, because a follower already records
+  // when it last heard from a leader, and a leader does not.
   const { NodeID } = (await survivor.get<{ Config: { NodeID: string } }>('/v1/agent/self')).Config;
   await eventually(async () => {
     if ((await leaderKnownBy(survivor)).startsWith(survivor.host)) return;

@@ -110,7 +110,8 @@ describe('with the data directories of a federation of release-0.1', () => {
     });
   const primary = serverOf('first-server', firstHost, 'dc1');
   const secondary = serverOf('second-server', secondHost, 'dc2');
-  // Requests to the client agent send no token, so they have the one that it has kept.
+  // Requests to the client agent send no token, so the agent uses the default token from its data
+  // directory.
   const client = cluster.agent({
     name: 'first-client',
     host: '127.0.8.23',

@@ -11,7 +11,10 @@ import { MeshService, MeshTraffic } from './mesh-service.js';
 const ROTATIONS = Number(process.env['ROTATIONS'] ?? 0);
 const FEDERATION = '/v1/operator/federation';
 const CONFIGURATION = '/v1/connect/ca/configuration';
-/** Certificates are renewed within half a minute after the root changes. The rest is for a busy machine. */
+/**
+ * The time limit for renewals. Certificates are renewed within half a minute after the root
+ * changes; the rest is a margin for a busy machine.
+ */
 const RENEWAL_MS = 120_000;
 
 // Lifetimes are minutes instead of days, so that certificates end and old roots are forgotten during the

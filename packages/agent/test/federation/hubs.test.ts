@@ -88,7 +88,8 @@ test.each([
     expect(await tenant.get('/v1/catalog/datacenters?dc=hub')).toEqual(['hub', 'tenant']);
     expect(await hub.get('/v1/catalog/datacenters')).toHaveLength(3);
 
-    // Its areas can allow it, each for the calls of the datacenter at its other end.
+    // The hub relays calls once its areas allow it. Each area's `RelayTo` applies to the calls from
+    // that area's peer datacenter.
     const areas = await hub.get<{ ID: string; PeerDatacenter: string }[]>('/v1/operator/area');
     for (const { ID, PeerDatacenter } of areas) {
       const RelayTo = [PeerDatacenter === 'dc3' ? 'tenant' : 'dc3'];
@@ -105,7 +106,7 @@ test.each([
     expect(written.headers.get('X-Konsul-Route')).toBe('hub dc3');
     expect(await dc3.get('/v1/kv/greeting?raw').catch(String)).toContain('hello');
 
-    // Global data and its primary go through the hub as well.
+    // Global data is replicated through the hub as well, and its primary is reached through it.
     const federation = '/v1/operator/federation';
     expect(await tenant.put(`${federation}/found`)).toMatchObject({ status: 200 });
     for (const agent of [hub, dc3]) {
@@ -123,7 +124,7 @@ test.each([
       expect(await tenant.get(federation)).toMatchObject({ Primary: 'dc3' }),
     );
 
-    // Without the hub, both are on their own, and say so.
+    // Without the hub, the two datacenters cannot reach each other, and report that.
     await hub.stop();
     await eventually(async () => {
       const reached = await dc3.get<{ Route: string[] }[]>('/v1/operator/reach');

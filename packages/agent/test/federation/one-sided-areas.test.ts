@@ -32,7 +32,10 @@ let hidden: readonly AgentProcess[];
 let intruderCount = 0;
 const walls: ReturnType<typeof createServer>[] = [];
 
-/** Makes an announced address that only works inside the site, as a private address does. */
+/**
+ * Listens on a server's announced address and accepts only connections from inside the site, to
+ * imitate a private address behind a NAT.
+ */
 async function buildWall({ host, announced }: (typeof SITE)[number]): Promise<void> {
   const wall = createServer((near) => {
     near.on('error', () => undefined);

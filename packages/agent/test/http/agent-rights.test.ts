@@ -7,7 +7,10 @@ import { RequestError } from '../../src/request/request-error.js';
 import type { AuditedRequest } from '../../src/telemetry/audit-line.js';
 import { HttpHarness, parse, until } from './http-harness.js';
 
-/** The token is itself the text of its rules. Callers without a token have no rights. */
+/**
+ * An authorizer for which a token is the text of its own rules. Callers without a token have no
+ * rights.
+ */
 const spelledOut: Authorizer = {
   verdictOf(token) {
     if (token === 'gone' || ended.has(token)) throw new RequestError('DENIED', 'ACL not found');

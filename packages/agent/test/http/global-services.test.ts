@@ -147,7 +147,7 @@ test('DNS answers a global name with WAN addresses of the family that is asked f
   expect(await ask('ipv4')).toMatchObject([{ address: '192.0.2.2', port: 80, rank: 1 }]);
   expect(await ask('ipv6')).toMatchObject([{ address: '2001:db8::2' }]);
   expect(await backend.datacenter('global')).toMatchObject({ type: 'found' });
-  // A datacenter that has the name keeps it.
+  // If a real datacenter is called `global`, the name means that datacenter, and not all of them.
   api.gateway.served.set(summaryInstances.name, () => {
     throw new RequestError('NOT_FOUND', 'a datacenter is called "global"');
   });

@@ -113,8 +113,8 @@ class CatalogBackend implements DnsBackend {
           { ...lookup, tag: undefined },
           ({ service }) =>
             service.tags.some((own) => own.toLowerCase().endsWith(`.${tag}`)) ||
-            // If a service has named ports, the name `port.web` exists, since the names of the
-            // ports end in it.
+            // If a service has named ports, the name `port.web` exists without records, because the
+            // DNS names of its ports end in it.
             (tag === 'port' && service.ports !== undefined),
         );
         if (longer.includes(true)) return BRANCH;
@@ -191,7 +191,8 @@ class CatalogBackend implements DnsBackend {
    * Finds instances in several datacenters. The servers of this datacenter know them all, so no
    * request leaves it.
    *
-   * @returns undefined if a datacenter has the name that stands for all.
+   * @returns undefined if a real datacenter is called `global`, so that this name does not mean all
+   * datacenters.
    */
   async #inSeveral(
     { service, tag, port, family, isConnect }: ServiceLookup,

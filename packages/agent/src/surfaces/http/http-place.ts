@@ -51,14 +51,15 @@ function listenWithRights(
   const userId = user === undefined ? undefined : userIdOf(user);
   const groupId = group === undefined ? undefined : groupIdOf(group);
   const isOwned = userId !== undefined || groupId !== undefined;
-  // The umask only matters during this call: Node creates the socket before `listen` returns.
+  // Change the umask only around this call: Node creates the socket file before `listen` returns.
   const before = isOwned || mode !== undefined ? process.umask(0o777) : process.umask();
   try {
     server.listen({ path, backlog: LISTEN_BACKLOG });
   } finally {
     process.umask(before);
   }
-  // Without a socket, the server tells the reason by an event.
+  // If listening failed, there is no socket file to change. The server reports the reason in an
+  // `error` event.
   if (!server.listening) return;
   try {
     if (isOwned) chownSync(path, userId ?? -1, groupId ?? -1);

@@ -20,7 +20,7 @@ const STALL_MS_MAX = 10_000;
 
 /**
  * After a failure, a new connection must work for this long before the receiver counts as reachable
- * again: UDP gives no earlier sign.
+ * again, because UDP never confirms that packets arrive.
  */
 const SETTLED_MS = 10_000;
 

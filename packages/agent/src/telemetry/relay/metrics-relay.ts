@@ -19,7 +19,10 @@ export interface Level {
 /** Formats measured values for one program and sends them there. */
 export interface Receiver {
   readonly format: LineFormat;
-  /** Whether the receiver knows the host. Gauges are then sent without the host's name. */
+  /**
+   * Whether the receiver adds the host's name by itself. Gauges are then sent without the host's
+   * name.
+   */
   readonly knowsHost: boolean;
   readonly sender: { add(line: string): void; close(): void };
 }
