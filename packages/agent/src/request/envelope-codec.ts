@@ -51,4 +51,5 @@ export const answerEnvelopeCodec: Codec<AnswerEnvelope> = messageCodec<AnswerEnv
   isPending: maybe(flag(7)),
   isTrimmed: maybe(flag(8)),
   route: maybe(texts(9)),
+  rolloutId: maybe(text(12)),
 });

@@ -38,6 +38,8 @@ export interface AnswerMetadata {
   readonly consistency: Consistency;
   /** The global data was written, but the answering datacenter does not hold it yet. */
   readonly isPending?: boolean;
+  /** The id of the rollout that a global write was turned into. */
+  readonly rolloutId?: string;
   /** Items that the caller may not see were left out, and the caller may be told. */
   readonly isTrimmed?: boolean;
   /** The other datacenters that the answer came through; the last one answered. Absent: none. */

@@ -19,6 +19,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /** Called if global data was written, but the datacenter that was asked does not hold it yet. */
   readonly onPending?: () => void;
+  /** Called if a global write was turned into a rollout, with the rollout's id. */
+  readonly onRollout?: (id: string) => void;
   /**
    * Called if the answer lacks items that the caller may not see. It is not called for callers
    * without a token.

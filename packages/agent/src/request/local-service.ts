@@ -10,7 +10,7 @@ import type { AnswerMetadata } from './envelope.js';
 import type { Consistency } from './gateway.js';
 import { readLocally, type WaitingWorld } from './local-read.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
-import type { ServerRole } from './server-role.js';
+import type { GlobalOutcome, ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
 
 const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
@@ -120,12 +120,13 @@ export class LocalService {
     if (!(command instanceof Uint8Array)) throw commandError(command.code, command.message);
     const { clock } = this.#world;
     const startedAtMs = clock.nowMs();
-    const { answer, isHeld } = await this.#commit(endpoint, call, command);
+    const { answer, isHeld, rolloutId } = await this.#commit(endpoint, call, command);
     this.#role.onWritten?.(endpoint.name, clock.nowMs() - startedAtMs);
     if (isFailure(answer)) throw commandError(answer.code, answer.message);
     const metadata = {
       ...this.#metadata(0, 'default'),
       ...(isHeld ? {} : { isPending: true }),
+      ...(rolloutId === undefined ? {} : { rolloutId }),
     };
     return await showAnswer(call, { value: answer, metadata }, { may, parts: this.#parts });
   }
@@ -134,7 +135,7 @@ export class LocalService {
     endpoint: WriteEndpoint<unknown, unknown>,
     { request, options }: Call,
     command: Uint8Array,
-  ): Promise<{ readonly answer: unknown; readonly isHeld: boolean }> {
+  ): Promise<Omit<GlobalOutcome, 'isDone'> & { readonly answer: unknown }> {
     const before = this.#role.state;
     const global = endpoint.global?.(request, before);
     if (isFailure(global)) return { answer: global, isHeld: true };
@@ -145,12 +146,12 @@ export class LocalService {
     if (written === undefined) {
       return { answer: endpoint.answer(await this.#role.propose(command)), isHeld: true };
     }
-    const { isDone, isHeld } = written;
+    const { isDone } = written;
     const answer =
       endpoint.answerGlobal === undefined
         ? endpoint.answer({ type: 'value', value: isDone })
         : endpoint.answerGlobal(request, { before, after: this.#role.state, isDone });
-    return { answer, isHeld };
+    return { ...written, answer };
   }
 
   async #serve(

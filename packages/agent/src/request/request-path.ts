@@ -107,6 +107,7 @@ export class RequestPath implements RequestGateway {
     const answer = await this.#route(call);
     tellRoute(answer, options);
     if (answer.metadata.isPending === true) options.onPending?.();
+    if (answer.metadata.rolloutId !== undefined) options.onRollout?.(answer.metadata.rolloutId);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;
   }

@@ -11,6 +11,8 @@ export interface GlobalOutcome {
   readonly isDone: boolean;
   /** Whether this datacenter holds the write, too; false: it will soon. */
   readonly isHeld: boolean;
+  /** The id of the rollout that the write was turned into; absent: it took effect at once. */
+  readonly rolloutId?: string;
 }
 
 /** The access that the request path has to a server's Raft group and state. */

@@ -12,7 +12,9 @@ type KnownKind =
   | 'caCert'
   | 'intention'
   | 'aclRole'
-  | 'preparedQuery';
+  | 'preparedQuery'
+  | 'rollout'
+  | 'rolloutPrefix';
 
 /** The numbers that stand for the known kinds in messages. */
 export const itemKinds: Readonly<Record<KnownKind, ItemKind>> = {
@@ -23,6 +25,8 @@ export const itemKinds: Readonly<Record<KnownKind, ItemKind>> = {
   intention: 4,
   aclRole: 5,
   preparedQuery: 6,
+  rollout: 7,
+  rolloutPrefix: 8,
 };
 
 /** A key with its newest version and value, or its deletion. */

@@ -13,11 +13,18 @@ import {
 } from './endpoints.js';
 import { federationRoutes } from './routes.js';
 import { federationServer } from './server/federation-server.js';
-import { knownWriteTable, roleTable, setAsideTable, unreadTable, versionTable } from './table.js';
+import {
+  knownWriteTable,
+  roleTable,
+  setAsideTable,
+  stagedTable,
+  unreadTable,
+  versionTable,
+} from './table.js';
 
 /** Data that is the same in every datacenter, and the choice of the datacenter that writes it. */
 export const federation: Feature = defineFeature({
-  tables: [roleTable, versionTable, setAsideTable, knownWriteTable, unreadTable],
+  tables: [roleTable, versionTable, setAsideTable, knownWriteTable, unreadTable, stagedTable],
   commands: [federationCommand, forgetSetAsideCommand, dateSetAsideCommand],
   endpoints: [
     federationAct,

@@ -17,6 +17,8 @@ import { type DigestedRecord, digestRecord, keptDigest } from './item-digests.js
 import {
   type ItemVersion,
   roleTable,
+  type StagedItem,
+  stagedTable,
   type UnreadItem,
   unreadTable,
   versionTable,
@@ -98,18 +100,35 @@ export class GlobalItems implements ItemReader {
   }
 
   #find(key: ByteString, version: ItemVersion | undefined): FoundRecord | undefined {
+    const staged = this.#reader.get(stagedTable, key);
+    if (staged !== undefined) return this.#behind(staged);
     const kind = this.#kinds.find(({ prefix }) => key.startsWith(prefix));
     const record = kind && this.#reader.get(kind.table, key);
     if (kind === undefined || record === undefined) return undefined;
     return new FoundRecord(version ?? this.#unversioned(key, kind.number, record), kind, record);
   }
 
+  /** The federation's value of a staged item; undefined: it has none that this release reads. */
+  #behind(staged: StagedItem): FoundRecord | undefined {
+    if (staged.isAbsent) return undefined;
+    const { key, kind, value } = staged;
+    const version = this.#reader.get(versionTable, key) ?? this.#unversioned(key, kind, staged);
+    return new FoundRecord(version, { encode: () => value }, staged);
+  }
+
   *#records(prefix: ByteString): Iterable<FoundRecord> {
+    const stagedKeys = new Set<ByteString>();
+    for (const { key, value } of this.#reader.entries(stagedTable, prefix)) {
+      stagedKeys.add(key);
+      const found = this.#behind(value);
+      if (found !== undefined) yield found;
+    }
     for (const kind of this.#kinds) {
       const isWithin = prefix.startsWith(kind.prefix);
       if (!isWithin && !kind.prefix.startsWith(prefix)) continue;
       const from = isWithin ? prefix : kind.prefix;
       for (const { key, value } of this.#reader.entries(kind.table, from)) {
+        if (stagedKeys.has(key)) continue;
         const version =
           this.#reader.get(versionTable, key) ?? this.#unversioned(key, kind.number, value);
         yield new FoundRecord(version, kind, value);
@@ -144,11 +163,15 @@ class FoundRecord implements ItemHead {
   readonly kind: number;
   readonly version: Version;
   readonly isDeleted = false;
-  readonly #owner: GlobalKind;
+  readonly #owner: Pick<GlobalKind, 'encode'>;
   readonly #record: unknown;
   #bytes: Uint8Array | undefined;
 
-  constructor({ key, kind, run, index }: ItemVersion, owner: GlobalKind, record: unknown) {
+  constructor(
+    { key, kind, run, index }: ItemVersion,
+    owner: Pick<GlobalKind, 'encode'>,
+    record: unknown,
+  ) {
     this.key = key;
     this.kind = kind;
     this.version = { run, index };

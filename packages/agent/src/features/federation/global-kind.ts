@@ -1,3 +1,4 @@
+import type { RoleAction, RoleState, WriteOperation } from '@konsul/replicator/core';
 import type { AclDemand } from '../../request/access-rule.js';
 import type { ByteString } from '../../store/byte-string.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
@@ -58,4 +59,27 @@ export interface GlobalKind<Value = unknown> {
    * as one deletion.
    */
   deletePrefix(transaction: StateTransaction, prefix: ByteString): void;
+  /**
+   * Why the items of this kind forbid a write, which may concern items of any kind; undefined: they
+   * do not. Called in the primary's log before anything is changed. The writer gets the text.
+   */
+  objectionToWrite?(
+    transaction: StateTransaction,
+    operations: readonly WriteOperation[],
+  ): string | undefined;
+  /** Called in every datacenter at the end of each log entry about the federation. */
+  afterChange?(transaction: StateTransaction, change: AppliedChange): void;
+}
+
+/** The changes that one log entry has made to the federation's data in a datacenter. */
+export interface AppliedChange {
+  readonly datacenter: string;
+  readonly kinds: readonly GlobalKind[];
+  readonly action: RoleAction;
+  /** The datacenter's role before the entry. */
+  readonly before: RoleState;
+  /** Keys of the items that were written, deleted or decoded one by one. */
+  readonly keys: readonly ByteString[];
+  /** Prefixes below which all items were deleted. */
+  readonly cleared: readonly ByteString[];
 }

@@ -9,6 +9,7 @@ import { changedItems, droppedItems } from './changed-items.js';
 import { GlobalItems, stateReader } from './global-items.js';
 import { globalKinds } from './kinds.js';
 import { kindOf } from './replace-items.js';
+import { withoutStaged } from './staged-items.js';
 import { isFederated, roleTable } from './table.js';
 
 /**
@@ -18,10 +19,11 @@ import { isFederated, roleTable } from './table.js';
  * stores the change.
  */
 export function globalWritesOf(
-  state: State,
+  shown: State,
   change: (transaction: StateTransaction) => unknown,
 ): readonly WriteOperation[] | CommandFailure | undefined {
-  if (!isFederated(state)) return undefined;
+  if (!isFederated(shown)) return undefined;
+  const state = withoutStaged(shown, globalKinds);
   const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER);
   const outcome = change(transaction);
   if (isFailure(outcome)) return outcome;

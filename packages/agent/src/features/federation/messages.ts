@@ -3,6 +3,7 @@ import {
   count,
   decimal,
   many,
+  maybe,
   maybeDecimal,
   messageCodec,
   nested,
@@ -179,6 +180,8 @@ export interface GlobalWriteResult {
   readonly refusal: string;
   readonly run: string;
   readonly index: number;
+  /** The id of the rollout that the write was turned into; absent: it took effect at once. */
+  readonly rolloutId?: string | undefined;
 }
 
 /** Codec of {@link GlobalWriteResult}. */
@@ -186,4 +189,5 @@ export const globalWriteResultCodec: Codec<GlobalWriteResult> = messageCodec({
   refusal: text(1),
   run: text(2),
   index: count(3),
+  rolloutId: maybe(text(4)),
 });

@@ -65,6 +65,8 @@ export function reduceFederation(
     isKnownWrite: (id) => transaction.table(knownWriteTable).get(id) !== undefined,
     namedMax: NAMED_MAX,
   });
+  const objection = objectionOf(transaction, kinds, { command, refusal: outcome.refusal });
+  if (objection !== undefined) return { ...refused('unfit'), objection };
   const setAsideCount = transaction.table(setAsideTable).count() + outcome.setAside.length;
   if (outcome.setAside.length > 0 && setAsideCount > setAsideMax) return refused('list-full');
   for (const prefix of outcome.cleared) clearBelow(transaction, kinds, prefix);
@@ -81,12 +83,33 @@ export function reduceFederation(
     transaction.table(versionTable).deletePrefix('');
     transaction.table(knownWriteTable).deletePrefix('');
   }
-  const { refusal, reply, version, setAside } = outcome;
+  const { refusal, reply, version, setAside, cleared } = outcome;
+  const keys = [...readKeys, ...outcome.changes.keys()];
+  const change = { datacenter, kinds, action: command.action, before, keys, cleared };
+  for (const kind of kinds) kind.afterChange?.(transaction, change);
   return { refusal, reply, version, setAside, atIndex: transaction.index };
 }
 
 function refused(refusal: RoleRefusal): FederationResult {
   return { refusal, reply: undefined, version: undefined, setAside: [], atIndex: 0 };
+}
+
+/**
+ * Why one of the kinds forbids a write. An objection takes the place of a conflict, because the
+ * writer would otherwise read again and repeat the write in vain. All other refusals come first: a
+ * repeated write, for example, was already applied.
+ */
+function objectionOf(
+  transaction: StateTransaction,
+  kinds: readonly GlobalKind[],
+  { command: { action }, refusal }: { command: RoleCommand; refusal: RoleRefusal | undefined },
+): string | undefined {
+  if (action.type !== 'write' || (refusal ?? 'conflict') !== 'conflict') return undefined;
+  for (const kind of kinds) {
+    const objection = kind.objectionToWrite?.(transaction, action.operations);
+    if (objection !== undefined) return objection;
+  }
+  return undefined;
 }
 
 function isWritable(kinds: readonly GlobalKind[], { action }: RoleCommand): boolean {

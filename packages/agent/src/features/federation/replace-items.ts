@@ -3,7 +3,7 @@ import type { ByteString } from '../../store/byte-string.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
 import type { GlobalKind } from './global-kind.js';
 import { noteRecord } from './item-digests.js';
-import { unreadTable, versionTable } from './table.js';
+import { stagedTable, unreadTable, versionTable } from './table.js';
 
 /** The known kinds of global data, and the log format up to which they are decoded. */
 export interface ItemRules {
@@ -52,6 +52,8 @@ export function replaceItem(
     kind !== undefined &&
     kind.format <= format &&
     kind.objectionTo(key, value) === undefined;
+  // A staged value only stands in for the version that is being replaced.
+  transaction.table(stagedTable).delete(key);
   if (isRead) {
     kind.put(transaction, key, value);
     const record = transaction.table(kind.table).get(key);
@@ -78,6 +80,7 @@ export function clearBelow(
     if (prefix.startsWith(kind.prefix)) kind.deletePrefix(transaction, prefix);
     else if (kind.prefix.startsWith(prefix)) kind.deletePrefix(transaction, kind.prefix);
   }
+  transaction.table(stagedTable).deletePrefix(prefix);
   transaction.table(unreadTable).deletePrefix(prefix);
   transaction.table(versionTable).deletePrefix(prefix);
 }

@@ -73,6 +73,38 @@ export const unreadTable: Table<UnreadItem> = defineTable({
 });
 
 /**
+ * The federation's value of an item, while the item's table shows the value of a rollout.
+ * Replication and digests read this row in place of the table's.
+ */
+export interface StagedItem {
+  readonly key: ByteString;
+  readonly kind: number;
+  /** The id of the rollout. */
+  readonly owner: string;
+  /** Whether the table had no row for the key. */
+  readonly isAbsent: boolean;
+  readonly value: Uint8Array;
+  readonly modifyIndex: number;
+}
+
+/** Staged items by their keys. */
+export const stagedTable: Table<StagedItem> = defineTable({
+  name: 'globalStaged',
+  number: 61,
+  isIndexed: false,
+  record: messageCodec({
+    key: text(1),
+    kind: count(2),
+    owner: text(3),
+    isAbsent: flag(4),
+    value: nested(5, ownBytesCodec),
+    modifyIndex: count(6),
+  }),
+  key: ({ key }) => key,
+  keys: {},
+});
+
+/**
  * A set-aside item: replication removed it from this datacenter, although no record shows that
  * anybody deleted it.
  */

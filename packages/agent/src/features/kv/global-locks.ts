@@ -65,10 +65,16 @@ export function publish(
 ): CommandFailure | undefined {
   const action = { type: 'write', claim: undefined, id: undefined, operations } as const;
   const command = { action, random: '', pool: [] };
-  const { refusal } = reduceFederation(transaction, globalKinds, { datacenter, command });
+  const { refusal, objection } = reduceFederation(transaction, globalKinds, {
+    datacenter,
+    command,
+  });
   if (refusal === undefined) return undefined;
   return (
     refuseElsewhere(transaction, datacenter) ??
-    commandFailure('INVALID', `global data cannot be written now (${refusal}); try again`)
+    commandFailure(
+      'INVALID',
+      objection ?? `global data cannot be written now (${refusal}); try again`,
+    )
   );
 }

@@ -47,6 +47,7 @@ export class ApiRequest {
   readonly signal: AbortSignal;
   readonly #parts: ApiRequestParts;
   #isPending = false;
+  #rolloutId: string | undefined;
   #isTrimmed = false;
   #freshness: Freshness | undefined;
   #route: readonly string[] = [];
@@ -171,13 +172,16 @@ export class ApiRequest {
     const onPending = (): void => {
       this.#isPending = true;
     };
+    const onRollout = (id: string): void => {
+      this.#rolloutId = id;
+    };
     const onTrimmed = (): void => {
       this.#isTrimmed = true;
     };
     const onRoute = (route: readonly string[]): void => {
       this.#route = route;
     };
-    return { datacenter, token, signal, onPending, onTrimmed, onRoute };
+    return { datacenter, token, signal, onPending, onRollout, onTrimmed, onRoute };
   }
 
   /** The same options for endpoints that other servers may answer if there is no leader. */
@@ -198,6 +202,7 @@ export class ApiRequest {
     return {
       ...(this.#freshness === undefined ? {} : freshnessHeaders(this.#freshness)),
       ...(this.#isPending ? { 'X-Konsul-Global-Write': 'pending' } : {}),
+      ...(this.#rolloutId === undefined ? {} : { 'X-Konsul-Rollout': this.#rolloutId }),
       ...(this.#route.length > 0 ? { 'X-Konsul-Route': this.#route.join(' ') } : {}),
       ...(this.#isTrimmed ? { 'X-Consul-Results-Filtered-By-ACLs': 'true' } : {}),
     };

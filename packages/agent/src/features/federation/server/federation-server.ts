@@ -31,7 +31,7 @@ export function federationServer(server: ServerParts): FederationHalf {
     federation,
     answers: [
       bind(federationCall, (call) => federation.handle(call)),
-      bind(federationWrite, (call) => federation.take(call)),
+      bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),
       bind(federationPreview, (datacenter, { neighbour }) => {
         // The preview contains keys of the other datacenter. With access control, the caller needs

@@ -1,17 +1,24 @@
 import { drawId, type Replicator } from '@konsul/replicator';
-import { createOccasionalLog, type OccasionalLog, type Pace, paceOf } from '@konsul/runtime';
+import {
+  type Cancel,
+  createOccasionalLog,
+  type OccasionalLog,
+  type Pace,
+  paceOf,
+} from '@konsul/runtime';
 import type { Consensus } from '../../../cluster/consensus.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import { TombstoneClock } from '../../../cluster/tombstone-clock.js';
 import { entryOf } from '../../../store/command-set.js';
+import { writtenFormat } from '../../../store/log-format.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateHolder } from '../../../store/state-holder.js';
 import { federationCommand } from '../commands.js';
 import type { GlobalKind } from '../global-kind.js';
 import { globalKinds } from '../kinds.js';
 import { NAMED_MAX } from '../reduce.js';
-import { objectionTo } from '../replace-items.js';
+import { kindOf, objectionTo } from '../replace-items.js';
 import {
   type ItemVersion,
   knownWriteTable,
@@ -42,20 +49,29 @@ export class FederationUpkeep {
   readonly #log: OccasionalLog;
   readonly #writeClock: TombstoneClock;
   readonly #repeaters: readonly Repeater[];
+  readonly #stopWatching: Cancel;
 
   constructor(options: FederationUpkeepOptions) {
     this.#options = options;
     const { context } = options;
     this.#log = createOccasionalLog(context);
     this.#writeClock = new TombstoneClock(writeIdTtlMs(context.config));
+    const reader = createRepeater({
+      ...context,
+      intervalMs: READ_INTERVAL_MS,
+      task: () => this.#readKept(),
+      onError: (error) =>
+        this.#log.warn('read', 'global items of a later release are not read yet', { error }),
+    });
+    // The first item of a new kind arrives as raw bytes. Decode it at once: a rollout waits for it.
+    this.#stopWatching = options.holder.onChanged((touched = []) => {
+      const keys = touched.find(({ table }) => table === unreadTable.name)?.keys ?? [];
+      if (keys.some((key) => isWaiting(options.holder.state, key))) {
+        context.clock.defer(() => reader.trigger());
+      }
+    });
     this.#repeaters = [
-      createRepeater({
-        ...context,
-        intervalMs: READ_INTERVAL_MS,
-        task: () => this.#readKept(),
-        onError: (error) =>
-          this.#log.warn('read', 'global items of a later release are not read yet', { error }),
-      }),
+      reader,
       createRepeater({
         ...context,
         intervalMs: this.#writeClock.granularityMs,
@@ -66,6 +82,7 @@ export class FederationUpkeep {
   }
 
   stop(): void {
+    this.#stopWatching();
     for (const repeater of this.#repeaters) repeater.stop();
   }
 
@@ -118,6 +135,12 @@ export class FederationUpkeep {
     );
     if (result.type === 'failure') throw new Error(result.message);
   }
+}
+
+/** Whether an item is kept as raw bytes because the log has not used the format of its kind yet. */
+function isWaiting(state: State, key: string): boolean {
+  const format = kindOf(globalKinds, key)?.format ?? 0;
+  return format > writtenFormat(state) && treeOf(state, unreadTable).get(key) !== undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import {
+  type CommitResult,
   createReplicator,
   holdsVersion,
   isPrimary,
@@ -30,6 +31,7 @@ import type {
 import { objectionTo } from '../replace-items.js';
 import { heldIndexOf } from '../table.js';
 import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
+import { coldStart } from './cold-start.js';
 import { ConfiguredPrimary } from './configured-primary.js';
 import { actionOf, leaderlessReport, type Reporter, reportOf } from './federation-report.js';
 import { FederationStore } from './federation-store.js';
@@ -39,16 +41,12 @@ import { GlobalWriter } from './global-writer.js';
 import { joinRefusal } from './join-refusal.js';
 import { refusalText } from './refusal-texts.js';
 import { WriteExchange } from './write-exchange.js';
+import type { WriteGate } from './write-gate.js';
 import { writeItemsBack } from './write-items-back.js';
 
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
 const ANSWER_BYTES_MAX = 262_144;
 const NAME_LENGTH_SHOWN = 64;
-/**
- * Time between two attempts to begin a run: a new series of version numbers for this datacenter's
- * global writes.
- */
-const RETRY_INTERVAL_MS = 1000;
 
 export interface FederationOptions {
   readonly context: PoolContext;
@@ -69,6 +67,7 @@ export class Federation {
   readonly #store: FederationStore;
   readonly #exchange: WriteExchange;
   readonly #writer: GlobalWriter;
+  readonly #gates: WriteGate[] = [];
   readonly #stopListening: Cancel;
   #gateway: RequestGateway | undefined;
   #replicator: Replicator | undefined;
@@ -102,10 +101,8 @@ export class Federation {
       store: this.#store,
       rng,
       isLeading: () => this.#replicator !== undefined,
-      propose: async (action) => {
-        await this.#runBegun;
-        return await this.#leading().propose(action);
-      },
+      propose: (action) => this.#proposeInRun(action),
+      gates: this.#gates,
       gateway: () => this.#reach(),
     });
     this.#writer = new GlobalWriter({
@@ -142,6 +139,11 @@ export class Federation {
     this.#gateway = gateway;
   }
 
+  /** Adds a gate that all global writes pass, after the gates that were added before. */
+  addGate(gate: WriteGate): void {
+    this.#gates.push(gate);
+  }
+
   /** With access control, only an operator may join a federation: its primary decides on tokens. */
   get #isJoinExplicit(): boolean {
     return this.#options.context.config.acl.isEnabled === true;
@@ -155,7 +157,7 @@ export class Federation {
   begin(): void {
     const { config, clock, rng, logger, metrics } = this.#options.context;
     this.end();
-    this.#replicator = createReplicator({
+    const replicator = createReplicator({
       datacenter: config.datacenter,
       store: this.#store,
       peers: {
@@ -170,28 +172,12 @@ export class Federation {
       logger,
       metrics,
     });
+    this.#replicator = replicator;
     this.#configured.begin();
     const mustBegin = !this.#hasFollowed && this.#store.state.record !== undefined;
-    this.#runBegun = mustBegin ? this.#coldStart(this.#replicator) : Promise.resolve();
-  }
-
-  /**
-   * Begins a new run: a new series of version numbers for global writes. Without it, a new write
-   * could get the same version as one that was lost with the disk.
-   */
-  async #coldStart(replicator: Replicator): Promise<void> {
-    const { clock, logger } = this.#options.context;
-    while (this.#replicator === replicator) {
-      try {
-        await replicator.propose({ type: 'cold-start' });
-        return;
-      } catch (error) {
-        logger.warn('a new run of global data could not begin; trying again', { error });
-        await new Promise<void>((resolve) => {
-          clock.schedule(clock.nowMs() + RETRY_INTERVAL_MS, resolve);
-        });
-      }
-    }
+    this.#runBegun = mustBegin
+      ? coldStart(replicator, this.#options.context, () => this.#replicator === replicator)
+      : Promise.resolve();
   }
 
   #renew(): void {
@@ -314,16 +300,35 @@ export class Federation {
   }
 
   /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
-  take(call: FederationWriteCall): Promise<GlobalWriteResult> {
-    return this.#exchange.take(call);
+  take(call: FederationWriteCall, token: string = ''): Promise<GlobalWriteResult> {
+    return this.#exchange.take(call, token);
   }
 
   /**
    * Sends a write to the primary and waits until this datacenter holds the written data. If the
    * primary is another datacenter, it checks the caller's rights by the token.
    */
-  write(operations: readonly WriteOperation[], token?: string): Promise<GlobalOutcome> {
-    return this.#writer.write(operations, token);
+  async write(operations: readonly WriteOperation[], token: string = ''): Promise<GlobalOutcome> {
+    for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
+    return await this.#writer.write(operations, token);
+  }
+
+  /**
+   * Writes a decision of the primary's leader. It passes no gate, and is never sent to another
+   * primary, which must decide by itself.
+   */
+  writeAsPrimary(operations: readonly WriteOperation[]): Promise<CommitResult> {
+    return this.#proposeInRun({ type: 'write', claim: undefined, id: undefined, operations });
+  }
+
+  async #proposeInRun(action: RoleAction): Promise<CommitResult> {
+    await this.#runBegun;
+    return await this.#leading().propose(action);
+  }
+
+  /** The time since this secondary last had all data of the primary; undefined: unknown. */
+  get lagMs(): number | undefined {
+    return this.#replicator?.status().lagMs;
   }
 
   async #whenHeld(version: Version, timeoutMs: number): Promise<boolean> {

@@ -91,10 +91,10 @@ export class GlobalWriter {
     }
   }
 
-  async #whenHeld({ isDone, version }: Done): Promise<GlobalOutcome> {
+  async #whenHeld({ isDone, version, rolloutId }: Done): Promise<GlobalOutcome> {
     const isHeld =
       version === undefined || (await this.#options.whenHeld(version, HELD_TIMEOUT_MS));
-    return { isDone, isHeld };
+    return { isDone, isHeld, ...(rolloutId === undefined ? {} : { rolloutId }) };
   }
 }
 
@@ -103,6 +103,7 @@ interface Done {
   /** Whether the conditions of the write were met. */
   readonly isDone: boolean;
   readonly version: Version | undefined;
+  readonly rolloutId?: string | undefined;
 }
 
 interface Failed {
@@ -124,9 +125,11 @@ const PASSING: ReadonlySet<string> = new Set<RoleRefusal>([
   'other-claim',
 ]);
 
-function judgeResult({ refusal, run, index }: GlobalWriteResult): Verdict {
+function judgeResult({ refusal, run, index, rolloutId }: GlobalWriteResult): Verdict {
   const version = run === '' ? undefined : { run, index };
-  if (refusal === '' || refusal === 'repeated') return { type: 'done', isDone: true, version };
+  if (refusal === '' || refusal === 'repeated') {
+    return { type: 'done', isDone: true, version, rolloutId };
+  }
   if (refusal === 'conflict') return { type: 'done', isDone: false, version: undefined };
   const isFinal = !PASSING.has(refusal);
   return { type: 'failed', error: refused(refusal), isFinal, isUncertain: false };

@@ -15,6 +15,7 @@ import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import type { FederationStore } from './federation-store.js';
 import type { GlobalWriteRequest } from './global-writer.js';
+import type { AdmittedWrite, WriteGate } from './write-gate.js';
 
 export interface WriteExchangeOptions {
   readonly datacenter: string;
@@ -25,6 +26,7 @@ export interface WriteExchangeOptions {
   readonly propose: Replicator['propose'];
   /** @throws RequestError `NOT_READY` while the agent starts. */
   readonly gateway: () => RequestGateway;
+  readonly gates: readonly WriteGate[];
 }
 
 /** Carries global writes between the datacenters of a federation and their primary. */
@@ -45,7 +47,7 @@ export class WriteExchange {
     const action: RoleAction = { type: 'write', claim, id, operations };
     const command = commandCodec.encode({ action, random: drawId(rng), pool: [] });
     const isHere = this.#options.isLeading() && primary === datacenter;
-    if (isHere) return await this.#accept(command);
+    if (isHere) return await this.#accept(command, token);
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
@@ -62,7 +64,10 @@ export class WriteExchange {
   }
 
   /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
-  async take({ from, command, seals }: FederationWriteCall): Promise<GlobalWriteResult> {
+  async take(
+    { from, command, seals }: FederationWriteCall,
+    token: string,
+  ): Promise<GlobalWriteResult> {
     const route = { kind: 'write', from, to: this.#options.datacenter } as const;
     const placeOfSeal = sealFinder({ content: command, seals }, route);
     const standing = standingOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
@@ -72,18 +77,35 @@ export class WriteExchange {
     }
     // One of the two datacenters has not heard of a removal yet, so the caller must try again.
     if (standing !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
-    return await this.#accept(command);
+    return await this.#accept(command, token);
   }
 
-  async #accept(bytes: Uint8Array): Promise<GlobalWriteResult> {
+  async #accept(bytes: Uint8Array, token: string): Promise<GlobalWriteResult> {
     const command = commandCodec.decode(bytes);
     if (isMalformed(command) || command.action.type !== 'write') {
       throw new RequestError('INVALID', 'not a global write');
     }
-    const { refusal = '', version } = await this.#options.propose(command.action);
-    const { id } = command.action;
+    const { action } = command;
+    const { id } = action;
+    let admitted: AdmittedWrite = { operations: action.operations };
+    for (const gate of this.#options.gates) {
+      const { operations } = admitted;
+      admitted = {
+        ...admitted,
+        ...gate.beforeAccept?.({ id: id ?? command.random, operations, token }),
+      };
+    }
+    const { operations, rolloutId } = admitted;
+    const {
+      refusal = '',
+      version,
+      objection,
+    } = await this.#options.propose({ ...action, operations });
+    // Send an error, not a refusal code: older releases repeat a write for seconds after a code
+    // that they do not know.
+    if (objection !== undefined) throw new RequestError('INVALID', objection);
     const known =
       refusal === 'repeated' && id !== undefined ? this.#options.store.versionOf(id) : version;
-    return { refusal, run: known?.run ?? '', index: known?.index ?? 0 };
+    return { refusal, run: known?.run ?? '', index: known?.index ?? 0, rolloutId };
   }
 }

@@ -1,0 +1,30 @@
+import type { WriteOperation } from '@konsul/replicator';
+
+/** A global write on its way to the primary's log. */
+export interface PassingWrite {
+  readonly operations: readonly WriteOperation[];
+  /** The caller's token; empty: the caller has none, or is a server. */
+  readonly token: string;
+}
+
+/** The operations that the primary writes for a request. */
+export interface AdmittedWrite {
+  readonly operations: readonly WriteOperation[];
+  /** The id of the rollout that the write was turned into; absent: it takes effect at once. */
+  readonly rolloutId?: string;
+}
+
+/**
+ * Lets another feature refuse or rewrite global writes. A method refuses a write by throwing a
+ * RequestError. Gates see the leader's state, without the entries that are not applied yet, so a
+ * rule that must always hold belongs in `GlobalKind.objectionToWrite`.
+ */
+export interface WriteGate {
+  /** Called on the leader of the writer's datacenter, once for each write. */
+  beforeSend?(write: PassingWrite): void;
+  /**
+   * Called on the primary's leader, also for writes from datacenters with older releases. A
+   * repeated write comes again with the same `id`. @returns undefined to leave the write as it is.
+   */
+  beforeAccept?(write: PassingWrite & { readonly id: string }): AdmittedWrite | undefined;
+}

@@ -1,0 +1,64 @@
+import type { ByteString } from '../../store/byte-string.js';
+import { type State, treeOf } from '../../store/state.js';
+import { StateTransaction } from '../../store/state-transaction.js';
+import type { GlobalKind } from './global-kind.js';
+import { kindOf } from './replace-items.js';
+import { type StagedItem, stagedTable } from './table.js';
+
+/** A value that this datacenter shows in place of the federation's. */
+export interface Staging {
+  readonly key: ByteString;
+  /** The value to show, which must be valid for its kind; undefined: the item appears deleted. */
+  readonly value: Uint8Array | undefined;
+  /** The id of the rollout that the value belongs to. */
+  readonly owner: string;
+}
+
+/**
+ * Writes a value into the ordinary table of its kind, and keeps the federation's value beside it.
+ * Readers and blocking queries then need no knowledge of rollouts, and replication sees no change.
+ */
+export function stageItem(
+  transaction: StateTransaction,
+  kinds: readonly GlobalKind[],
+  { key, value, owner }: Staging,
+): void {
+  const kind = kindOf(kinds, key);
+  const staged = transaction.table(stagedTable);
+  if (kind === undefined || staged.get(key) !== undefined) return;
+  const row = transaction.table(kind.table).get(key) as { modifyIndex?: number } | undefined;
+  staged.put({
+    key,
+    kind: kind.number,
+    owner,
+    isAbsent: row === undefined,
+    value: row === undefined ? new Uint8Array(0) : kind.encode(row),
+    modifyIndex: row?.modifyIndex ?? 0,
+  });
+  if (value === undefined) kind.delete(transaction, key);
+  else kind.put(transaction, key, value);
+}
+
+/** Shows the federation's value of a staged item again. */
+export function unstageItem(
+  transaction: StateTransaction,
+  kinds: readonly GlobalKind[],
+  { key, isAbsent, value }: StagedItem,
+): void {
+  const kind = kindOf(kinds, key);
+  if (isAbsent) kind?.delete(transaction, key);
+  else kind?.put(transaction, key, value);
+  transaction.table(stagedTable).delete(key);
+}
+
+/**
+ * The state with the federation's values in place of all staged ones. Writes for the primary are
+ * computed from it, so that a staged value never leaks into them.
+ */
+export function withoutStaged(state: State, kinds: readonly GlobalKind[]): State {
+  const staged = treeOf(state, stagedTable);
+  if (staged.size === 0) return state;
+  const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
+  for (const { value } of staged.entries()) unstageItem(transaction, kinds, value);
+  return transaction.commit().state;
+}
