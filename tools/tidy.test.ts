@@ -45,7 +45,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   config: [],
   certificates: [],
   outgoing: [],
-  telemetry: ['config'],
+  telemetry: ['config', 'request'],
   request: ['store', 'config'],
   kit: ['store', 'request', 'config'],
   features: [

@@ -3,6 +3,7 @@ import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '
 import type { Client } from './cluster/client.js';
 import { watchClocks } from './cluster/clock-watch.js';
 import { LAN_AREA_ID, type PoolContext } from './cluster/gossip/pools.js';
+import { reportLeadership } from './cluster/leader-metrics.js';
 import { Server, type ServerOptions } from './cluster/server.js';
 import type { DataDirectory } from './config/data-directory.js';
 import { agentTokenOf } from './config/own-tokens.js';
@@ -138,6 +139,7 @@ export function createRequestPath(
     turns,
     admit: takeOne,
     metrics: context.metrics,
+    tracer: context.tracer,
     admission,
     ...(member instanceof Server
       ? {
@@ -291,6 +293,7 @@ export function reportOwnHealth(
   if (!(member instanceof Server)) return [certificates];
   return [
     certificates,
+    reportLeadership(context, member.role),
     startBackups(context, { member, local, dataDirectory }),
     reportFederationHealth({
       ...context,

@@ -46,8 +46,7 @@ import { RequestError } from './request/request-error.js';
 import { Turns } from './request/turns.js';
 import { createDnsListeners, type DnsListeners } from './surfaces/dns/dns-listeners.js';
 import { createHttpListeners, type HttpListeners } from './surfaces/http/http-listeners.js';
-import { createMetricsSink } from './telemetry/create-metrics-sink.js';
-import type { MetricsSink } from './telemetry/metrics-sink.js';
+import { startTelemetry, type Telemetry } from './telemetry/start-telemetry.js';
 import type { Watches } from './watch/watches.js';
 
 /** The parts of an agent in the order in which they were started. */
@@ -88,7 +87,7 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     await dataDirectory?.release();
     throw error;
   });
-  const metrics = createMetricsSink(config, logger);
+  const telemetry = await startTelemetry(config, { nodeId, logger });
   const context: PoolContext = {
     config: live.view,
     nodeId,
@@ -96,10 +95,11 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     clock: systemClock,
     rng: createSystemRng(),
     logger,
-    metrics,
+    metrics: telemetry.metrics,
+    tracer: telemetry.tracer,
     turns: new Turns(),
   };
-  const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, metrics });
+  const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });
   try {
     await running.start(loadServerCredentials(config));
     return running;
@@ -116,7 +116,7 @@ interface AgentInsides extends RunOptions {
   readonly live: LiveConfig;
   readonly tokens: KeptTokens;
   readonly dataDirectory: DataDirectory | undefined;
-  readonly metrics: MetricsSink;
+  readonly telemetry: Telemetry;
 }
 
 class RunningAgent implements Agent {
@@ -288,7 +288,7 @@ class RunningAgent implements Agent {
         { name: 'gossip and Raft', stop: () => member?.stop() },
         { name: 'router', stop: () => router?.stop() },
         { name: 'connections', stop: () => connections?.close() },
-        { name: 'metrics', stop: () => this.#options.metrics.close() },
+        { name: 'metrics and traces', stop: () => this.#options.telemetry.stop() },
       ],
       this.#context,
     );
@@ -332,7 +332,7 @@ class RunningAgent implements Agent {
     parts: { readonly router: FederationRouter; readonly local: LocalServicesRuntime },
   ): AgentControl {
     const { config, logger } = this.#context;
-    const { metrics } = this.#options;
+    const { metrics } = this.#options.telemetry;
     const { router, local } = parts;
     const server = member instanceof Server ? member : undefined;
     return createAgentControl({

@@ -1,7 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import type { Findings } from './findings.js';
 import { readHostPattern } from './host-pattern.js';
-import { receiverEndpoint } from './receiver-endpoint.js';
+import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';
 import type { AgentSettings } from './settings.js';
 
 /** Largest number of segments that one server can bridge. */
@@ -156,6 +156,11 @@ function checkTelemetry({ telemetry }: AgentSettings, findings: Findings): void 
       const text = `must hold names begun by + or -, got ${JSON.stringify(filter)}`;
       findings.problem('telemetry', 'telemetry.prefix_filter', text);
     }
+  }
+  const { otlpEndpoint } = telemetry;
+  if (otlpEndpoint !== undefined && otlpTracesUrl(otlpEndpoint) === undefined) {
+    const text = 'has no effect, because it is no host, host:port, or URL with http or https';
+    findings.warning('telemetry', 'telemetry.otlp_endpoint', text);
   }
   const receivers = [
     ['statsd_address', telemetry.statsdAddress],

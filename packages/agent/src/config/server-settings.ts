@@ -166,6 +166,16 @@ export const telemetryFields = {
     { key: 'dogstatsd_addr' },
   ],
   dogstatsdTags: ['texts', 'Tags that are added to all these measurements, each as `name:value`.'],
+  otlpEndpoint: [
+    'text',
+    'An OpenTelemetry collector that takes traces by OTLP over HTTP, as a URL, `host` or `host:port` (4318).',
+  ],
+  otlpHeaders: ['textMap', 'Headers for the collector, such as its API key.'],
+  traceEvery: [
+    'count',
+    "Trace one in this many HTTP requests; 0: none. A caller's `traceparent` header overrides this.",
+    { default: 1 },
+  ],
 } as const;
 
 export interface TelemetrySettings extends SettingsOf<typeof telemetryFields> {

@@ -13,6 +13,7 @@ import type { Recovery } from '../features/operator/recovery.js';
 import { RequestError } from '../request/request-error.js';
 import type { LogBuffer } from '../telemetry/log-buffer.js';
 import type { CumulativeSummary, IntervalSummary, MetricsSink } from '../telemetry/metrics-sink.js';
+import { prometheusScrape } from '../telemetry/prometheus-scrape.js';
 import { VERSION } from '../version.js';
 import { AskedLeaves } from './asked-leaves.js';
 import { debugConfigOf } from './debug-config.js';
@@ -55,6 +56,10 @@ export function createAgentControl(options: AgentControlOptions): AgentControl {
     reload: options.reload,
     recovery: options.recovery,
     metrics: (): IntervalSummary => metrics.latest(),
+    scrape: (): string => {
+      const { datacenter, nodeName, isServer } = config;
+      return prometheusScrape(metrics, { datacenter, nodeName, isServer, version: VERSION });
+    },
     prometheus: (): CumulativeSummary | undefined =>
       config.telemetry.prometheusRetentionTimeMs > 0 ? metrics.cumulative() : undefined,
     logs,

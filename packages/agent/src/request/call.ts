@@ -84,8 +84,16 @@ export class Call {
 
   /** The same call with another token. */
   withToken(token: string): Call {
-    if (token === this.options.token) return this;
-    const call = new Call(this.endpoint, { ...this.options, token }, this);
+    return token === this.options.token ? this : this.#with({ token });
+  }
+
+  /** The same call as the child of another span; undefined changes nothing. */
+  withTraceparent(traceparent: string | undefined): Call {
+    return traceparent === undefined ? this : this.#with({ traceparent });
+  }
+
+  #with(options: Partial<CallOptions>): Call {
+    const call = new Call(this.endpoint, { ...this.options, ...options }, this);
     call.#request = this.#request;
     call.#body = this.#body;
     return call;

@@ -38,6 +38,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   takesLong: maybe(flag(9)),
   filter: maybe(text(10)),
   route: maybe(texts(11)),
+  traceparent: maybe(text(12)),
 });
 
 /** Codec of answers between agents. */

@@ -25,6 +25,8 @@ export interface RequestEnvelope {
   readonly filter?: string;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */
   readonly route?: readonly string[];
+  /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
+  readonly traceparent?: string;
 }
 
 /**

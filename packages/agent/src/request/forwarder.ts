@@ -21,6 +21,7 @@ import type { Relays } from './relays.js';
 import { forwardFailureOf, fromRpcError } from './remote-failure.js';
 import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
+import type { Tracer } from './tracer.js';
 import type { Turns } from './turns.js';
 import { longestWaitMs } from './wait-time.js';
 
@@ -62,6 +63,7 @@ export interface ForwarderOptions {
   readonly advise?: (datacenter: string, error: unknown) => string;
   /** Absent: requests to other datacenters are not counted. */
   readonly metrics?: Metrics;
+  readonly tracer?: Tracer | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
 }
@@ -274,17 +276,15 @@ export class Forwarder {
     }
   }
 
-  async #send(
+  #send(
     call: Call,
     server: NetworkEndpoint & {
       readonly datacenter: string;
       readonly useTls?: boolean | undefined;
     },
-    { signal = call.signal, onSent }: Partial<Attempt> = {},
+    attempt: Partial<Attempt> = {},
   ): Promise<Answer> {
-    const { pool, usesTls, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
-    const { minIndex, waitMs } = call.options;
-    const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
+    const { usesTls, tracer } = this.#options;
     const peer: Peer = {
       host: server.host,
       port: server.port,
@@ -292,6 +292,20 @@ export class Forwarder {
       datacenter: server.datacenter,
       useTls: server.useTls ?? usesTls,
     };
+    if (tracer === undefined) return this.#ask(call, peer, attempt);
+    const { datacenter, minIndex } = call.options;
+    const hop = { endpoint: call.endpoint.name, datacenter, peer, isBlocking: minIndex > 0 };
+    return tracer.hop(hop, (parent) => this.#ask(call.withTraceparent(parent), peer, attempt));
+  }
+
+  async #ask(
+    call: Call,
+    peer: Peer,
+    { signal = call.signal, onSent }: Partial<Attempt>,
+  ): Promise<Answer> {
+    const { pool, callTimeoutMs, holdTimeoutMs, turns } = this.#options;
+    const { minIndex, waitMs } = call.options;
+    const deadlineMs = minIndex > 0 ? longestWaitMs(waitMs) + holdTimeoutMs : callTimeoutMs();
     const request = requestEnvelopeCodec.encode(call.envelope());
     const long = { pool, peer, request, turns, attempt: signal };
     if (call.longAnswerUse === 'known-long') {

@@ -12,6 +12,7 @@ import { readLocally, type WaitingWorld } from './local-read.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
 import type { GlobalOutcome, ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
+import type { Tracer } from './tracer.js';
 
 const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   MALFORMED: 'INTERNAL',
@@ -30,19 +31,29 @@ export class LocalService {
   readonly #world: WaitingWorld;
   readonly #authorizer: Authorizer;
   readonly #parts: PartOptions;
+  readonly #tracer: Tracer | undefined;
 
   constructor(
     role: ServerRole,
     world: WaitingWorld,
-    options: { readonly authorizer: Authorizer; readonly parts: PartOptions },
+    options: {
+      readonly authorizer: Authorizer;
+      readonly parts: PartOptions;
+      readonly tracer?: Tracer | undefined;
+    },
   ) {
     this.#role = role;
     this.#world = world;
     this.#authorizer = options.authorizer;
     this.#parts = options.parts;
+    this.#tracer = options.tracer;
   }
 
-  async answer(call: Call): Promise<Answer> {
+  answer(call: Call): Promise<Answer> {
+    return this.#tracer?.answer(call.endpoint.name, () => this.#answer(call)) ?? this.#answer(call);
+  }
+
+  async #answer(call: Call): Promise<Answer> {
     const { endpoint, request } = call;
     const may = this.#judge(call);
     const objections = endpoint.rule.objections?.(request, this.#role.state, this.#over(call, may));

@@ -60,13 +60,13 @@ export class RequestPath implements RequestGateway {
 
   constructor(options: RequestPathOptions) {
     this.#options = options;
-    const { role, clock, rng, authorizer = openAuthorizer } = options;
+    const { role, clock, rng, authorizer = openAuthorizer, tracer } = options;
     const { turns = new Turns(), partWeightMax = PART_WEIGHT_MAX } = options;
     const parts = { turns, partWeightMax };
     this.#local =
       role === undefined
         ? undefined
-        : new LocalService(role, { clock, rng, crowd: new Crowd() }, { authorizer, parts });
+        : new LocalService(role, { clock, rng, crowd: new Crowd() }, { authorizer, parts, tracer });
     this.#forwarder = new Forwarder({ ...options, turns });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
   }
@@ -155,7 +155,8 @@ export class RequestPath implements RequestGateway {
     const { signal } = caller;
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');
     const call = Call.ofEnvelope(endpoint, envelope, { signal, longAnswerUse });
-    return { answer: await this.#route(call), use: call.longAnswerUse };
+    const traced = this.#options.tracer?.resume(envelope.traceparent, () => this.#route(call));
+    return { answer: await (traced ?? this.#route(call)), use: call.longAnswerUse };
   }
 
   /** @throws RequestError if the call is for another datacenter, and must not pass here. */

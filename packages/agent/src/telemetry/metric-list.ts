@@ -1,23 +1,5 @@
-/** The description of a metric. */
-export interface MetricDescription {
-  /** The name without the configured prefix. */
-  readonly name: string;
-  readonly kind: 'counter' | 'gauge' | 'sample';
-  /** The unit of the value; empty: it is a number of things, which `meaning` names. */
-  readonly unit: '' | 'bytes' | 'ms' | 's';
-  readonly labels: readonly string[];
-  readonly meaning: string;
-}
-
-type Row = readonly [name: string, meaning: string, ...labels: readonly string[]];
-
-function metrics(
-  kind: MetricDescription['kind'],
-  unit: MetricDescription['unit'],
-  rows: readonly Row[],
-): readonly MetricDescription[] {
-  return rows.map(([name, meaning, ...labels]) => ({ name, kind, unit, labels, meaning }));
-}
+import { type MetricDescription, metrics } from './metric-description.js';
+import { protocolMetrics } from './protocol-metrics.js';
 
 const requests: readonly MetricDescription[] = [
   ...metrics('sample', 'ms', [
@@ -30,6 +12,7 @@ const requests: readonly MetricDescription[] = [
     ['dns.queries', 'Questions.', 'transport'],
     ['dns.rejected', 'Questions refused, by the code of the answer.', 'reason'],
     ['http.connections_refused', 'Connections above the limit of one client.'],
+    ['http.errors', 'Responses with a status of 400 or above.', 'status'],
     ['http.readers_given_up', 'Answers whose reader took nothing for too long.'],
     ['http.requests_malformed', 'Requests that are no HTTP.', 'reason'],
     ['http.requests_refused', 'Requests above the number that may wait at a time.'],
@@ -88,6 +71,8 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['autopilot.failure_tolerance', 'Servers that may fail before writes stop.'],
     ['autopilot.healthy', '1 while all servers are healthy, else 0.'],
+    ['server.has_leader', '1 while this server leads or knows the leader, else 0.'],
+    ['server.isLeader', '1 while this server leads, else 0.'],
     ['session_ttl.active', 'Sessions with a TTL, as the leader counts them.'],
     ['runtime.num_goroutines', 'Sockets, timers and files in use.'],
   ]),
@@ -233,164 +218,11 @@ const serviceTraffic: readonly MetricDescription[] = [
   ]),
 ];
 
-const serverPort: readonly MetricDescription[] = [
-  ...metrics('gauge', '', [
-    ['rpc.pool.connections', 'Connections to other servers.'],
-    ['rpc.pool.return_ways', 'Idle connections of servers that cannot be dialled.'],
-    ['rpc.port.connections', 'Connections to the server port.'],
-    ['rpc.server.connections', 'Connections to the server port that carry requests.'],
-  ]),
-  ...metrics('sample', 'ms', [['rpc.pool.dial_ms', 'Time to open a connection.', 'protocol']]),
-  ...metrics('counter', '', [
-    ['rpc.pool.dial_failures', 'Connections that could not be opened.', 'protocol'],
-    ['rpc.pool.dials', 'Attempts to open a connection.', 'protocol'],
-    ['rpc.pool.reaped', 'Connections closed because nobody used them.'],
-    ['rpc.port.accept_errors', 'Connections that the system could not hand over.'],
-    ['rpc.port.accepted', 'Connections taken.', 'protocol'],
-    ['rpc.port.rejected', 'Connections refused.', 'reason'],
-    ['rpc.server.calls', 'Requests of other agents.'],
-    ['rpc.server.failed_calls', 'Requests of other agents that failed.'],
-    [
-      'rpc.server.unknown_method',
-      'Requests of other agents with a method that this release does not know.',
-    ],
-    ['rpc.session.closed', 'Connections that ended.', 'reason'],
-    ['rpc.session.rejected', 'Messages refused.', 'reason'],
-  ]),
-];
-
-const raft: readonly MetricDescription[] = [
-  ...metrics('gauge', '', [
-    ['raft.applied_index', 'Index up to which the log is applied.'],
-    ['raft.commit_index', 'Index up to which the log is on a majority of servers.'],
-    ['raft.last_index', 'Index of the last entry of the log.'],
-    ['raft.peers', 'Servers that vote.'],
-  ]),
-  ...metrics('gauge', 'bytes', [['raft.uncommitted_bytes', 'Entries that wait for a majority.']]),
-  ...metrics('gauge', 'ms', [['raft.leader.oldestLogAge', 'Age of the oldest entry of the log.']]),
-  ...metrics('sample', '', [['raft.commitNumLogs', 'Entries applied together.']]),
-  ...metrics('sample', 'ms', [
-    ['raft.commitTime', 'Time from a write until it is committed.'],
-    ['raft.fsm.apply', 'Time to apply entries.'],
-    ['raft.fsm.restore', 'Time to load a snapshot.'],
-    ['raft.leader.dispatchLog', 'Time in which the leader writes entries to its disk.'],
-    ['raft.leader.lastContact', 'Time since a follower was heard.', 'peer_id'],
-    ['raft.rpc.appendEntries.storeLogs', 'Time in which a follower writes entries to its disk.'],
-    ['raft.snapshot.persist', 'Time to write a snapshot.'],
-  ]),
-  ...metrics('counter', '', [
-    ['raft.apply', 'Entries appended by the leader.'],
-    ['raft.barrier', 'Waits until all earlier entries are applied.'],
-    ['raft.replication.appendEntries.logs', 'Entries sent.', 'peer_id'],
-    ['raft.replication.appendEntries.rpc', 'Messages with entries sent.', 'peer_id'],
-    ['raft.replication.heartbeat', 'Heartbeats sent.', 'peer_id'],
-    ['raft.replication.installSnapshot', 'Snapshots offered.', 'peer_id'],
-    ['raft.rpc.appendEntries', 'Messages with entries received.'],
-    ['raft.rpc.heartbeat', 'Heartbeats received.'],
-    ['raft.rpc.installSnapshot', 'Offers of a snapshot received.'],
-    ['raft.rpc.rejected', 'Messages refused.', 'reason'],
-    ['raft.rpc.requestPreVote', 'Questions whether an election would be won.'],
-    ['raft.rpc.requestVote', 'Requests for a vote.'],
-    ['raft.state.candidate', 'Times that this server became a candidate.'],
-    ['raft.state.follower', 'Times that it became a follower.'],
-    ['raft.state.leader', 'Times that it became the leader.'],
-    ['raft.transition.heartbeat_timeout', 'Elections because the leader was silent.'],
-    ['raft.transition.leader_lease_timeout', 'Times that it gave up leading without a majority.'],
-    ['raft.transport.dropped', 'Messages given up because a server is away or too slow.'],
-    ['raft.transport.rejected', 'Connections closed because of invalid data.', 'reason'],
-    ['raft.transport.unanswered', 'Connections closed because nothing came back.'],
-    ['raft.verify_leader', 'Questions to a majority whether this server still leads.'],
-    ['raft.wal.frames', 'Writes to the log on disk.'],
-  ]),
-  ...metrics('counter', 'bytes', [['raft.wal.bytes', 'Written to the log on disk.']]),
-];
-
-const serf: readonly MetricDescription[] = [
-  ...metrics('counter', '', [
-    ['serf.coordinate.rejected', 'Network coordinates that could not be believed.'],
-    ['serf.coordinate.zero-rtt', 'Round trips too short to measure.'],
-    ['serf.events', 'User events received.'],
-    ['serf.member.conflict', 'Times that two machines had one name.', 'pool'],
-    ['serf.member.failed', 'Members that failed.'],
-    ['serf.member.flap', 'Members that came back soon after they had failed.'],
-    ['serf.member.join', 'Members that joined.'],
-    ['serf.member.left', 'Members that left.'],
-    ['serf.member.update', 'Members whose tags or address changed.'],
-    ['serf.queries', 'Queries received.'],
-    ['serf.query_acks', 'Acknowledgements of own queries.'],
-    ['serf.query_duplicate_acks', 'Acknowledgements of own queries that came again.'],
-    ['serf.query_duplicate_responses', 'Answers to own queries that came again.'],
-    ['serf.query_relay_too_large', 'Answers too long to be relayed.'],
-    ['serf.query_responses', 'Answers to own queries.'],
-    ['serf.reject', 'Messages refused.', 'reason'],
-    ['serf.snapshot.errors', 'Failures to write the file of known members.'],
-  ]),
-  ...metrics('sample', '', [
-    ['serf.queue.Event', 'User events that wait to be gossiped.'],
-    ['serf.queue.Intent', 'Joins and leaves that wait to be gossiped.'],
-    ['serf.queue.Query', 'Queries that wait to be gossiped.'],
-  ]),
-  ...metrics('sample', 'ms', [['serf.coordinate.adjustment-ms', 'Change of the own coordinate.']]),
-  ...metrics('sample', 'bytes', [
-    ['serf.msgs.received', 'Length of a message received.'],
-    ['serf.msgs.sent', 'Length of a message sent.'],
-  ]),
-];
-
-const memberlist: readonly MetricDescription[] = [
-  ...metrics('gauge', '', [
-    ['memberlist.health.score', '0 while this agent keeps up; higher is worse.'],
-    ['memberlist.node.instances', 'Members by state.', 'node_state'],
-  ]),
-  ...metrics('counter', '', [
-    ['memberlist.broadcast.too_long', 'News given up because no packet holds it.'],
-    ['memberlist.degraded.probe', 'Probes made with more patience, because this agent is slow.'],
-    ['memberlist.degraded.timeout', 'Members taken for dead with few others that agreed.'],
-    ['memberlist.msg.alive', 'News that a member lives.'],
-    ['memberlist.msg.dead', 'News that a member is dead.'],
-    ['memberlist.msg.suspect', 'News that a member may be dead.'],
-    ['memberlist.probe.again', 'Silent members that were asked once more.'],
-    ['memberlist.probe.stream_only', 'Members that answered by TCP, not by UDP.'],
-    ['memberlist.reject', 'Messages refused.', 'reason'],
-    ['memberlist.tcp.accept', 'Connections taken.'],
-    ['memberlist.tcp.accept_errors', 'Connections that the system could not hand over.'],
-    ['memberlist.tcp.connect', 'Connections opened.'],
-    ['memberlist.tcp.refused', 'Connections above the limit.'],
-    ['memberlist.udp.blocked', 'Times that the network took no more packets.'],
-    ['memberlist.udp.dropped', 'Packets above what is read at a time.'],
-    ['memberlist.udp.receive_errors', 'Failures to receive.'],
-    ['memberlist.udp.send_dropped', 'Packets given up because too many waited.'],
-    ['memberlist.udp.send_errors', 'Packets that could not be sent.'],
-    ['memberlist.udp.writable', 'Times that the network took packets again.'],
-  ]),
-  ...metrics('counter', 'bytes', [
-    ['memberlist.tcp.sent', 'Sent by TCP.'],
-    ['memberlist.udp.received', 'Received by UDP.'],
-    ['memberlist.udp.sent', 'Sent by UDP.'],
-  ]),
-  ...metrics('sample', '', [['memberlist.queue.broadcasts', 'News that waits to be gossiped.']]),
-  ...metrics('sample', 'ms', [
-    ['memberlist.probeNode', 'Round trip of a probe.'],
-    ['memberlist.pushPullNode', 'Time to exchange all members with another.'],
-    ['memberlist.stall', 'How late this agent was woken.'],
-  ]),
-  ...metrics('sample', 'bytes', [['memberlist.size.local', 'Length of all members, as sent.']]),
-];
-
-/** The labels of all metrics of a gossip pool. `segment` and `area` only exist for such pools. */
-const POOL_LABELS = ['network', 'segment', 'area'];
-
-function ofPool(metric: MetricDescription): MetricDescription {
-  return { ...metric, labels: [...POOL_LABELS, ...metric.labels] };
-}
-
 /** Every metric that an agent emits. A test compares this list with the sources. */
 export const metricList: readonly MetricDescription[] = [
   ...requests,
   ...machine,
-  ...serverPort,
   ...serviceTraffic,
   ...federation,
-  ...raft,
-  ...[...serf, ...memberlist].map(ofPool),
+  ...protocolMetrics,
 ];

@@ -1,5 +1,6 @@
 import type { Clock, MetricLabels, Metrics } from '@konsul/runtime';
 import type { Level, MetricsRelay } from './relay/metrics-relay.js';
+import { TimeHistogram } from './time-histogram.js';
 
 /** Settings of the metrics' collection. */
 export interface MetricsSinkOptions {
@@ -63,6 +64,19 @@ export interface CumulativeSummary {
   readonly samples: readonly SeriesSummary[];
 }
 
+/** The total of one series since the start, under its name in the list of metrics. */
+export interface SeriesTotal {
+  readonly name: string;
+  readonly kind: 'counter' | 'gauge' | 'sample';
+  readonly labels: MetricLabels;
+  /** The value of a gauge, or the sum of a counter or of a sample's observations. */
+  readonly value: number;
+  /** The number of a sample's observations. */
+  readonly count?: number;
+  /** The cumulative counts of a timing's buckets. */
+  readonly buckets?: readonly number[] | undefined;
+}
+
 const DEFAULT_INTERVAL_MS = 10_000;
 const DEFAULT_RETAINED_INTERVAL_COUNT = 6;
 const DEFAULT_SERIES_COUNT_MAX = 10_000;
@@ -75,6 +89,8 @@ interface Aggregate {
   sumOfSquares: number;
   min: number;
   max: number;
+  /** Only the totals of timings have one. */
+  histogram: TimeHistogram | undefined;
 }
 
 interface Gauge extends Level {
@@ -133,8 +149,9 @@ export class MetricsSink implements Metrics {
   increment(name: string, by = 1, labels: MetricLabels = NO_LABELS): void {
     const fullName = this.#prefix + name;
     if (!this.#isKept(fullName)) return;
-    this.#observe(this.#current().counters, fullName, labels, by);
-    this.#observe(this.#total.counters, fullName, labels, by);
+    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
+    this.#observe(this.#current().counters, series, by);
+    this.#observe(this.#total.counters, series, by);
     this.#relay?.pass({ type: 'c', name: fullName, value: by, labels });
   }
 
@@ -156,8 +173,11 @@ export class MetricsSink implements Metrics {
   sample(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
     const fullName = this.#prefix + name;
     if (!this.#isKept(fullName)) return;
-    this.#observe(this.#current().samples, fullName, labels, value);
-    this.#observe(this.#total.samples, fullName, labels, value);
+    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
+    this.#observe(this.#current().samples, series, value);
+    const total = this.#observe(this.#total.samples, series, value);
+    if (total?.count === 1) total.histogram = TimeHistogram.of(name);
+    total?.histogram?.add(value);
     this.#relay?.pass({ type: 'ms', name: fullName, value, labels });
   }
 
@@ -171,6 +191,28 @@ export class MetricsSink implements Metrics {
   /** Totals since the start. */
   cumulative(): CumulativeSummary {
     return this.#summary(this.#total);
+  }
+
+  /** Totals since the start, by names that hold neither the prefix nor the host's name. */
+  totals(): readonly SeriesTotal[] {
+    const plain = (name: string): string => name.slice(this.#prefix.length);
+    return [
+      ...this.levels().map(({ plainName, labels, value }): SeriesTotal => {
+        return { name: plain(plainName), kind: 'gauge', labels, value };
+      }),
+      ...sorted(this.#total.counters).map(({ name, labels, sum }): SeriesTotal => {
+        return { name: plain(name), kind: 'counter', labels, value: sum };
+      }),
+      ...sorted(this.#total.samples).map(({ name, labels, sum, count, histogram }): SeriesTotal => {
+        const buckets = histogram?.cumulativeCounts();
+        return { name: plain(name), kind: 'sample', labels, value: sum, count, buckets };
+      }),
+    ];
+  }
+
+  /** Whether the configured filter keeps a metric, by its name without the prefix. */
+  keeps(name: string): boolean {
+    return this.#isKept(this.#prefix + name);
   }
 
   /** The present value of every gauge. */
@@ -195,23 +237,28 @@ export class MetricsSink implements Metrics {
     return interval;
   }
 
-  #observe(map: Map<string, Aggregate>, name: string, labels: MetricLabels, value: number): void {
-    const key = seriesKey(name, labels);
-    const known = map.get(key);
+  /** @returns the series with the value added; undefined if there is no room for a new series. */
+  #observe(
+    map: Map<string, Aggregate>,
+    { key, name, labels }: { key: string; name: string; labels: MetricLabels },
+    value: number,
+  ): Aggregate | undefined {
+    let known = map.get(key);
     if (known === undefined) {
       if (map.size >= this.#seriesCountMax) {
         this.#droppedCount += 1;
-        return;
+        return undefined;
       }
-      const sumOfSquares = value * value;
-      map.set(key, { name, labels, count: 1, sum: value, sumOfSquares, min: value, max: value });
-      return;
+      const [min, max] = [value, value];
+      known = { name, labels, count: 0, sum: 0, sumOfSquares: 0, min, max, histogram: undefined };
+      map.set(key, known);
     }
     known.count += 1;
     known.sum += value;
     known.sumOfSquares += value * value;
     if (value < known.min) known.min = value;
     if (value > known.max) known.max = value;
+    return known;
   }
 
   #summary(interval: Interval): IntervalSummary {

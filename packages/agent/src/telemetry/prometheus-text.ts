@@ -1,6 +1,7 @@
-import type { MetricLabels } from '@konsul/runtime';
-import { type MetricDescription, metricList } from './metric-list.js';
+import type { MetricDescription } from './metric-description.js';
+import { metricList } from './metric-list.js';
 import type { CumulativeSummary, SeriesSummary } from './metrics-sink.js';
+import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
 
 /**
  * Metrics about several datacenters also have a name that is the same on every node, so that one
@@ -13,17 +14,7 @@ export const PROMETHEUS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8
 
 type Kind = 'gauge' | 'counter' | 'summary';
 
-interface Family {
-  readonly kind: Kind;
-  readonly help: string;
-  readonly lines: string[];
-}
-
-/**
- * Writes totals in the text format that Prometheus reads.
- *
- * Source: Prometheus exposition formats, text format 0.0.4.
- */
+/** Writes totals for Prometheus under Consul's names. `prometheus-scrape.ts` has Konsul's own. */
 export function prometheusText(totals: CumulativeSummary): string {
   const families = new Map<string, Family>();
   const add = (fullName: string, kind: Kind, lines: readonly string[]): void => {
@@ -54,12 +45,7 @@ export function prometheusText(totals: CumulativeSummary): string {
     add(series.name, 'counter', [line(metricName(series.name), series.labels, series.sum)]);
   }
   for (const series of totals.samples) add(series.name, 'summary', summaryLines(series));
-  return [...families]
-    .map(([name, { kind, help, lines }]) => {
-      const head = `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${kind}\n`;
-      return `${head}${lines.join('\n')}\n`;
-    })
-    .join('');
+  return familiesText(families);
 }
 
 function summaryLines(series: SeriesSummary): string[] {
@@ -68,32 +54,6 @@ function summaryLines(series: SeriesSummary): string[] {
     line(`${name}_sum`, series.labels, series.sum),
     line(`${name}_count`, series.labels, series.count),
   ];
-}
-
-function metricName(name: string): string {
-  const safe = name.replace(/[^a-zA-Z0-9_:]/g, '_');
-  return /^\d/.test(safe) ? `_${safe}` : safe;
-}
-
-function line(name: string, labels: MetricLabels, value: number): string {
-  const pairs = Object.entries(labels)
-    .map(([label, text]) => `${label.replace(/[^a-zA-Z0-9_]/g, '_')}="${escapeValue(text)}"`)
-    .join(',');
-  return `${name}${pairs === '' ? '' : `{${pairs}}`} ${formatValue(value)}`;
-}
-
-function escapeHelp(text: string): string {
-  return text.replace(/\\/g, '\\\\').replace(/\n/g, '\\n');
-}
-
-function escapeValue(text: string): string {
-  return text.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n');
-}
-
-function formatValue(value: number): string {
-  if (Number.isNaN(value)) return 'NaN';
-  if (Number.isFinite(value)) return String(value);
-  return value > 0 ? '+Inf' : '-Inf';
 }
 
 const meanings: ReadonlyMap<string, string> = new Map(

@@ -160,6 +160,9 @@ class FakeControl implements AgentControl {
   metrics(): ReturnType<AgentControl['metrics']> {
     return { startedAtWallMs: 0, gauges: [], counters: [], samples: [] };
   }
+  scrape(): string {
+    return '';
+  }
   prometheus(): ReturnType<AgentControl['prometheus']> {
     return undefined;
   }

@@ -1,10 +1,17 @@
 import { metricList } from '../../src/telemetry/metric-list.js';
+import { scrapeName } from '../../src/telemetry/prometheus-scrape.js';
 import { code, table } from './markdown.js';
 
 const INTRODUCTION = `# Metrics of the agent
 
 Every metric that an agent emits. \`npm run docs:reference\` generates this page from the program's list of metrics,
 which a test compares with the source code.
+
+\`GET /v1/agent/metrics/prometheus\` is the address for Prometheus. It needs no setting, and its names are the same on
+every agent: the table has them in the column "in Prometheus". Each series has the labels \`dc\` and \`node\`, and timings
+are histograms in seconds. \`konsul_agent_info\` has the agent's \`role\` and \`version\` as labels.
+
+## Under Consul's names
 
 \`GET /v1/agent/metrics\` returns the last finished interval of 10 s. \`?format=prometheus\` returns totals since the
 start. It needs \`telemetry.prometheus_retention_time\`, and replaces each \`.\` and \`-\` in names by \`_\`.
@@ -37,13 +44,17 @@ Datagrams stay below 1,400 bytes. If a receiver cannot be reached, the agent log
 export function metricsPage(): string {
   const rows = [...metricList]
     .sort((left, right) => (left.name < right.name ? -1 : 1))
-    .map(({ name, kind, unit, labels, meaning }) => [
-      code(name),
-      kind,
-      unit,
-      labels.map(code).join(', '),
-      meaning,
+    .map((metric) => [
+      code(metric.name),
+      code(scrapeName(metric)),
+      metric.kind,
+      metric.unit,
+      metric.labels.map(code).join(', '),
+      metric.meaning,
     ]);
-  const lines = [INTRODUCTION, ...table(['metric', 'kind', 'unit', 'labels', 'meaning'], rows)];
+  const lines = [
+    INTRODUCTION,
+    ...table(['metric', 'in Prometheus', 'kind', 'unit', 'labels', 'meaning'], rows),
+  ];
   return `${lines.join('\n').trimEnd()}\n`;
 }

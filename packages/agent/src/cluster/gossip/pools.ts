@@ -4,6 +4,7 @@ import type { Clock, Logger, MetricLabels, Metrics, Rng } from '@konsul/runtime'
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
+import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { lanTags, wideTags } from './agent-tags.js';
 import { clusterObjection, namesakeObjection } from './cluster-identity.js';
@@ -21,6 +22,8 @@ export interface PoolContext {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly metrics: Metrics;
+  /** Absent: the agent sends no traces. */
+  readonly tracer?: Tracer | undefined;
   /** Divides long work into turns of the event loop. */
   readonly turns: Turns;
 }

@@ -169,6 +169,8 @@ export interface AgentControl {
    * positive.
    */
   prometheus(): CumulativeSummary | undefined;
+  /** All metrics since the start as Prometheus's text, under Konsul's own names. */
+  scrape(): string;
   /** Recent log lines, and a subscription to new ones. */
   readonly logs: Pick<LogBuffer, 'recent' | 'subscribe'>;
 }

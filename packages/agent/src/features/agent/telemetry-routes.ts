@@ -28,6 +28,17 @@ export function agentTelemetryRoutes(context: RouteContext): readonly Route[] {
       methods: { GET: (request) => getMetrics(context, request) },
     },
     {
+      path: '/v1/agent/metrics/prometheus',
+      summary: 'The totals for Prometheus, with histograms and with the same names on every agent.',
+      rights: { GET: ['agent:read'] },
+      methods: {
+        GET: async (request) => {
+          await demandAgentRead(context, request);
+          return forPrometheus(context.local.control.scrape());
+        },
+      },
+    },
+    {
       path: '/v1/agent/monitor',
       summary: 'Streams the log until the client disconnects.',
       rights: { GET: ['agent:read'] },
@@ -68,7 +79,11 @@ async function getMetrics(context: RouteContext, request: ApiRequest): Promise<A
     // agent.
     return done({ 'X-Consul-Reason': reason });
   }
-  const bytes = new TextEncoder().encode(prometheusText(totals));
+  return forPrometheus(prometheusText(totals));
+}
+
+function forPrometheus(text: string): ApiResponse {
+  const bytes = new TextEncoder().encode(text);
   return { type: 'bytes', bytes, contentType: PROMETHEUS_CONTENT_TYPE };
 }
 

@@ -58,7 +58,9 @@ export class Dispatcher {
   async answer(incoming: Incoming): Promise<ApiResponse> {
     const note = this.#audit?.(incoming);
     const response = await this.#answerAll(incoming);
-    note?.(response.status ?? 200);
+    const { status = 200 } = response;
+    note?.(status);
+    if (status >= 400) this.#metrics.increment('http.errors', 1, { status: String(status) });
     return response;
   }
 

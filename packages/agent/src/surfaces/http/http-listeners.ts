@@ -29,7 +29,8 @@ export interface HttpListenersOptions {
   readonly local: LocalAgent;
   readonly context: Required<
     Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns'>
-  >;
+  > &
+    Pick<HttpServerOptions, 'tracer'>;
 }
 
 /** Creates the listeners, without starting them. */

@@ -3,6 +3,7 @@ import type { Clock, Logger, Metrics, Rng } from '@konsul/runtime';
 import type { LocalAgent } from '../../features/agent/local-agent.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { RequestGateway } from '../../request/gateway.js';
+import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { WAITING_COUNT_MAX } from '../../request/waiting-room.js';
 import type { Auditor } from './auditor.js';
@@ -54,6 +55,7 @@ export interface HttpServerOptions {
   readonly rng: Rng;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
+  readonly tracer?: Tracer | undefined;
   readonly limits?: HttpLimits;
   /** Records requests and their callers. */
   readonly audit?: Auditor | undefined;

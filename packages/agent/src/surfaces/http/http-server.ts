@@ -21,6 +21,7 @@ import { readMachineNames } from './machine-names.js';
 import { OpenConnections } from './open-connections.js';
 import { acceptsGzip, writeResponse } from './response-writer.js';
 import { SiteRule } from './site-rule.js';
+import { tracedRoutes } from './traced-routes.js';
 
 /**
  * The HTTP API on one address. Counts `http.connections_refused`, `http.requests_refused`,
@@ -107,7 +108,7 @@ class NodeHttpServer implements HttpServer {
       logger: this.#logger,
     };
     this.#dispatcher = new Dispatcher(context, {
-      routes: allRoutes(context),
+      routes: tracedRoutes(allRoutes(context), options.tracer),
       metrics: this.#metrics,
       audit: options.audit,
       siteRule: new SiteRule(config, readMachineNames(), isNamedFreely(options)),

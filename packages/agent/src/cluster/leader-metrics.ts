@@ -1,0 +1,29 @@
+import type { ServerRole } from '../request/server-role.js';
+import type { PoolContext } from './gossip/pools.js';
+import { createRepeater } from './repeater.js';
+
+/** The gauges are set at intervals, because `onLeaderChanged` does not report a lost leader. */
+const INTERVAL_MS = 1000;
+
+/**
+ * Updates the gauges that say whether this server leads, and whether it knows a leader.
+ *
+ * @returns a function that stops this.
+ */
+export function reportLeadership(
+  { clock, rng, logger, metrics }: PoolContext,
+  role: ServerRole,
+): () => void {
+  const repeater = createRepeater({
+    intervalMs: INTERVAL_MS,
+    clock,
+    rng,
+    task: async () => {
+      metrics.gauge('server.isLeader', role.isReadyLeader ? 1 : 0);
+      metrics.gauge('server.has_leader', role.isLeaderKnown ? 1 : 0);
+    },
+    onError: (error) => logger.warn('the leadership could not be measured', { error }),
+  });
+  repeater.trigger();
+  return () => repeater.stop();
+}

@@ -1,0 +1,91 @@
+import type { MetricLabels } from '@konsul/runtime';
+import type { MetricDescription } from './metric-description.js';
+import { metricList } from './metric-list.js';
+import type { MetricsSink, SeriesTotal } from './metrics-sink.js';
+import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
+import { BUCKET_BOUNDS_SECONDS } from './time-histogram.js';
+
+/** The agent that is scraped. */
+export interface ScrapedAgent {
+  readonly datacenter: string;
+  readonly nodeName: string;
+  readonly isServer: boolean;
+  readonly version: string;
+}
+
+/** The metrics of `connect proxy` and `gateway`, which no agent has. */
+const OF_MESH_PROGRAMS = /^(connect|mesh_gateway)\./;
+
+const descriptions: ReadonlyMap<string, MetricDescription> = new Map(
+  metricList.map((metric) => [`${metric.kind} ${metric.name}`, metric]),
+);
+
+/**
+ * The name of a metric in a scrape. It follows Prometheus's conventions: snake case, the base unit at
+ * the end, and `_total` for counters. No setting changes it, so one dashboard fits all agents.
+ */
+export function scrapeName({ name, kind, unit }: MetricDescription): string {
+  const snake = metricName(name.replace(/([a-z])([A-Z])/g, '$1_$2')).toLowerCase();
+  // The programs for service traffic publish their names unchanged.
+  if (OF_MESH_PROGRAMS.test(name)) return `konsul_${snake}`;
+  const stem = snake.replace(/_(ms|seconds|bytes|total)$/, '');
+  const unitSuffix = { '': '', bytes: '_bytes', ms: '_seconds', s: '_seconds' }[unit];
+  return `konsul_${stem}${unitSuffix}${kind === 'counter' ? '_total' : ''}`;
+}
+
+/**
+ * Writes the answer of `/v1/agent/metrics/prometheus`. Every series has the labels `dc` and `node`, and
+ * timings are histograms in seconds.
+ */
+export function prometheusScrape(sink: MetricsSink, agent: ScrapedAgent): string {
+  const totals = sink.totals();
+  const zeros = untouchedCounters(totals).filter(({ name }) => sink.keeps(name));
+  const own = { dc: agent.datacenter, node: agent.nodeName };
+  const info = { ...own, role: agent.isServer ? 'server' : 'client', version: agent.version };
+  const families = new Map<string, Family>();
+  families.set('konsul_agent_info', {
+    kind: 'gauge',
+    help: 'Always 1. The labels describe the agent.',
+    lines: [line('konsul_agent_info', info, 1)],
+  });
+  for (const series of [...totals, ...zeros]) {
+    const { name: plainName, kind } = series;
+    const metric = descriptions.get(`${kind} ${plainName}`) ?? undescribed(series);
+    const name = scrapeName(metric);
+    const family = families.get(name) ?? { kind: kindOf(series), help: metric.meaning, lines: [] };
+    families.set(name, family);
+    const value = metric.unit === 'ms' ? series.value / 1000 : series.value;
+    family.lines.push(...linesOf(name, { ...own, ...series.labels }, { ...series, value }));
+  }
+  return familiesText(families);
+}
+
+/**
+ * Zeros for the counters without labels that have not counted yet. Prometheus sees no increase in a
+ * series that begins with 1, so an alert would miss the first event.
+ */
+function untouchedCounters(totals: readonly SeriesTotal[]): readonly SeriesTotal[] {
+  const seen = new Set(totals.map(({ name }) => name));
+  return metricList
+    .filter(({ kind, labels }) => kind === 'counter' && labels.length === 0)
+    .filter(({ name }) => !seen.has(name) && !OF_MESH_PROGRAMS.test(name))
+    .map(({ name }) => ({ name, kind: 'counter', labels: {}, value: 0 }));
+}
+
+function undescribed({ name, kind }: SeriesTotal): MetricDescription {
+  return { name, kind, unit: '', labels: [], meaning: name };
+}
+
+function kindOf({ kind, buckets }: SeriesTotal): Family['kind'] {
+  if (kind !== 'sample') return kind;
+  return buckets === undefined ? 'summary' : 'histogram';
+}
+
+function linesOf(name: string, labels: MetricLabels, series: SeriesTotal): readonly string[] {
+  const { value, count, buckets } = series;
+  if (count === undefined) return [line(name, labels, value)];
+  const bucketLines = (buckets === undefined ? [] : [...buckets, count]).map((below, at) =>
+    line(`${name}_bucket`, { ...labels, le: String(BUCKET_BOUNDS_SECONDS[at] ?? '+Inf') }, below),
+  );
+  return [...bucketLines, line(`${name}_sum`, labels, value), line(`${name}_count`, labels, count)];
+}

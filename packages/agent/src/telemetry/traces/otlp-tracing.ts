@@ -1,0 +1,79 @@
+import { createOccasionalLog, type Logger, systemClock } from '@konsul/runtime';
+import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
+import { resourceFromAttributes } from '@opentelemetry/resources';
+import {
+  BatchSpanProcessor,
+  ParentBasedSampler,
+  type SpanExporter,
+  TraceIdRatioBasedSampler,
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
+import type { AgentConfig } from '../../config/agent-config.js';
+import type { Tracer } from '../../request/tracer.js';
+import { VERSION } from '../../version.js';
+import { SpanTracer } from './span-tracer.js';
+
+/** A tracer whose spans go to a collector. */
+export interface Tracing {
+  readonly tracer: Tracer;
+  /** Sends the spans that still wait. Never rejects. */
+  stop(): Promise<void>;
+}
+
+/** The time for one export with its retries. An agent that stops waits this long at most. */
+const EXPORT_TIMEOUT_MS = 2000;
+/** The longest time that a span waits for others to fill a batch. */
+const BATCH_DELAY_MS = 1000;
+
+/**
+ * Sends spans to a collector by OTLP over HTTP. Nothing is registered globally, so a program that
+ * embeds the agent keeps its own OpenTelemetry setup.
+ */
+export function startTracing(
+  config: AgentConfig,
+  {
+    url,
+    nodeId,
+    logger,
+  }: { readonly url: string; readonly nodeId: string; readonly logger: Logger },
+): Tracing {
+  const { otlpHeaders: headers, traceEvery } = config.telemetry;
+  const otlp = new OTLPTraceExporter({ url, headers, timeoutMillis: EXPORT_TIMEOUT_MS });
+  const exporter = loggingFailures(otlp, logger);
+  const provider = new TracerProvider({
+    resource: resourceFromAttributes({
+      'service.name': 'konsul',
+      'service.version': VERSION,
+      'service.instance.id': nodeId,
+      'konsul.node': config.nodeName,
+      'konsul.datacenter': config.datacenter,
+    }),
+    sampler: new ParentBasedSampler({
+      root: new TraceIdRatioBasedSampler(traceEvery === 0 ? 0 : 1 / traceEvery),
+    }),
+    spanProcessors: [new BatchSpanProcessor({ exporter, scheduledDelayMillis: BATCH_DELAY_MS })],
+  });
+  const tracer = new SpanTracer(provider.getTracer('konsul', VERSION), config);
+  return {
+    tracer,
+    async stop(): Promise<void> {
+      tracer.close();
+      // Ignore a failed export: the exporter has logged it.
+      await provider.shutdown().catch(() => undefined);
+    },
+  };
+}
+
+/** Logs failed exports now and then. The SDK itself would drop the spans in silence. */
+function loggingFailures(exporter: SpanExporter, logger: Logger): SpanExporter {
+  const log = createOccasionalLog({ clock: systemClock, logger });
+  const message = 'spans could not be sent to telemetry.otlp_endpoint';
+  return {
+    export: (spans, onDone) =>
+      exporter.export(spans, (result) => {
+        if (result.error !== undefined) log.warn('export', message, { error: result.error });
+        onDone(result);
+      }),
+    shutdown: () => exporter.shutdown(),
+  };
+}
