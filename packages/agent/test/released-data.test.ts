@@ -108,7 +108,8 @@ describe.each(['dc1', 'dc2'])('in datacenter %s of a federation of release-0.1',
     await recordings.unpack(`federation/${datacenter}-data.json.gz`, directory);
     const replicated = await openState(directory);
     await expectContents(replicated, await contents(), withAccess(replicated));
-    // The release made the backup of the same state, so it has the records that no API shows, too.
+    // The recorded backup is of the same state, so comparing with it also covers the records that
+    // no API shows.
     const image = Buffer.concat([...encodeSnapshot(replicated.schema, replicated.holder.state)]);
     expect(image.equals(await backup())).toBe(true);
   });

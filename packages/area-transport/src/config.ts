@@ -14,8 +14,8 @@ export interface AreaTransportTuning {
    */
   readonly bufferedBytesMax?: number;
   /**
-   * Received packets that may wait to be handed over; while as many wait, connections are
-   * left unread. Default 512.
+   * The most received packets that may wait for delivery to the gossip layer. At this limit,
+   * reading from the connections pauses. Default 512.
    */
   readonly waitingPacketCountMax?: number;
   /** Largest packet sent or received; set the same at both ends. Default 64 KiB. */
@@ -59,7 +59,10 @@ export function resolveTuning(tuning: AreaTransportTuning): Required<AreaTranspo
   return { ...DEFAULTS, ...definedOf(tuning) };
 }
 
-/** Only the tuning options: callers pass the whole options of a transport. */
+/**
+ * Picks the tuning options that are set. Callers pass all options of a transport, so the others
+ * must be left out.
+ */
 function definedOf(tuning: AreaTransportTuning): Partial<Required<AreaTransportTuning>> {
   const names = Object.keys(DEFAULTS) as (keyof AreaTransportTuning)[];
   return Object.fromEntries(

@@ -72,7 +72,7 @@ export class Servers {
   }
 }
 
-/** Waits until the condition holds. The test's own time limit ends a wait in vain. */
+/** Waits until the condition holds. If it never does, the test's own time limit ends the wait. */
 export async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -183,7 +183,8 @@ describe('a slow or missing peer', () => {
       left.transport.datagrams.send(right.endpoint, Uint8Array.of(round));
       await until(() => packets.length === round);
       clock.advanceBy(15_000);
-      // The pong was sent before this packet is received.
+      // Send one more packet and wait for it: once it has arrived, the peer has also answered the
+      // earlier ping.
       left.transport.datagrams.send(right.endpoint, Uint8Array.of(0));
       await until(() => packets.length === round + 1);
       packets.pop();

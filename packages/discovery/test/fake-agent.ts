@@ -36,7 +36,7 @@ export async function startInstance(
   return { port: await listen(server), seen, server };
 }
 
-/** The part of an agent that gives lists of instances, with waiting reads. */
+/** A fake agent that only serves lists of instances, with blocking queries. */
 export class FakeAgent {
   readonly asked: string[] = [];
   #index = 1;

@@ -1,6 +1,6 @@
 import type { AgentAnswer, AgentApi, AgentCall } from '@konsul/discovery';
 
-/** Parameters that do not choose another value. */
+/** Query parameters that the fake ignores when it looks up the answer for a path. */
 const WAYS_TO_READ = ['index', 'wait', 'hash', 'passing'];
 
 /** The part of an agent's API that proxies and gateways use, in memory. */

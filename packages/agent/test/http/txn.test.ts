@@ -24,7 +24,7 @@ function set(key: string, value: string): unknown {
 const run = (...operations: readonly unknown[]): Promise<HttpAnswer> =>
   api.put('/v1/txn', operations);
 
-/** Why each operation failed, by its place. */
+/** Why each operation failed, by its position in the transaction. */
 async function errorsOf(...operations: readonly unknown[]): Promise<Record<number, string>> {
   const answer = await run(...operations);
   expect(answer.status, answer.body).toBe(409);

@@ -14,10 +14,10 @@ export interface Link {
   cut: { readonly kind: CutKind; readonly from: string; readonly sinceMs: number } | undefined;
 }
 
-/** Silence after which a connection that has sent something ends. */
+/** A connection that has sent something is closed if nothing arrives for this long. */
 const KEEP_ALIVE_MS = 15_000;
 const DIAL_TIMEOUT_MS = 10_000;
-/** When a system sends its request for a connection again. */
+/** The times at which TCP sends its SYN, including the retransmissions. */
 const DIAL_AGAIN_MS = [0, 1000, 3000, 7000];
 const REDIAL_DELAY_MS_MAX = 1000;
 const RENEWAL_TIMEOUT_MS = 1500;
@@ -26,7 +26,10 @@ const RENEWAL_TIMEOUT_MS = 1500;
 export class Connection {
   isOpen = true;
   readonly calls: Set<(error: RpcError) => void> = new Set();
-  /** By the sending datacenter: until when nothing arrives, since earlier bytes have not. */
+  /**
+   * For each sending datacenter, the time until which its bytes are held back behind earlier lost
+   * ones.
+   */
   readonly heldUntilMs: Map<string, number> = new Map();
   /** When the caller last got something. */
   heardAtMs = 0;
@@ -70,7 +73,10 @@ export class RelayNetwork {
     for (const connection of this.#connections.get(link) ?? []) connection.close('reset');
   }
 
-  /** Lost bytes are sent again, the later the longer the cut was. */
+  /**
+   * Restores a link. Lost bytes are retransmitted after a delay that grows with the duration of the
+   * cut.
+   */
   heal(link: Link): void {
     const nowMs = this.#clock.nowMs();
     const longestMs = nowMs - (link.cut?.sinceMs ?? nowMs);
@@ -86,7 +92,7 @@ export class RelayNetwork {
     }
   }
 
-  /** Carries bytes to the other end of a link, unless the connection ends before. */
+  /** Delivers bytes to the other end of a link, unless the connection is closed first. */
   carry(parcel: Parcel): void {
     const { latencyMs } = parcel.link;
     this.#clock.schedule(this.#clock.nowMs() + latencyMs, () => this.#arrive(parcel));
@@ -128,7 +134,7 @@ export class RelayNetwork {
           if (link.cut?.kind !== 'reset') return;
           end(() => reject(new RpcError('DIAL_FAILED', 'connection refused')));
         });
-        // The connection, the greeting, and their answers.
+        // Opening takes two round trips: one for the TCP handshake and one for the hello.
         later(delayMs + 4 * link.latencyMs, () => {
           if (link.cut !== undefined) return;
           host.schedule(host.nowMs(), () => end(() => resolve(this.#connect(link))));
@@ -150,7 +156,7 @@ function loses({ cut }: Link, from: string): boolean {
   return cut !== undefined && (cut.kind !== 'one-way' || cut.from === from);
 }
 
-/** The place in a pool for the connection to one server. */
+/** The entry of a simulated connection pool for the connection to one server. */
 export class RelaySlot {
   readonly #policy: ReconnectPolicy;
   readonly #dial: () => Promise<Connection>;

@@ -3,7 +3,7 @@ import type { Link } from './relay-network.js';
 /** Whether a relay lets calls of a neighbour pass to a datacenter. */
 export type RelayPolicy = (relay: string, neighbour: string, target: string) => boolean;
 
-/** Tells which datacenters have a permitted way between them, at a time when certain links work. */
+/** Computes which datacenters have a permitted route between them while certain links work. */
 export class RelayOracle {
   readonly sinceMs: number;
   readonly #neighbours = new Map<string, string[]>();

@@ -13,15 +13,15 @@ const START_MS = 3000;
 /** Time for the last calls to end: a write that got lost waits for the keep-alive. */
 const END_MS = 25_000;
 const CALL_INTERVAL_MS = 50;
-/** A way must have been there for so long to be known everywhere. */
+/** The time after which a new route must be known everywhere. */
 const SETTLE_MS = 2500;
-/** Until then, a write may still be sent over a link that was cut. */
+/** How long a cut link may go unnoticed, so that a write may still be sent over it. */
 const UNNOTICED_MS = 1500;
 const CUT_KINDS: readonly CutKind[] = ['black-hole', 'one-way', 'reset'];
 
 /** The result of a run. */
 export interface RelayRun {
-  /** Broken promises, each with the time and the call. */
+  /** The violated guarantees, each with the time and the call. */
   readonly violations: readonly string[];
   readonly callCount: number;
   /** Answered calls that went through another datacenter. */
@@ -138,7 +138,7 @@ class Run {
     this.#history.push(new RelayOracle(working, this.#mayRelay, this.#clock.nowMs()));
   }
 
-  /** Whether there was a permitted way during the whole time. */
+  /** Whether a permitted route existed during the whole time. */
   #hadWay({ from, to, sinceMs }: Journey): boolean {
     return this.#history.every((oracle, index) => {
       const untilMs = this.#history[index + 1]?.sinceMs ?? Number.POSITIVE_INFINITY;

@@ -24,11 +24,11 @@ const NOTHING = new Uint8Array(0);
 const silent = { debug() {}, info() {}, warn() {}, error() {} };
 const noMetrics = { increment() {}, gauge() {}, sample() {} };
 
-/** Changes that plant a mistake. */
+/** Switches that inject a bug, to check that the simulation detects it. */
 export interface Tampering {
   /** Whether every relay passes on every call. */
   readonly isPolicyOff?: boolean;
-  /** Whether changed adverts wait for the next beat. */
+  /** Whether changed adverts wait for the next heartbeat instead of being pushed at once. */
   readonly isPushOff?: boolean;
   /** Changes the adverts that a server sends. */
   readonly adverts?: (body: Uint8Array) => Uint8Array;
@@ -203,7 +203,7 @@ export class RelayWorld {
         connection?.calls.delete(fail);
         cancelTimer();
         signal?.removeEventListener('abort', onAbort);
-        // The caller learns of it when its event loop runs.
+        // Deliver the result to the caller only when its event loop runs.
         own.clock.schedule(own.clock.nowMs(), settle);
       };
       const fail = (error: RpcError): void => end(() => reject(change(error)));

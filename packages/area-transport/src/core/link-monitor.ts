@@ -5,7 +5,7 @@ export interface LinkMonitorOptions {
   readonly timeoutMs: number;
 }
 
-/** The caller's duty after a tick: send a ping, give the link up, or do nothing. */
+/** The action that the caller must take after a tick: send a ping, close the link, or nothing. */
 export type LinkVerdict = 'ping' | 'dead' | 'nothing';
 
 /**

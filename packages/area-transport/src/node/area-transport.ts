@@ -131,7 +131,8 @@ function peerOf(endpoint: Endpoint, options: AreaTransportOptions): Peer {
   const datacenter = datacenterOfMember(name, datacenters);
   const whom = { host, port, useTls };
   if (name === undefined || datacenter === undefined) return { ...whom, datacenters };
-  // The pool finds a member that cannot be dialled by its name.
+  // Include the member's name: for a member that accepts no incoming connections, the pool finds
+  // the reverse connection by that name.
   return { ...whom, name, datacenter };
 }
 

@@ -11,7 +11,10 @@ import { encodePong, LinkDecoder, type LinkFrame } from '../core/index.js';
 export interface PacketIngestOptions {
   readonly receive: DatagramHandler;
   readonly packetBytesMax: number;
-  /** Packets that may wait to be handed over; while as many wait, connections are left unread. */
+  /**
+   * The most packets that may wait for delivery to the gossip layer. At this limit, reading from
+   * the connections pauses.
+   */
   readonly waitingPacketCountMax: number;
   readonly clock: Clock;
   readonly metrics: Metrics;

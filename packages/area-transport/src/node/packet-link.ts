@@ -37,7 +37,7 @@ export interface PacketLinkOptions {
   readonly onUnpooled: () => void;
 }
 
-/** Dials at one time to a peer that takes one packet per connection. */
+/** The most simultaneous dials to a peer that accepts only one packet per connection. */
 const UNPOOLED_DIAL_COUNT_MAX = 4;
 
 /**

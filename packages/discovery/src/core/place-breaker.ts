@@ -1,4 +1,4 @@
-/** When calls stop going to a datacenter, and how they return. */
+/** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
 export interface BreakerSettings {
   /** Failed calls in a row after which a datacenter gets no calls. 1 to 1000, default 5. */
   readonly failureCountMax: number;
@@ -8,8 +8,9 @@ export interface BreakerSettings {
    */
   readonly retryDelayMs: number;
   /**
-   * Time in which calls return to a datacenter that had no healthy instance or no answer: its share grows from
-   * nothing to all, so that a fresh instance does not get every caller at once. 0 ms to 1 h, default 30 s.
+   * The ramp-up time for a datacenter that had no healthy instance or gave no answer: its share of
+   * the calls grows from none to all, so that a fresh instance does not get every caller at once. 0
+   * ms to 1 h, default 30 s.
    */
   readonly returnMs: number;
 }

@@ -22,7 +22,7 @@ export function parseServiceHost(host: string): ServiceHost | undefined {
   const domain = labels.slice(place + 1);
   if (GLOBAL_DOMAINS.has(domain.join('.'))) return { service, tag, datacenter: '*' };
   if (domain.at(-1) !== 'consul') return undefined;
-  // A name may say that a datacenter follows: web.service.dc2.dc.consul.
+  // Accept the form with `.dc` after the datacenter: web.service.dc2.dc.consul.
   const [datacenter, ...more] = domain.slice(0, domain.at(-2) === 'dc' ? -2 : -1);
   return more.length > 0 || datacenter === '' ? undefined : { service, tag, datacenter };
 }

@@ -8,7 +8,7 @@ export interface ServiceDispatcherOptions extends Omit<DiscoveryOptions, 'tag' |
   readonly connectTimeoutMs?: number;
 }
 
-/** Above this number of services, the one that was not called for longest is forgotten. */
+/** The maximum number of cached services. Beyond it, the least recently called one is dropped. */
 const SERVICE_COUNT_MAX = 1000;
 
 /** The services that were called, each with its list of instances. */
@@ -26,7 +26,7 @@ class CalledServices {
     this.#services.delete(key);
     const found = known ?? discover(service, { ...this.#options, tag, datacenter });
     this.#services.set(key, found);
-    // A failure is not kept: the next call asks the agent again.
+    // Do not cache a failure: the next call asks the agent again.
     found.catch(() => {
       if (this.#services.get(key) === found) this.#services.delete(key);
     });
@@ -80,9 +80,10 @@ export function createServiceDispatcher({
 }
 
 /**
- * Lets the global `fetch` of this process find services by name, as {@link createServiceDispatcher} describes.
+ * Lets the global `fetch` of this process find services by name, as {@link createServiceDispatcher}
+ * describes.
  *
- * @returns a function that ends it.
+ * @returns a function that turns this off again.
  */
 export function useServiceNames(options: ServiceDispatcherOptions = {}): () => Promise<void> {
   const before = getGlobalDispatcher();

@@ -1,12 +1,15 @@
 import type { Dispatcher } from 'undici';
 import type { ChosenInstance, DiscoveredService } from '../node/discover.js';
 
-/** Answers of a proxy or a server that cannot handle the request: the datacenter may be ill. */
+/**
+ * Statuses with which a proxy or a server says that it cannot handle the request. They count as
+ * failures of the datacenter.
+ */
 const FAILURE_STATUS = new Set([502, 503, 504]);
 const REPEATABLE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS']);
 const ATTEMPT_COUNT_MAX = 3;
 
-/** For errors before a request has a controller of its own. */
+/** A dummy controller, for errors that occur before a request has its own. */
 const NO_CONTROLLER: Dispatcher.DispatchController = {
   aborted: false,
   paused: false,
@@ -120,7 +123,7 @@ type Upgrade = NonNullable<Dispatcher.DispatchHandler['onRequestUpgrade']>;
 type Start = NonNullable<Dispatcher.DispatchHandler['onResponseStart']>;
 type End = NonNullable<Dispatcher.DispatchHandler['onResponseEnd']>;
 
-/** A port in the URL counts more than the one in the catalogue. */
+/** The origin to connect to. A port in the URL overrides the one in the catalogue. */
 function originOf({ protocol, port }: URL, instance: ChosenInstance): string {
   const host = instance.address.includes(':') ? `[${instance.address}]` : instance.address;
   const place = port === '' && instance.port > 0 ? String(instance.port) : port;

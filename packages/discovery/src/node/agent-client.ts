@@ -3,7 +3,7 @@ import { request as requestByHttp } from 'node:http';
 import { request as requestByHttps } from 'node:https';
 import { DiscoveryError } from '../errors.js';
 
-/** The agent that is asked, and the caller's proof. */
+/** The address of the agent, and the caller's credentials. */
 export interface AgentOptions {
   /**
    * Address of the agent's HTTP API, such as `http://10.0.0.1:8500` or `unix:///run/konsul.sock`.
@@ -28,7 +28,7 @@ export interface AgentCall {
   /** Path and query, beginning with `/v1/`. */
   readonly path: string;
   readonly body?: string;
-  /** True for a read that waits for a change: its connection does not keep the process running. */
+  /** True for a blocking query. Its connection does not keep the process running. */
   readonly isPatient?: boolean;
   readonly signal: AbortSignal;
 }
@@ -51,7 +51,7 @@ export interface AgentApi {
   send(call: AgentCall): Promise<AgentAnswer>;
 }
 
-/** More than the answer for any service that a program can call. */
+/** The size limit of an answer; more than the list of instances of any realistic service. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
@@ -111,7 +111,7 @@ function urlOf(address: string, usesTls: boolean): URL {
     const url = new URL(text);
     if (/^(https?|unix):$/.test(url.protocol)) return url;
   } catch {
-    // The error below names the address.
+    // Fall through to the error below, which names the address.
   }
   throw new DiscoveryError(
     'INVALID_CONFIG',

@@ -32,7 +32,7 @@ export interface DiscoveryOptions extends AgentOptions {
    * one.
    */
   readonly datacenter?: string | undefined;
-  /** When calls stop going to a datacenter, and how they return. */
+  /** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
   readonly breaker?: Partial<BreakerSettings>;
   readonly clock?: Clock;
   readonly rng?: Rng;
@@ -103,7 +103,8 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
       {
         path: `health/service/${encodeURIComponent(name)}`,
         query: withoutUndefined({ passing: 'true', dc: datacenter, tag }) as Record<string, string>,
-        // Datacenters share no counter of their changes.
+        // For all datacenters together, the index is a hash of the content, because they have no
+        // common counter of changes.
         isIndexUnordered: datacenter === '*',
         onValue: (text) => this.#onList(text),
       },
@@ -115,7 +116,10 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
   readonly off: EventSource<DiscoveryEvents>['off'] = (name, listener) =>
     this.#hub.off(name, listener);
 
-  /** All healthy instances, those of the nearest datacenter first. While the agent is away: the last list. */
+  /**
+   * All healthy instances, those of the nearest datacenter first. While the agent is unreachable,
+   * the last known list.
+   */
   get instances(): readonly Instance[] {
     return this.#instances;
   }

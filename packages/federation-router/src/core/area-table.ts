@@ -59,7 +59,7 @@ export class AreaTable {
     list.put(server);
   }
 
-  /** Removes a server. The last server of a datacenter takes its list with it. */
+  /** Removes a server. If it was the last server of its datacenter, the list is removed, too. */
   removeServer(areaId: string, datacenter: string, name: string): void {
     const area = this.#areas.get(areaId);
     const list = area?.datacenters.get(datacenter);

@@ -24,9 +24,9 @@ export type RouterInput =
   | ({ readonly type: 'call-failed' } & ServerKey)
   /** A call has waited longer than usual for the server's answer. */
   | ({ readonly type: 'call-slow' } & ServerKey)
-  /** The server stopped answering somebody who keeps asking it. */
+  /** The server stopped answering the host's own regular heartbeats. */
   | ({ readonly type: 'server-silent' } & ServerKey)
-  /** The server answered somebody who keeps asking it, after a failure or a silence. */
+  /** The server answered one of the host's own regular heartbeats, after a failure or a silence. */
   | ({ readonly type: 'server-heard' } & ServerKey)
   | { readonly type: 'ping-finished'; readonly pingId: number; readonly isAlive: boolean }
   | { readonly type: 'tick' };

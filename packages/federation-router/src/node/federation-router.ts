@@ -65,8 +65,9 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
   serverFailed(areaId: string, server: RouterServer): void;
   serverLeft(areaId: string, server: RouterServer): void;
   /**
-   * For hosts that keep asking their servers whether they are there: this one stopped answering. It gets no
-   * calls until it answers a ping or `serverHeard` is called. Calls that wait for it learn of it at once.
+   * For hosts that send their own heartbeats to servers: reports that this server stopped
+   * answering. It gets no calls until it answers a ping or `serverHeard` is called. Calls that wait
+   * for it are notified at once.
    */
   serverSilent(areaId: string, server: RouterServer): void;
   /** The server answers again, and gets calls at once. */

@@ -88,7 +88,7 @@ function peerOf({ endpoint, datacenter, useTls }: RouterServer): Peer {
 
 function verdictOf(error: unknown): AttemptVerdict {
   if (!isRpcError(error) || FINAL.has(error.code)) return 'answered';
-  // A method that began and then failed would do so elsewhere, too.
+  // Do not retry: a method that began and then failed would fail on another server, too.
   if (error.code === 'REMOTE') return error.mayHaveRun ? 'answered' : 'not-run';
   return error.mayHaveRun ? 'may-have-run' : 'not-run';
 }

@@ -40,16 +40,16 @@ const ATTEMPT_COUNT_MAX = 3;
  * server gets the call too.
  */
 const FIRST_PACE_MS = 1000;
-/** The same times for every further server of the call. */
+/** Like {@link FIRST_PACE_MS}, for every further server that the call tries. */
 const NEXT_PACE_MS = 300;
-/** Time for a ping before nothing more is expected of the server. */
+/** The time after which a server that has not answered a ping is given up. */
 const PATIENCE_MS = 3000;
 
 /**
- * Calls a datacenter, and finds another server when one fails. A server that does not receive the call goes
- * to the end of its list, and another one is tried at once if the call cannot run twice by that. A slow
- * server is pinged: as long as it answers pings, the call waits for it. While it is silent, a repeatable call
- * goes to another server too, and the first answer counts.
+ * Calls a datacenter, and fails over to another server when one fails. A server that does not
+ * receive the call goes to the end of its list, and another one is tried at once if that cannot run
+ * the call twice. A slow server is pinged: as long as it answers pings, the call waits for it.
+ * While it is silent, a repeatable call goes to another server too, and the first answer counts.
  *
  * Rejects with the error of the last attempt, or with that of {@link RouteFinder.findRoute}.
  */

@@ -10,7 +10,9 @@ import {
 } from '@konsul/runtime';
 import type { Rng } from '@konsul/runtime/core';
 
-/** The agent, and the means of the parts of this package. */
+/**
+ * The dependencies of this package's parts: the agent, a clock, randomness, a logger and metrics.
+ */
 export interface MeshWorld extends FollowWorld {
   readonly metrics: Metrics;
 }
