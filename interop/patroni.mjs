@@ -133,7 +133,7 @@ class Database {
       const pid = readFileSync(join(this.folder, 'data/postmaster.pid'), 'utf8');
       process.kill(Number.parseInt(pid, 10), 'SIGKILL');
     } catch (error) {
-      // It has ended already: its file or its process is gone.
+      // Ignore the error if PostgreSQL has already ended: its pid file or its process is gone.
       if (error.code !== 'ENOENT' && error.code !== 'ESRCH') throw error;
     }
   }

@@ -64,7 +64,7 @@ export class AgentCluster {
     this.#children.set(number, spawn(program, args, { stdio: ['ignore', log, log] }));
   }
 
-  /** Kills one agent with SIGKILL, so that it cannot say goodbye. */
+  /** Kills one agent with SIGKILL, so that it cannot announce its leave. */
   async kill(number) {
     const child = this.#children.get(number);
     this.#children.delete(number);

@@ -90,7 +90,9 @@ async function timed(call) {
   return tookMs;
 }
 
-/** Measures in turns, so that other load on the machine meets all kinds of calls. */
+/**
+ * Interleaves the kinds of calls, so that other load on the machine affects all of them equally.
+ */
 async function measure(echo, first) {
   const calls = new Map([['bare echo', () => echo.call()]]);
   for (const [what, request] of Object.entries(requests)) {

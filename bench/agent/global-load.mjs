@@ -48,14 +48,15 @@ export async function deleteKey(endpoint, key) {
 }
 
 /**
- * Writes the mark. A datacenter that has the mark also has everything that was written before it.
+ * Writes a sequence number to the marker key. A datacenter that has this number also has everything
+ * that was written before it.
  */
 export async function writeMark(endpoint, mark) {
   await sendOnce(endpoint, 'PUT', `/v1/kv/${MARK}`, Buffer.from(String(mark)));
 }
 
 /**
- * Reports each mark that a datacenter shows, by blocking queries.
+ * Reports each sequence number that a datacenter shows in the marker key, by blocking queries.
  *
  * @returns a function that ends the watch.
  */
@@ -84,10 +85,10 @@ export function watchMarks(endpoint, onMark) {
 }
 
 /**
- * Writes `rate` global keys per second, without waiting for earlier answers, and from time to time
- * the mark.
+ * Writes `rate` global keys per second, without waiting for earlier answers. From time to time it
+ * also writes the next sequence number to the marker key.
  *
- * @param onSent is called with each mark right before it is written.
+ * @param onSent is called with each sequence number right before it is written.
  */
 export async function writeSteadily(endpoint, { rate, secs, keys, bytes, onSent }) {
   const free = Array.from({ length: CONNECTION_COUNT }, () => new HttpConnection(endpoint));
@@ -128,8 +129,8 @@ export async function writeSteadily(endpoint, { rate, secs, keys, bytes, onSent 
 }
 
 /**
- * Measures the time from right before a mark is written in one datacenter until a blocking query in
- * another datacenter returns it.
+ * Measures the replication lag: the time from right before a sequence number is written in one
+ * datacenter until a blocking query in another datacenter returns it.
  */
 export class LagMeter {
   #sentAtMs = [0];
@@ -141,8 +142,8 @@ export class LagMeter {
   };
 
   /**
-   * A blocking query may skip marks. The mark that it returns proves that the skipped ones have
-   * arrived.
+   * Records the lag of every sequence number up to this one. A blocking query may skip numbers, but
+   * the one that it returns proves that the skipped ones have arrived.
    */
   onMark = (mark) => {
     for (; this.#seen < mark; this.#seen += 1) {

@@ -27,7 +27,7 @@ const options = readOptions({
   delay: 25,
   net: '127.0.32',
 });
-/** Longer than tombstones are kept. */
+/** How long a secondary is cut off: longer than tombstones are kept. */
 const GAP_MS = 15_000;
 
 const figures = {};

@@ -16,7 +16,7 @@ const options = readOptions({
 });
 
 const value = Buffer.alloc(options.bytes, 'x');
-/** This step has no divisor in common with the number of keys, so that all keys have their turn. */
+/** This step has no divisor in common with the number of keys, so that every key is used. */
 const KEY_STEP = 7;
 let keyNumber = 0;
 /** Load before the measurement, so that Node has compiled the code. */

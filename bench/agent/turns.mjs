@@ -174,7 +174,8 @@ async function fill(endpoint) {
 /**
  * Requests `path` from the last agent several times.
  *
- * @returns the longest turn of each agent; of several tries the shortest result.
+ * @returns for each agent its longest turn of the event loop, in the try in which that was
+ * shortest.
  */
 async function longestTurns(agents, path) {
   const asked = agents.at(-1);

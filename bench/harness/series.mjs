@@ -12,7 +12,7 @@ export async function compare({ bench, runCount, sides, settings = {} }) {
   const samples = Object.fromEntries(names.map((name) => [name, {}]));
   const before = machineTimes();
   for (let run = 0; run < runCount; run += 1) {
-    // Alternate the order, so that no side always runs on the warmer machine.
+    // Alternate the order, so that no side always runs second and profits from a warmed-up machine.
     for (const name of run % 2 === 0 ? names : [...names].reverse()) {
       process.stderr.write(`${bench}: run ${run + 1} of ${runCount}, ${name}\n`);
       collect(samples[name], await sides[name]());

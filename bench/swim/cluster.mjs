@@ -112,7 +112,7 @@ export class Cluster {
   }
 
   /**
-   * Kills members at the same time, without a farewell.
+   * Kills members at the same time, without letting them announce a leave.
    *
    * @returns for each, the time until it is suspected and until all others know that it is gone.
    */

@@ -3,7 +3,7 @@ import { takePairs } from '../harness/pairs.mjs';
 import { Cluster } from './cluster.mjs';
 
 const SETTLE_MS = 5_000;
-/** Long enough to count the datagrams of probes. */
+/** The duration of the idle phase: long enough to count the datagrams of probes. */
 const QUIET_MS = 5_000;
 
 /** Measures a cluster from its start over joins and broadcasts to the first deaths. */

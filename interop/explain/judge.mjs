@@ -28,7 +28,10 @@ export class Judge {
   #results = [];
   #failures = [];
 
-  /** Runs the faults of one world. An error in it counts as a fault that was not explained. */
+  /**
+   * Runs the faults of one test cluster. An error in the run counts as a fault that was not
+   * explained.
+   */
   async inWorld(name, run) {
     try {
       await run();

@@ -137,7 +137,7 @@ async function issue(directory, datacenter, entry) {
   };
 }
 
-/** Datacenters whose certificates do not fit. */
+/** Datacenters whose certificates do not match. */
 async function certificates(directory, judge) {
   const [common, foreign] = ['common', 'foreign'].map((name) => join(directory, name));
   for (const folder of [common, foreign]) {
@@ -179,7 +179,7 @@ function onSmallDisk(path) {
   return ['unshare', '--mount', 'sh', '-c', script, 'sh'];
 }
 
-/** Datacenters that are reached, and are not well. */
+/** Datacenters that are reachable but unhealthy. */
 async function conditions(directory, judge) {
   const disk = join(directory, 'full');
   await mkdir(disk, { recursive: true });
@@ -237,7 +237,7 @@ async function conditions(directory, judge) {
   for (const [name, [fault, cause]] of Object.entries(faults)) {
     await judge.expect(fault, cause, { at: server.address, name });
   }
-  // A server that cannot write its log ends.
+  // Fill the disk: a server that cannot write its log exits.
   await eventually('the full disk is announced', async () => {
     const members = await server.get('/v1/agent/members?wan');
     assert.equal(members.find(({ Name }) => Name === 'full.dc6').Tags.disk, 'full');
@@ -255,7 +255,7 @@ async function conditions(directory, judge) {
   await stop(agents);
 }
 
-/** A datacenter whose services and nodes are not well. */
+/** A datacenter with unhealthy services and nodes. */
 async function services(directory, judge) {
   const client = { config: { retry_join: [near.host] } };
   const [server, one, gone, left] = await start(directory, [
@@ -337,5 +337,5 @@ async function policies(directory, judge) {
   await stop([spoke, hub, other]);
 }
 
-/** By name; each starts its own agents and ends them. */
+/** The test clusters by name. Each function starts its own agents and stops them. */
 export const worlds = { links, joins, certificates, conditions, services, policies };

@@ -20,7 +20,10 @@ class Link {
     return this.#state === 'up';
   }
 
-  /** Nothing arrives any more, and neither side is told. Afterwards everything arrives late. */
+  /**
+   * Drops all traffic without notifying either side. When the link is restored, everything arrives
+   * late.
+   */
   blackHole() {
     this.#state = 'hole';
   }
@@ -34,7 +37,10 @@ class Link {
     }
   }
 
-  /** Loses present connections, as a NAT does that restarts: neither side is told, new ones work. */
+  /**
+   * Drops the existing connections as a restarting NAT does: neither side is notified, and new
+   * connections work.
+   */
   forget() {
     for (const connection of this.#connections) connection.isForgotten = true;
   }
@@ -89,7 +95,7 @@ export class FaultProxy {
   #delayMs;
   #links = new Map();
   #servers = [];
-  /** Connections that must not be tried, as `from -> to`. */
+  /** Records forbidden connection attempts, as `from -> to`. */
   intruders = [];
 
   /**

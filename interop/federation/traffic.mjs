@@ -3,10 +3,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isReachable } from './topologies.mjs';
 
 const PAUSE_MS = 100;
-/** Servers need this long to find another way and to tell the others. */
+/** Servers need this long to find another route and to announce it to the others. */
 const SETTLE_MS = 4_000;
 const READ_MS_MAX = 2_000;
-/** The limit where only the connections of the last way were lost, which must be noticed first. */
+/**
+ * The time limit of a read if the only remaining route has silently lost its connections, which the
+ * servers must first notice.
+ */
 const RENEWED_READ_MS_MAX = 5_000;
 const TIMEOUT_MS = 20_000;
 const PROBLEMS_SHOWN = 20;
@@ -14,9 +17,9 @@ const PROBLEMS_SHOWN = 20;
 /** One datacenter that calls another one all the time. */
 class Pair {
   isAllowed;
-  /** The time since which there has been a way; infinite while there is none. */
+  /** The time since which there has been a route; infinite while there is none. */
   reachableSinceMs;
-  /** Whether a way was left when links last changed. */
+  /** Whether a working route remained when the links last changed. */
   hasSpare = true;
   writeCount = 0;
   /** Keys whose write was answered with success. */
@@ -112,7 +115,7 @@ export class Traffic {
       .get(from)
       .http(path, { timeoutMs: TIMEOUT_MS, ...options })
       .catch((error) => ({ status: 0, text: error.message }));
-    // A call that was under way when links changed gets its time from then on.
+    // For a call that was in flight when the links changed, measure the time from the change.
     const tookMs = performance.now() - Math.max(startedAtMs, this.#changedAtMs);
     const { status, text, headers } = answer;
     const way = headers?.get('x-konsul-route') ?? 'no way';

@@ -10,8 +10,8 @@ export function memberEvent(event, { name, host, tags }) {
 }
 
 /**
- * True when a real agent has repeated the latest update of a member. It does so with every later
- * event of members, even within the same step.
+ * True when HashiCorp's agent has repeated the latest update of a member. That agent repeats it
+ * with every later member event, even within the same step.
  */
 function isToldAgain(line, index, lines, { kind, heard }) {
   if (kind !== 'go' || !line.startsWith('member-update ')) return false;

@@ -55,8 +55,8 @@ function messageOf(text) {
 }
 
 /**
- * The events of each member in the log. Real agents mark forced ones, and also log the leave of a
- * member that is removed at once.
+ * The events of each member in the log, normalized: HashiCorp's agents add `(forced)` to forced
+ * events, and also log a leave for a member that is removed at once.
  */
 function fates(output) {
   const members = new Map();

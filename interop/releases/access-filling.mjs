@@ -123,7 +123,7 @@ export async function writeRules(agent, round) {
 }
 
 /**
- * The paths that show each object of this file and `filling.mjs` has no path for.
+ * The API paths that show the objects which this file writes. `filling.mjs` has no paths for them.
  *
  * @returns paths for `contentsOf`.
  */

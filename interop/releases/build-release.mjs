@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { ownCheckout } from './agent-process.mjs';
 
 /**
- * The folder for built releases. Git ignores it, and it goes when packages are installed from
+ * The folder for built releases. Git ignores it, and it is deleted when packages are installed from
  * scratch.
  */
 const cache = join(ownCheckout, 'node_modules/.cache/releases');
@@ -34,7 +34,7 @@ function findCommit(revision) {
         ? 'this clone is shallow; "git fetch --unshallow" brings the rest'
         : 'fetch the branch that holds it';
     } catch {
-      // This folder is no repository, or the machine has no git.
+      // Keep the default advice: this folder is not a repository, or the machine has no git.
     }
     throw new Error(`Release ${revision} is not in the history here: ${remedy}`, { cause });
   }

@@ -53,8 +53,9 @@ if (file !== undefined && threadId === 0) {
   let last = { endedAtMs: 0, turnMs: 0 };
   setInterval(() => {
     const { workedMs, stolenMs } = look();
-    // A virtual machine counts the time that it waits for its host ("steal") as CPU time, and reports it
-    // a little later. So subtract the steal of this look from the turn of the last look, too.
+    // A virtual machine counts the time that it waits for its host ("steal") as CPU time, and
+    // reports it a little later. So subtract the steal of this sample from the turn of the previous
+    // sample, too.
     const turnMs = last.turnMs - stolenMs;
     if (turnMs > LONG_MS) appendFileSync(file, `${last.endedAtMs} ${turnMs.toFixed(1)}\n`);
     last = { endedAtMs: Date.now(), turnMs: workedMs - stolenMs };

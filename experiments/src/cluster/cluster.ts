@@ -95,8 +95,8 @@ export class Cluster {
   }
 
   /**
-   * Runs until the given time. Promises are used only while a member dials, so only then their
-   * callbacks need a turn.
+   * Runs until the given time. It waits for pending promises only while a member dials, because
+   * nothing else uses promises.
    */
   async run(untilMs: number): Promise<void> {
     const { clock } = this.world;
@@ -148,7 +148,7 @@ export class Cluster {
     const backlog = new Backlog(gate, (done) => processor?.read(done));
     const seeds: Endpoint[] =
       index === 0 ? [] : [{ host: this.world.addressOf(memberName(0)), port: PORT }];
-    // Starting a member uses promises too.
+    // Count the start as a dial, so that `run` waits for the promises that starting a member uses.
     this.#dialCount += 1;
     this.world.clock.defer(() => this.world.clock.defer(() => (this.#dialCount -= 1)));
     this.world.addNode(name, (node) => {

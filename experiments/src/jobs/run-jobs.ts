@@ -64,7 +64,8 @@ export async function runJobs<Job extends object, Outcome>(
       for (let index = queue.shift(); index !== undefined; index = queue.shift()) {
         const file = files[index] ?? '';
         const outcome = await ask(worker, { kind, job: jobs[index] ?? {} });
-        // Rename the file only when it is complete, so that a stored outcome is never incomplete.
+        // Write to a temporary file and then rename it, so that a stored outcome is never
+        // incomplete.
         writeFileSync(`${file}.new`, JSON.stringify(outcome));
         renameSync(`${file}.new`, file);
         doneCount += 1;

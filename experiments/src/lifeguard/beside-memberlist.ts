@@ -57,7 +57,10 @@ export function loadPercent(runs: readonly IntervalRun[]): number {
   return (100 * average(runs, 'Lifeguard', messages)) / average(runs, 'SWIM', messages);
 }
 
-/** Compares both sides by the number of members in trouble, and by the duration of the trouble. */
+/**
+ * Compares both sides by the number of members with an anomaly (blocked members), and by the
+ * duration of the anomaly.
+ */
 export function besideMemberlist(ours: readonly IntervalRun[]): string {
   const theirs = memberlistRuns();
   const sides = [theirs, ours];

@@ -6,7 +6,7 @@ import type { IntervalRow, LatencyRow } from './tables.js';
 export interface LifeguardRows {
   readonly intervals: readonly IntervalRow[];
   readonly latencies: readonly LatencyRow[];
-  /** Rows for mistakes of healthy members; empty while these runs are missing. */
+  /** Rows for the false positives raised by healthy members; empty while these runs are missing. */
   readonly healthy: readonly IntervalRow[];
 }
 
@@ -23,8 +23,8 @@ interface Bounds {
 
 const EVENT_COUNT_MIN = 10;
 /**
- * Mistakes of healthy members occur either singly or some hundred at a time, so more events are
- * needed.
+ * False positives raised by healthy members occur either singly or some hundred at a time, so more
+ * events are needed for a verdict.
  */
 const HEALTHY_COUNT_MIN = 500;
 const AT_MOST = Number.NEGATIVE_INFINITY;

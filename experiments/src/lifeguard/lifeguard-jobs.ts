@@ -24,15 +24,15 @@ export interface LifeguardJobs {
   readonly main: readonly LifeguardJob[];
   /** Lifeguard with other values of α and β. */
   readonly tuning: readonly LifeguardJob[];
-  /** Jobs for comparing the mistakes of healthy members. */
+  /** Jobs for comparing the false positives that healthy members raise. */
   readonly healthy: readonly LifeguardJob[];
   /** The anomalies that memberlist went through, on a similar machine. */
   readonly besideMemberlist: readonly LifeguardJob[];
 }
 
 /**
- * The quick grid has too few mistakes of healthy members, so it needs extra jobs for them. Only the
- * quick grid is compared with memberlist.
+ * The quick grid has too few false positives raised by healthy members, so it needs extra jobs for
+ * them. Only the quick grid is compared with memberlist.
  */
 export function lifeguardJobs(options: Options): LifeguardJobs {
   const isQuick = options.grid === 'quick';
@@ -46,8 +46,8 @@ export function lifeguardJobs(options: Options): LifeguardJobs {
 
 /**
  * Sorts jobs by their value for a run that is stopped early: with the first seed the paper's rows,
- * then our defaults, then other α and β; then the comparison with memberlist; then the mistakes of
- * healthy members; then more seeds.
+ * then our defaults, then other α and β; then the comparison with memberlist; then the false
+ * positives of healthy members; then more seeds.
  */
 export function byWorth(
   { main, tuning, healthy, besideMemberlist }: LifeguardJobs,

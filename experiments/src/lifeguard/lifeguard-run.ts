@@ -11,15 +11,16 @@ export interface LifeguardOutcome {
   /** FP-: the part of FP that was raised by healthy members. */
   readonly healthyFalsePositiveCount: number;
   /**
-   * The part of FP- in which at least half of the healthy members made the same mistake together.
+   * The part of FP- in which at least half of the healthy members raised the same false positive
+   * together.
    */
   readonly sharedFalsePositiveCount: number;
   /**
-   * For each member in trouble, the time from the start of the first anomaly to the first failure
-   * event at another member.
+   * For each member with an anomaly, the time from the start of the first anomaly to the first
+   * failure event at another member.
    */
   readonly firstDetectionMs: readonly number[];
-  /** For each member in trouble, the time to the last failure event of the healthy members. */
+  /** For each member with an anomaly, the time to the last failure event of the healthy members. */
   readonly fullDisseminationMs: readonly number[];
   readonly messageCount: number;
   readonly byteCount: number;
@@ -42,9 +43,11 @@ export async function runLifeguard(job: LifeguardJob): Promise<LifeguardOutcome>
 class LifeguardTest {
   readonly cluster: Cluster;
   readonly #job: LifeguardJob;
-  /** The indexes of the members that get into trouble. */
+  /** The indexes of the members that are blocked during the anomalies. */
   readonly #troubled: ReadonlySet<number>;
-  /** For each member in trouble, the time at which each other member first declared it failed. */
+  /**
+   * For each member with an anomaly, the time at which each other member first declared it failed.
+   */
   readonly #failedAtMs = new Map<number, Map<number, number>>();
   #falsePositiveCount = 0;
   readonly #healthyMistakes = new Mistakes();

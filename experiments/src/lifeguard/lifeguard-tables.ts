@@ -99,7 +99,10 @@ function loadTable(rows: readonly IntervalRow[]): string {
   )}`;
 }
 
-/** Mistakes of healthy members, where there are enough of them to compare. */
+/**
+ * The table of false positives raised by healthy members, where there are enough of them to
+ * compare.
+ */
 export function healthyTable(rows: readonly IntervalRow[]): string {
   const [swim] = rows;
   const published = readTable(PUBLISHED.falsePositives);

@@ -4,15 +4,15 @@
  */
 const APART_MS_MAX = 5_000;
 
-/** Mistakes about one member that followed each other closely. */
+/** False positives about one member that followed each other closely. */
 interface Wave {
   count: number;
   lastAtMs: number;
 }
 
 /**
- * Counts mistakes, and distinguishes mistakes of many members together from those of single
- * members.
+ * Counts false positives, and distinguishes those that many members raised together from those of
+ * single members.
  */
 export class Mistakes {
   readonly #waves = new Map<number, Wave[]>();
@@ -34,7 +34,7 @@ export class Mistakes {
     return this.#sum(1);
   }
 
-  /** The number of mistakes that at least `makerCountMin` members made together. */
+  /** The number of false positives that at least `makerCountMin` members raised together. */
   sharedCount(makerCountMin: number): number {
     return this.#sum(makerCountMin);
   }

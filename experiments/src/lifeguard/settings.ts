@@ -26,11 +26,14 @@ export const CONFIGURATION_NAMES: readonly ConfigurationName[] = [
   'Konsul defaults',
 ];
 
-/** The duration and frequency of the trouble. */
+/**
+ * An anomaly in the sense of the Lifeguard paper: some members are blocked for a while, and send
+ * and process no messages.
+ */
 export interface Anomaly {
-  /** C: the number of members in trouble at the same time. */
+  /** C: the number of members that are blocked at the same time. */
   readonly concurrentCount: number;
-  /** D: the duration of the trouble. */
+  /** D: how long the members are blocked. */
   readonly durationMs: number;
   /**
    * I: the healthy time between two anomalies; undefined for a single anomaly (the Threshold
@@ -83,7 +86,7 @@ const INTERVALS_MS = [1, 4, 16, 64, 256, 1_024, 4_096, 16_384];
 
 /**
  * Source: Lifeguard, Tables II and III. The sample combines every duration with every interval, so
- * that it has the paper's mistakes in their proportions.
+ * that it has the paper's false positives in their proportions.
  */
 export const GRIDS: Readonly<Record<GridName, Grid>> = {
   quick: {
@@ -116,10 +119,10 @@ export const GRIDS: Readonly<Record<GridName, Grid>> = {
 };
 
 /**
- * Settings for comparing the mistakes of healthy members. Such mistakes happen when gossip misses a
- * member, which is rare in the paper's cluster, so updates are sent half as often here. The other
- * settings are the part of the quick grid with most of these mistakes: the most members in trouble,
- * for longer than a suspicion lasts.
+ * Settings for comparing the false positives that healthy members raise. These happen when gossip
+ * misses a member, which is rare in the paper's cluster, so updates are sent half as often here.
+ * The other settings are the part of the quick grid with most of these false positives: the most
+ * blocked members, for longer than a suspicion lasts.
  */
 export const HEALTHY_GRID: Grid = {
   ...GRIDS.quick,

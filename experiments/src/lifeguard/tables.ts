@@ -11,7 +11,10 @@ import {
 
 export type LifeguardRun = Finished<LifeguardJob, LifeguardOutcome>;
 
-/** The mistakes and load in a run of the Interval experiment, by our code or by memberlist. */
+/**
+ * The false positives and message load in a run of the Interval experiment, by our code or by
+ * memberlist.
+ */
 export interface IntervalRun {
   readonly job: Anomaly & { readonly configuration: ConfigurationName };
   readonly outcome: Omit<
@@ -26,9 +29,9 @@ export interface IntervalRow {
   readonly runCount: number;
   readonly falsePositives: number;
   readonly healthyFalsePositives: number;
-  /** The mistakes of healthy members for each seed. */
+  /** The false positives raised by healthy members, for each seed. */
   readonly healthyBySeed: readonly number[];
-  /** The mistakes that healthy members made together. */
+  /** The false positives that healthy members raised together. */
   readonly sharedFalsePositives: number;
   readonly messages: number;
   readonly bytes: number;

@@ -38,7 +38,7 @@ export class ViewWatch {
   #lastUnequalAtMs = 0;
   #isEqual = true;
 
-  /** @param isWatched returns false for members that are in trouble themselves. */
+  /** @param isWatched returns false for members that are faulty themselves. */
   constructor(memberCount: number, isWatched: (index: number) => boolean) {
     this.#isWatched = isWatched;
     this.#digests = Array.from({ length: memberCount }, () => this.#rng.uint32());
