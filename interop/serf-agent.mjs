@@ -85,7 +85,7 @@ async function plainPool(trial) {
     await trial.check('a user event of the agent reaches us once', async () => {
       await agent.tell('event', '-coalesce=false', 'restart', 'go-1');
       await until('event', () => seen.includes('restart go-1'));
-      // Gossip repeats the event for about as long.
+      // Wait about as long as gossip repeats the event, so that a duplicate would have arrived.
       await delay(1_000);
       assert.equal(seen.filter((event) => event === 'restart go-1').length, 1);
     });

@@ -47,7 +47,7 @@ function endGroup({ pid }) {
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // The process has no group, or has just ended.
+    // Ignore the error: the process has no group, or has just ended.
   }
 }
 
@@ -59,7 +59,10 @@ function endAll() {
   }
 }
 
-/** Waits until `find` returns undefined; otherwise it returns a description of the problem. */
+/**
+ * Waits until `find` returns undefined. Any other result of `find` describes the problem, and
+ * becomes the error after the time limit.
+ */
 export async function untilNothing(what, find, limitMs = WAIT_MS_MAX) {
   const endMs = Date.now() + limitMs;
   for (;;) {

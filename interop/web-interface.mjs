@@ -52,14 +52,14 @@ function farServerIn(directory) {
   });
 }
 
-/** The page, and what the browser said and requested meanwhile. */
+/** Opens the page, and records the browser's errors, console messages and requests. */
 async function openPage(browser, { address }) {
   const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
   const page = await context.newPage();
   const complaints = [];
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('console', (message) => {
-    // The browser also reports refused requests, which some steps provoke.
+    // Ignore the browser's messages about refused requests, which some steps provoke on purpose.
     if (!message.text().startsWith('Failed to load resource')) complaints.push(message.text());
   });
   page.on('request', (request) => {
@@ -95,7 +95,7 @@ async function findCause(page, agent) {
   await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: MARKUP });
   await seen(page, MARKUP);
   assert.equal(await page.locator('img').count(), 0);
-  // The output alone would reach the catalogue only after some minutes.
+  // Change the status, too: a new output alone would reach the catalogue only after some minutes.
   await agent.put('/v1/agent/check/pass/service:web');
   await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: OUTPUT });
   await seen(page, OUTPUT);
@@ -133,7 +133,7 @@ async function loseDatacenter(page, _, far) {
 /** Every view passes the rules of axe, in light and in dark, and fits on a phone. */
 async function checkLooks(page) {
   const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-  // The page's own policy does not hold for this call.
+  // Inject axe with `evaluate`, to which the page's Content Security Policy does not apply.
   await page.evaluate(axe);
   for (const colorScheme of ['light', 'dark']) {
     await page.emulateMedia({ colorScheme });

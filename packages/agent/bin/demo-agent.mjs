@@ -1,4 +1,5 @@
-// An agent of the demo is there for the demo only. However that ended, the channel to it closes.
+// An agent of the demo must not outlive the demo. It exits when the channel to the demo's process
+// closes, which happens however the demo ends.
 import { main } from '../dist/cli.js';
 
 process.on('disconnect', () => process.exit(1));

@@ -91,8 +91,8 @@ export async function issueAgentCertificate(
   const commonName = agentName(identity);
   const isAgent = role !== 'cli';
   const { certificatePem } = by.signer;
-  // Include names such as `localhost` only if the authority may sign for them. Local callers can do
-  // without.
+  // Include names such as `localhost` only if the authority may sign for them. Local callers can
+  // also connect without these names.
   const own = (names: WantedNames): boolean =>
     isAgent && constraintProblem(certificatePem, names) === undefined;
   const dns = [

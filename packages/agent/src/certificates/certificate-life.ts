@@ -2,9 +2,9 @@ const DAY_MS = 86_400_000;
 const ALLOWANCE_MIN_MS = 60_000;
 const ALLOWANCE_MAX_MS = DAY_MS;
 /**
- * The beginning of a certificate is moved back by this part of its lifetime. Agents of older
- * releases measure the life from this beginning, and renew after up to nine tenths of it. This must
- * still be before the end.
+ * The fraction of a certificate's lifetime by which its start is backdated. It must be small:
+ * agents of older releases measure the lifetime from the backdated start and renew after up to nine
+ * tenths of it, which must still be before the expiry.
  */
 const ALLOWANCE_RATIO = 1 / 10;
 

@@ -5,12 +5,15 @@ import type { RequestGateway } from '../request/gateway.js';
 import { announcedClusterId } from './gossip/cluster-identity.js';
 import { createLanPool, LAN_AREA_ID, type PoolContext, routeThrough } from './gossip/pools.js';
 
-/** Direct ways to other datacenters, for a client that reaches no server of its own datacenter. */
+/**
+ * Direct connections to other datacenters, for a client that reaches no server of its own
+ * datacenter.
+ */
 export interface Detours {
   start(gateway: RequestGateway): void;
   /**
-   * Lets the client call a datacenter's servers directly. @returns whether a server of the client's
-   * own datacenter is available.
+   * Lets the client call a datacenter's servers directly.
+   * @returns whether any server of that datacenter is known.
    */
   open(datacenter: string): boolean;
   stop(): void;
@@ -42,7 +45,7 @@ export class Client {
     return this.lan === undefined ? [] : this.lan.members();
   }
 
-  /** All gossip pools that the agent cannot live without: if one fails, the agent stops. */
+  /** The gossip pools that are essential: if one fails, the agent stops. */
   get pools(): readonly Serf[] {
     return [this.lan];
   }

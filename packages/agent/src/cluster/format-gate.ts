@@ -65,8 +65,8 @@ export function formatObjection(
     const names = behind.map(({ name, format }) => `${name} (${format})`).join(', ');
     return `this needs servers that read log format ${needed}; upgrade or remove first: ${names}`;
   }
-  // After a restart, it takes seconds until all servers have announced their format. Servers that
-  // are away may have any release.
+  // Also refuse while a server has not announced its format, since it may run any release. After a
+  // restart, the announcements take some seconds.
   const unheard = group.filter(({ id }) => !formats.has(id)).map(({ address }) => address);
   if (unheard.length === 0) return undefined;
   return `this needs servers that read log format ${needed}; not heard from yet: ${unheard.join(', ')}`;

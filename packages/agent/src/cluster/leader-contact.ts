@@ -66,8 +66,8 @@ export class LeaderContact {
 
   async stop(): Promise<void> {
     this.#repeater?.stop();
-    // Write the exact time: without it, the next process would take the last contact for up to a
-    // minute older.
+    // Write the exact time: otherwise the next process would consider the last contact up to a
+    // minute older than it is.
     await this.#keep(0).catch(() => undefined);
   }
 

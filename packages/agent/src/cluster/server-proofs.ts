@@ -6,8 +6,8 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * Time before a server that failed to prove its identity is tested again. It is shorter than a
- * restart with the right files.
+ * Time before a server that failed to prove its identity is tested again. It is shorter than
+ * restarting that server with the right certificates takes.
  */
 const RETRY_MS = 5000;
 const DIAL_TIMEOUT_MS = 5000;

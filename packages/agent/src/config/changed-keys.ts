@@ -6,7 +6,7 @@ import type { AgentSettings } from './settings.js';
 
 /** The keys that differ between two configurations, in the spelling of files. */
 export interface ChangedKeys {
-  /** Keys that a running agent takes over. */
+  /** Keys that a running agent applies at a reload. */
   readonly reloaded: readonly string[];
   /** Keys that need a restart. */
   readonly needRestart: readonly string[];
@@ -71,7 +71,7 @@ function settingKeys(keys: KeyList, outer?: SettingKey): readonly SettingKey[] {
   for (const key of keys.keys) {
     const { name, to, kind } = key;
     if (to === undefined || to.includes('.')) continue;
-    // Report the spelling that people should write.
+    // Prefer the current spelling of a key to an older one, since that is the one to report.
     if (byPath.has(to) && key.meaning.startsWith('Older spelling')) continue;
     const found: SettingKey = {
       key,

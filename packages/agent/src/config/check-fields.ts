@@ -1,8 +1,9 @@
 import type { PlainPart } from './plain-fields.js';
 
 /**
- * The plain fields of a check of this machine. A new one is a line here; see `PlainField` for what follows from
- * it. The catalogue keeps a check's settings as JSON, so they have no numbers.
+ * The plain fields of a check of this machine. To add one, add a line here; see `PlainField` for
+ * its effects. The catalogue stores a check's settings as JSON, so these fields have no field
+ * numbers.
  */
 export const checkFields = {
   name: ['text', 'Must be given, except inside a service.'],

@@ -4,7 +4,7 @@ import { readHostPattern } from './host-pattern.js';
 import { otlpTracesUrl, receiverEndpoint } from './receiver-endpoint.js';
 import type { AgentSettings } from './settings.js';
 
-/** Largest number of segments that one server can bridge. */
+/** Largest number of segments that one server can connect. */
 const SEGMENT_COUNT_MAX = 64;
 
 const BACKUP_INTERVAL_MIN_MS = 1000;
@@ -33,7 +33,7 @@ export function crossCheck(settings: AgentSettings, findings: Findings): void {
 
 function checkRole(settings: AgentSettings, findings: Findings): void {
   const { isServer, isBootstrap, bootstrapExpect, isDev } = settings;
-  // Allow 1, which is what -dev and bootstrap mean anyway.
+  // Allow `bootstrap_expect = 1`, which is what -dev and bootstrap mean anyway.
   if (isDev && bootstrapExpect > 1) {
     findings.problem('bootstrapExpect', 'bootstrap_expect', 'cannot be used with -dev');
   } else if (isBootstrap && bootstrapExpect > 1) {

@@ -1,6 +1,6 @@
 import type { AgentSettings } from './settings.js';
 
-/** The setting that a finding is about. */
+/** The setting that an error or warning is about. */
 type Blamed = keyof AgentSettings;
 
 /** Collects all errors and warnings of a configuration, so that they are reported together. */

@@ -21,8 +21,8 @@ export function foreignSecurity(
   const [own] = shown;
   if (own === undefined || nowMs >= Date.parse(own.validTo)) return undefined;
   const roots = security.roots.map((root) => new X509Certificate(root));
-  // Compare all certificates in the file: the ones after the agent's own prove it to holders of other
-  // roots.
+  // Check all certificates in the file: those after the agent's own are intermediates and
+  // cross-signed certificates, which link it to other roots.
   if (shown.some((one) => roots.some((root) => one.verify(root.publicKey)))) return undefined;
   const name = `security_file ${JSON.stringify(securityFile)}`;
   return `${name} is of another cluster: none of its roots vouches for the certificate of this agent, ${path}`;

@@ -113,8 +113,8 @@ export function clusterObjection(
 }
 
 /**
- * The reason why newly met servers do not fit to the known ones; undefined: they do. Two clusters
- * must not use one datacenter name, since they would receive each other's calls.
+ * Why newly met servers conflict with the known ones; undefined: they do not. Two clusters must not
+ * use one datacenter name, since they would receive each other's calls.
  */
 export function namesakeObjection(
   members: readonly PoolMember[],

@@ -20,8 +20,8 @@ export function lanObjection(
   if (segment === pool.segment) return undefined;
   const objection = `Member '${member.name}' part of wrong segment '${segment}' (expected '${pool.segment}')`;
   if (decodeServerTags(member.tags) === undefined) return objection;
-  // A server is also in the pools of other segments than its own, the default one. Its tags then
-  // contain an address for each of these pools.
+  // A server belongs to the default segment, but may also be in the pools of other segments. Its
+  // tags then contain an address for each of these pools.
   const listener = segmentEndpoint(member.tags, pool.segment);
   if (listener === undefined) return `${objection}: this server does not bridge it`;
   const isOther = listener.port > 0 && listener.port !== member.endpoint.port;
