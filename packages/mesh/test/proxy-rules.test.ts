@@ -70,7 +70,7 @@ test('without an answer of the agent, open connections stay until it answers, an
   mesh.agent.setIntentions(() => true);
   expect(await callOnce(shop.listen.port)).toBe('ended');
   expect(await call.ask('2')).toBe('db:2');
-  // The agent answers again, and no intention changes any more.
+  // The agent answers again, and now denies this caller, without reporting a change of intentions.
   mesh.agent.mayConnect = (uri) => uri !== uriOf('web');
   mesh.agent.isAway = false;
   await once(call.socket, 'end');
@@ -111,7 +111,8 @@ test('connections go to another instance, then to the next datacenter, and back'
   await askUntil('distant');
   const third = await startBehindProxy(near, 'db', 'third');
   near.list('health/connect/db', [third.port]);
-  // The share of a datacenter that returns grows with time.
+  // Advance the clock before each call: a recovered datacenter's share of the calls grows with
+  // time.
   const askLater = () => {
     clock.advanceBy(10_000);
     return callOnce(upstream.listen.port, '?');

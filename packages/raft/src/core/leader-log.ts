@@ -50,8 +50,8 @@ export function notifyConfiguration(state: RaftState): void {
 
 /**
  * Makes the leader replicate to exactly the members of the configuration in force. A member that
- * was removed and added again gets a new session, so that late answers from its first stay are
- * ignored.
+ * was removed and added again gets a new session, so that late responses from its earlier
+ * membership are ignored.
  */
 export function alignProgress(state: RaftState, leader: LeaderRole): void {
   const memberIds = new Set<string>();

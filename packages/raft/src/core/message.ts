@@ -43,7 +43,8 @@ export interface VoteResponse extends Envelope {
 export interface AppendRequest extends Envelope {
   readonly type: 'append-request';
   /**
-   * Identifies the receiver's present stay in the leader's configuration; the answer repeats it.
+   * Identifies the receiver's current membership in the leader's configuration: it changes when the
+   * receiver is removed and added again. The response repeats it.
    */
   readonly session: number;
   /** The leader's current contact round; the answer repeats it. */

@@ -182,8 +182,8 @@ export class Outbox {
     const earlier = last.message;
     if (earlier.type !== 'append-response' || !earlier.isAccepted) return false;
     if (earlier.to !== message.to || earlier.session !== message.session) return false;
-    // The earlier acknowledgement may have the higher index, and the later one may depend on a
-    // later change.
+    // Take the maximum of both: the earlier acknowledgement may have the higher index, and the
+    // later one may depend on a later write.
     this.#held[this.#held.length - 1] = {
       position: Math.max(last.position, position),
       message: merged(earlier, message),

@@ -20,7 +20,7 @@ export interface PromotionRounds {
 }
 
 /**
- * A leader's record of one follower, for one stay of that follower in the configuration.
+ * A leader's record of one follower. A follower that is removed and added again gets a new record.
  *
  * Invariant: 0 <= `matchIndex` < `nextIndex`. A lost message changes neither: the next heartbeat's
  * answer makes the leader ask again.
@@ -29,7 +29,10 @@ export interface PromotionRounds {
  */
 export class Progress {
   readonly id: string;
-  /** Unique within the leader's term. An answer with another session belongs to an earlier stay. */
+  /**
+   * Unique within the leader's term. A response with another session dates from before the follower
+   * was removed and added again.
+   */
   readonly session: number;
   state: ProgressState = 'probe';
   /**
@@ -38,7 +41,8 @@ export class Progress {
    */
   matchIndex = 0;
   /**
-   * The contact round in which `matchIndex` last moved. It tells a late refusal from a lost disk.
+   * The contact round in which `matchIndex` last moved. It distinguishes a refusal that merely
+   * arrives late from one that shows a lost disk.
    */
   matchRound = 0;
   /** The next entry to send. In `replicate` it runs ahead of the acknowledgements. */

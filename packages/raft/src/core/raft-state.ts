@@ -18,8 +18,8 @@ import type {
 import { TermRuns } from './term-runs.js';
 
 /**
- * Read ids of one run of a server: each run begins at a random multiple of this number. 2^32 such
- * runs fit a safe integer.
+ * After each start, a server's read ids begin at a random multiple of this number. 2^32 such
+ * multiples fit into a safe integer.
  */
 const readIdStride = 2 ** 20;
 

@@ -97,8 +97,8 @@ export interface ForwardedRead {
 export interface ConfirmedRead {
   readonly index: number;
   /**
-   * Lets a follower's read fail: a leader applies the entry sooner or later, but a cut-off follower
-   * may never receive it.
+   * The time at which the read fails. Followers need this: a leader applies the entry sooner or
+   * later, but a cut-off follower may never receive it.
    */
   readonly deadlineMs: number;
   readonly tokens: readonly number[];

@@ -3,7 +3,7 @@ import { notifyConfiguration } from './leader-log.js';
 import type { RaftState } from './raft-state.js';
 import type { IncomingSnapshot } from './roles.js';
 
-/** The leader that made an offer, and the stay in its configuration that the offer belongs to. */
+/** The leader that offered a snapshot, and the replication session that the offer belongs to. */
 export interface OfferOrigin {
   readonly from: string;
   readonly session: number;

@@ -64,7 +64,7 @@ async function nextInTime(
     return await Promise.race([next, giveUp.promise]);
   } finally {
     stop();
-    // Removes the listener from the signal; nobody awaits this promise any more.
+    // Reject the promise only to remove its listener from the signal; nobody awaits it any more.
     giveUp.reject(aborted());
   }
 }

@@ -72,7 +72,7 @@ export class InboundConnection {
       timeoutMs: handshakeTimeoutMs,
       onExpire: () => this.#close('handshake-timeout'),
     });
-    // Until its hello is accepted, a stranger gets no more memory than a hello needs.
+    // Until its hello is accepted, limit an unknown peer's frames to the size of a hello.
     this.#decoder = new FrameDecoder(helloBytesMax, (body, isOwned) => {
       if (!this.#isClosed) this.#onFrame(body, isOwned);
     });

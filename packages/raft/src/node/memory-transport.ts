@@ -95,7 +95,7 @@ function offerSnapshot(
         reject(error);
         throw error;
       } finally {
-        // When the receiver stops early, only this block runs.
+        // Reject here, too: if the receiver stops iterating early, only this `finally` block runs.
         reject(lost());
       }
     }

@@ -5,7 +5,7 @@ import type { RaftStatus } from '../core/status.js';
 
 /** How often gauges are set, in milliseconds. */
 const LEVELS_INTERVAL_MS = 1_000;
-/** The most marks remembered of when the log reached an index. Old ones are dropped. */
+/** The most records that are kept of when the log reached an index. Old ones are dropped. */
 const marksMax = 4_096;
 
 /** The role's name in the counters of state changes. */

@@ -35,7 +35,8 @@ export class PeerLanes {
   }
 
   send(message: RaftMessage, group: number): void {
-    // All appends take the same way, since a follower refuses one that overtakes another.
+    // Send all appends over the same connection, since a follower refuses one that overtakes
+    // another.
     const isAppend = message.type === 'append-request';
     const lane = isAppend && this.#options.hasReceipts() ? this.#entries : this.#main;
     lane.send(message, group);

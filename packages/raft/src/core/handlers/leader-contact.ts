@@ -13,8 +13,9 @@ export interface Contact {
 }
 
 /**
- * Matches an answer to the present leadership and to the sender's present stay in the
- * configuration. Any other answer is dropped; a higher term ends the leadership.
+ * Matches a response to the current leadership and to the sender's current session, which changes
+ * when a server is removed and added again. Any other response is dropped; a higher term ends the
+ * leadership.
  *
  * Source: dissertation, section 3.3; sessions are an extension.
  */

@@ -137,7 +137,8 @@ function acknowledge(state: RaftState, request: AppendRequest, index: number): v
  */
 function refuseMismatch(state: RaftState, request: AppendRequest): void {
   const incoming = state.incoming;
-  // The leader's snapshot is on its way; its answer will say where the logs agree.
+  // Send no refusal while this leader's snapshot is being received: the response to the snapshot
+  // will tell it where the logs agree.
   if (incoming?.from === request.from && incoming.term === request.term) return;
   const hintIndex = state.log.highestIndexOfTermAtMost(
     Math.min(request.previousIndex, state.log.lastIndex),

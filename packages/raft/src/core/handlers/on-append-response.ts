@@ -49,14 +49,14 @@ export function noteMatch(state: RaftState, contact: Contact, index: number): vo
 function onRefused(state: RaftState, contact: Contact, response: AppendResponse): void {
   const { progress } = contact;
   if (response.index <= progress.matchIndex) {
-    // The refusal was sent after the acknowledgement, so the entries are gone: the follower lost
-    // its disk.
+    // If the refusal was sent after the acknowledgement, the acknowledged entries are gone: the
+    // follower has lost its disk.
     if (response.round > progress.matchRound) onRegression(state, contact, response);
     return;
   }
   if (progress.state === 'snapshot') {
-    // A follower that has received the snapshot stays silent. This one refuses: it did not receive
-    // the snapshot, or needs a newer one.
+    // A follower that is installing the snapshot sends no refusals. So a refusal after the snapshot
+    // was sent means that it did not arrive, or that the follower needs a newer one.
     const isSent = progress.snapshotDeadlineMs !== undefined;
     if (isSent && response.round > progress.snapshotSentRound) abandonSnapshot(state, progress);
     return;

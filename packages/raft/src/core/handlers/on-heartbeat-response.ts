@@ -20,8 +20,8 @@ export function onHeartbeatResponse(state: RaftState, response: HeartbeatRespons
     progress.nextIndex = Math.max(progress.snapshotIndex, state.log.baseIndex) + 1;
   }
   const isSent = sendAppend(state, { leader, progress, entries: [] });
-  // The last entry sent has been compacted meanwhile; the probe will find that a snapshot is
-  // needed.
+  // If the append could not be sent, its preceding entry has been compacted meanwhile. Probe again,
+  // which will find that a snapshot is needed.
   if (!isSent) progress.becomeProbe(progress.matchIndex + 1);
 }
 

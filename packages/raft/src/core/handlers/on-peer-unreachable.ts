@@ -11,7 +11,7 @@ export function onPeerUnreachable(state: RaftState, input: PeerUnreachableInput)
   const progress = state.role.progress.get(input.peer);
   if (progress?.state !== 'replicate') return;
   progress.becomeProbe(progress.matchIndex + 1);
-  // Nothing can reach the peer now; the next heartbeat round sends the probe.
+  // Hold the probe back, since the peer is unreachable now. The next heartbeat round sends it.
   progress.isProbeSent = true;
   notifyState(state, progress);
 }

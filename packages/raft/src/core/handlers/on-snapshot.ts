@@ -104,7 +104,8 @@ export function onSnapshotInstalled(state: RaftState, input: SnapshotInstalledIn
   state.incoming = undefined;
   noteApplied(state, incoming.snapshot.index);
   releaseConfirmedReads(state);
-  // A leader of a later term ignores an answer to an earlier one, and will ask again itself.
+  // Do not answer if the term has changed: the new leader would ignore a response to an earlier
+  // term's offer, and will probe this server itself.
   if (incoming.term !== state.term) return;
   answerOffer(state, incoming, { isInstalled: true, index: incoming.snapshot.index });
 }
