@@ -99,8 +99,8 @@ export class PeerLink {
   }
 
   /**
-   * Notes that a message was sent. Some messages get no answer, so a peer counts as silent only
-   * when messages were sent to it all the time.
+   * Notes that a message was sent. Some messages get no answer, so a peer counts as unresponsive
+   * only if messages kept being sent to it throughout the timeout.
    */
   #noteSaid(): void {
     const nowMs = this.#options.clock.nowMs();
@@ -110,7 +110,7 @@ export class PeerLink {
     this.#unansweredSinceMs ??= nowMs;
   }
 
-  /** Notes a sign that what this connection carries arrives. */
+  /** Notes evidence that the messages on this connection reach the peer. */
   heard(): void {
     this.#failureCount = 0;
     this.#unansweredSinceMs = undefined;

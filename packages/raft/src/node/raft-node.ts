@@ -109,7 +109,8 @@ class RaftNode<Result> implements Raft<Result> {
     try {
       await this.#inTurn(() => this.#start());
     } catch (error) {
-      // The caller of `stop` gets the same promise, and with it this error.
+      // Ignore a failure to stop: a caller of `stop` gets the same promise, and sees that error
+      // there.
       await this.stop().catch(() => undefined);
       throw error;
     }
@@ -371,7 +372,8 @@ class RaftNode<Result> implements Raft<Result> {
 
   async #stop(): Promise<void> {
     this.#stopWaiting();
-    // A running member stops at once, one that is being started after its start.
+    // Stop a running member at once. A member that is still starting is stopped below, once its
+    // start has ended.
     const halting = this.#member?.stop(this.#stopped());
     await this.#lastTurn;
     await halting;

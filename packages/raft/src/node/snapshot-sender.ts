@@ -77,7 +77,8 @@ class SnapshotSender {
         this.#watchdog.feed();
         this.#wake();
       },
-      // A receiver that closes its half without an answer has not closed ours.
+      // If the receiver half-closes the connection without an answer, no `close` follows, so fail
+      // here.
       end: () => this.#fail(new Error(`${offer.to} hung up`)),
       close: (error) => this.#fail(error ?? new Error(`the connection to ${offer.to} was closed`)),
     });

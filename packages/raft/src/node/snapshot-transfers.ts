@@ -121,7 +121,8 @@ export class SnapshotTransfers {
       input({ type: 'snapshot-received', ...about });
     } catch (error) {
       logger.warn('a snapshot was not received', { ...about, error });
-      // The offer may not have been answered yet, and its sender would wait.
+      // Cancel the transfer: the offer may not have been answered yet, and its sender would keep
+      // waiting.
       reception.incoming.cancel();
       input({ type: 'snapshot-receive-failed', ...about });
     }

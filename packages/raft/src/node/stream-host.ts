@@ -123,7 +123,7 @@ export class StreamRaftHost {
   }
 
   async close(): Promise<void> {
-    // Members that still send get no more callbacks.
+    // Remove the handlers, so that members which still send get no more callbacks.
     for (const port of this.#groups.values()) port.handlers = undefined;
     this.#groups.clear();
     this.#learned.clear();
@@ -266,8 +266,9 @@ export class StreamRaftHost {
 
   #noteProtocol({ from, protocol }: Hello): void {
     this.#protocols.set(from, protocol ?? firstProtocol);
-    // Messages that wait on the closed links are lost, as on any lost connection, and the core
-    // sends them again.
+    // The extra links are not needed for a peer that carries many groups on one connection.
+    // Messages that wait on them are lost, as on any lost connection, and the core sends them
+    // again.
     if (this.#isManyGroups(from)) this.#closeExtraLinks(from);
   }
 

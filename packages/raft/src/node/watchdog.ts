@@ -8,8 +8,8 @@ export interface WatchdogOptions {
 }
 
 /**
- * Notices that a connection has gone quiet. Feeding it is cheap: it keeps one timer, not one per
- * feed.
+ * Detects that a connection has gone silent. Reporting activity is cheap: the watchdog keeps one
+ * timer instead of restarting it each time.
  */
 export class Watchdog {
   readonly #options: WatchdogOptions;

@@ -14,8 +14,8 @@ export class ByteReader {
   #failed = false;
 
   constructor(bytes: Uint8Array, position = 0) {
-    // Views of a Buffer would behave differently from those of a Uint8Array, for example in
-    // `slice`.
+    // Wrap the bytes in a plain Uint8Array: views of a Node Buffer behave differently, for example
+    // in `slice`.
     this.#bytes = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     this.#position = position;

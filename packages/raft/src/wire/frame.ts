@@ -53,7 +53,8 @@ export class FrameDecoder {
 
   /** Reads a chunk. After a fault the rest of the stream cannot be read. */
   push(received: Uint8Array): FrameFault | undefined {
-    // Views of a Buffer would inherit its different `slice`.
+    // Wrap the bytes in a plain Uint8Array: views of a Node Buffer inherit its `slice`, which does
+    // not copy.
     const chunk = new Uint8Array(received.buffer, received.byteOffset, received.length);
     let position = 0;
     while (position < chunk.length) {

@@ -251,7 +251,8 @@ describe('a damaged snapshot', () => {
     for (const name of await server.disk.list('/raft/snapshots')) {
       for (let bit = 0; bit < 40; bit += 1) server.disk.rot(`/raft/snapshots/${name}`);
     }
-    // No other server advances the virtual time.
+    // Schedule empty events, because no other server is running whose timers would advance the
+    // virtual time.
     for (let at = 1; at < 100; at += 1) {
       cluster.clock.schedule(cluster.clock.nowMs() + at, () => undefined);
     }

@@ -93,7 +93,8 @@ it.each([
       reason: 'stays-learner',
       message: expect.stringContaining('it may have founded a group of its own'),
     });
-    // The refused messages come with each heartbeat, and must not come faster.
+    // Each heartbeat causes a refused message. Check that there are not many more refusals than
+    // heartbeats.
     const heartbeats = (cluster.clock.nowMs() - startedAtMs) / 50;
     expect(new Set(rejections)).toEqual(new Set([expected]));
     expect(rejections.length).toBeLessThan(3 * heartbeats);

@@ -25,7 +25,8 @@ async function stopped(): Promise<{ cluster: VirtualCluster; server: VirtualServ
   }
   await cluster.pass(500);
   await cluster.until(server.raft.stop());
-  // No other server advances the virtual time.
+  // Schedule empty events, because no other server is running whose timers would advance the
+  // virtual time.
   for (let at = 1; at < 2_000; at += 1) {
     cluster.clock.schedule(cluster.clock.nowMs() + at, () => undefined);
   }

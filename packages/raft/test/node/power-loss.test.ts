@@ -8,7 +8,7 @@ import { VirtualCluster, type VirtualServer } from './virtual-cluster.js';
 const SEEDS = 20;
 const ROUNDS = 25;
 
-/** Proposes to a server that believes to lead, and notes the acknowledged keys. */
+/** Proposes to a server that believes it is the leader, and notes the acknowledged keys. */
 function propose(
   cluster: VirtualCluster,
   key: string,

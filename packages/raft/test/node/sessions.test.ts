@@ -21,7 +21,7 @@ const results = {
 type Cluster = VirtualCluster<SessionResult<number>>;
 type Server = VirtualServer<SessionResult<number>>;
 
-/** A client that sends to a server that believes to lead; some answers are lost. */
+/** A client that sends to a server that believes it is the leader; some answers are lost. */
 function connect(cluster: Cluster, rng: { uint32(): number }): SessionClient<number> {
   const propose = async (bytes: Uint8Array): Promise<SessionResult<number>> => {
     const servers = [...cluster.servers.values()];

@@ -111,8 +111,8 @@ export class BatchEncoder {
   }
 
   #hardState(hardState: HardState, lastIndex: number): void {
-    // Recovery takes a commit index beyond the log for lost entries. The node learns the true one
-    // again anyway.
+    // Cap the commit index at the end of the log: recovery would read a higher one as a sign of
+    // lost entries. The node learns the true commit index again anyway.
     const commitIndex = Math.min(hardState.commitIndex, lastIndex);
     const record: LogRecord = { type: 'hard-state', hardState: { ...hardState, commitIndex } };
     this.#note(record);

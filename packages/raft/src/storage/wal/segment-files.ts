@@ -29,7 +29,7 @@ const ZERO_FILL_SLICE_BYTES = 1024 * 1024;
 
 /**
  * The files of one log directory. A segment gets its final name only when its header and its zeros
- * are durable, so an unreadable header is damage and never the trace of a crash.
+ * are durable, so an unreadable header is damage and never the result of a crash.
  */
 export class SegmentFiles {
   readonly #options: SegmentFilesOptions;

@@ -27,8 +27,8 @@ export interface SegmentSurvey {
 /** One defect and its place. */
 export interface LogFinding extends LogPlace {
   /**
-   * `torn` is the trace of a crash, which the next opening of the log cuts off; `damaged` is
-   * anything else.
+   * `torn` is an incomplete write left by a crash, which the next opening of the log cuts off;
+   * `damaged` is anything else.
    */
   readonly type: 'torn' | 'damaged';
   readonly text: string;
