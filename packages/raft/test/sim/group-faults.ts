@@ -69,7 +69,7 @@ export class GroupFaults {
     if (server !== undefined) act(server.id);
   }
 
-  /** A server that believes to lead; another one may lead in a later term. */
+  /** A server that believes it is the leader; another one may lead in a later term. */
   #leader(): SimulatedServer | undefined {
     return pick(this.#rng, this.#group.leaders());
   }

@@ -9,7 +9,7 @@ import {
 } from '../../src/core/index.js';
 import type { SimulatedServerView as SimulatedServer } from './simulated-server.js';
 
-/** A broken promise of the protocol; its name is the invariant's number. */
+/** A violated guarantee of the protocol; its name is the invariant's number. */
 export class Violation extends Error {
   readonly invariant: string;
 

@@ -6,7 +6,7 @@ export interface BugHunt {
   readonly bug: PlantedBug;
   /** The rule that the bug breaks. */
   readonly rule: string;
-  /** The simulator needs fewer seeds at present. */
+  /** The most seeds to try. At present the simulator finds the bug with fewer. */
   readonly seedsMax: number;
   /** Fixed conditions, for a bug that fully random ones would seldom reveal. */
   readonly focus?: Partial<FaultMix>;
@@ -206,7 +206,10 @@ export const bugHunts: readonly BugHunt[] = [
   { bug: 'pre-vote-resets-timer', rule: 'R14', seedsMax: 3, isFast: true },
 ];
 
-/** The mixes of the hunts. Without a planted bug, no run of them may break an invariant. */
+/**
+ * The fault mixes that are used to find planted bugs. Without a planted bug, no run of them may
+ * break an invariant.
+ */
 export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   turmoil,
   successions,

@@ -122,7 +122,7 @@ function nextAct(
   return isLearner(old) ? ask({ type: 'remove', id: old }) : undefined;
 }
 
-/** The leader of the latest term, out of the servers that believe to lead. */
+/** The leader of the latest term, out of the servers that believe they are the leader. */
 function latestLeader(group: SimulatedGroup): SimulatedServer | undefined {
   return group
     .leaders()

@@ -181,7 +181,7 @@ export class SimulatedGroup implements SimulatedWorld {
     return [...this.servers.values()].filter((server) => server.isUp);
   }
 
-  /** The servers that believe to lead, in any order of their terms. */
+  /** The servers that believe they are the leader, whatever their terms. */
   leaders(): SimulatedServer[] {
     return this.up().filter((server) => server.core.leader === server.id);
   }

@@ -298,7 +298,7 @@ export class SimulatedServer implements SimulatedServerView {
         return;
       }
       case 'install-snapshot':
-        // The snapshot includes the entries that were handed over before.
+        // Drop the entries that wait to be applied: the snapshot includes them.
         this.#applyQueue = [];
         this.#later(randomBetween(rng, 0, 40), () => {
           const { index, id } = effect.snapshot;

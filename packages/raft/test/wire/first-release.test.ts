@@ -48,7 +48,10 @@ describe('the rules of the first release', () => {
   });
 });
 
-/** The stand-in and a peer, either of which dials the other; all bytes are recorded. */
+/**
+ * A transport that imitates the first release, and a peer. Either dials the other; all bytes are
+ * recorded.
+ */
 class Encounter extends VirtualTime {
   readonly faults: string[] = [];
   readonly taken: RaftMessage[] = [];
@@ -85,7 +88,10 @@ class Encounter extends VirtualTime {
     });
   }
 
-  /** A connection of the present release to the stand-in, for messages of any group. */
+  /**
+   * A connection from the present release to the imitation of the first release, for messages of
+   * any group.
+   */
   link(): PeerLink {
     const { from: to, to: from } = sampleGreeting;
     return new PeerLink({

@@ -79,7 +79,8 @@ class FirstReleaseStream implements ByteStream {
     } else if (hello?.isSnapshot === true) {
       this.#canWrite = this.#stream.write(framed(body));
     } else if (readFirstHello(body) === undefined) {
-      // An answer to a hello is withheld; any other frame is an error here.
+      // Silently drop an answer to a hello, which the first release does not send. Any other frame
+      // is an error here.
       this.#refuse('said something on a connection of its peer');
     }
   }

@@ -98,7 +98,7 @@ function tell(view: CommittedData, pull: Pull, parts: Parts): Told {
     return { content, upTo: top, isDone: false };
   };
   if (wish.type === 'digests') return compare(wish.nodes);
-  // The first part of the data came from an earlier run of the source, so compare from the
+  // If the first part of the data came from an earlier run of the source, compare from the
   // beginning.
   const isOther = pull.by !== undefined && pull.by !== parts.last.run;
   if (isOther || position === undefined || !isKnown(view, pull, position)) {
@@ -136,7 +136,8 @@ function isKnown(view: CommittedData, pull: Pull, position: Position): boolean {
   if (!covers(line, position)) return false;
   if (horizon === undefined) return true;
   const order = compareVersions(line, position, horizon);
-  // Some of the deletions within this index may be among the removed tombstones.
+  // A position in the middle of an index must be after the horizon: some deletions of that index
+  // may be among the removed tombstones.
   return position.key === undefined ? order >= 0 : order > 0;
 }
 

@@ -51,8 +51,8 @@ export class ChangeOrder {
   }
 
   /**
-   * The changes after a position, in the order of the runs in `line`. Changes of other runs are
-   * left out.
+   * The changes after a position, in the order of the runs in `line` (the state's history). Changes
+   * of other runs are left out.
    */
   *after(line: Line, position: Position): Iterable<ChangeEntry> {
     for (let place = Math.max(0, placeOf(line, position.run)); place < line.length; place += 1) {
@@ -70,7 +70,10 @@ export class ChangeOrder {
     }
   }
 
-  /** Up to `countMax` keys whose present version belongs to a run that is not in `line`. */
+  /**
+   * Up to `countMax` keys whose present version belongs to a run that is not in `line` (the state's
+   * history).
+   */
   outside(line: Line, countMax: number): readonly string[] {
     const keys = new Set<string>();
     for (const [run, { entries }] of this.#runs) {

@@ -52,7 +52,7 @@ export class CoreParts implements CommittedData {
    * again.
    */
   readonly doubted: Set<string> = new Set();
-  /** The revision of the state at which no items from outside its line were left. */
+  /** The revision of the state at which all items had versions from its own history (`line`). */
   settledRevision: number | undefined;
   #effects: ReplicatorEffect[] = [];
   #lastId = 0;
@@ -70,8 +70,8 @@ export class CoreParts implements CommittedData {
   }
 
   /**
-   * Whether the index is complete, and no items from outside the state's line are left. Only then
-   * are requests for changes sent and answered.
+   * Whether the index is complete, and all items have versions from the state's own history
+   * (`line`). Only then are requests for changes sent and answered.
    */
   get isSettled(): boolean {
     const { state, items, index } = this;

@@ -34,7 +34,10 @@ export class Followers {
     this.noteSign(datacenter, nowMs);
   }
 
-  /** Call this for each message: a secondary that had everything still has it if nothing changed. */
+  /**
+   * Notes any message from a secondary. If the secondary was up to date and nothing has changed
+   * since, it still is.
+   */
   noteSign(datacenter: string, nowMs: number): void {
     const position = this.#positions.get(datacenter);
     const { line } = this.#parts.state;

@@ -104,7 +104,7 @@ export class ItemIndex {
     return this.#order.after(line, position);
   }
 
-  /** Up to `countMax` keys of items and tombstones whose run is not in the line. */
+  /** Up to `countMax` keys of items and tombstones whose run is not in this history. */
   keysOutside(line: Line, countMax: number): readonly string[] {
     return this.#order.outside(line, countMax);
   }

@@ -17,12 +17,12 @@ export interface Run extends Claim {
 export type Line = readonly Run[];
 
 /**
- * Maximum number of runs in a line. When a primary begins a new run, it gives items of older runs a
- * new version.
+ * Maximum number of runs in a history. When a primary begins a new run, it gives items of older
+ * runs a new version.
  */
 export const LINE_LENGTH_MAX = 512;
 
-/** The position of a run in the line; -1: it is not there. */
+/** The position of a run in the history; -1: it is not there. */
 export function placeOf(line: Line, run: RunId): number {
   for (let place = line.length - 1; place >= 0; place -= 1) {
     if (line[place]?.run === run) return place;
@@ -31,8 +31,8 @@ export function placeOf(line: Line, run: RunId): number {
 }
 
 /**
- * Whether a state with this line has once contained a version. If it has, but lacks the item today,
- * then the item was deleted or overwritten. If it has not, the state never had the item.
+ * Whether a state with this history has once contained a version. If it has, but lacks the item
+ * today, then the item was deleted or overwritten. If it has not, the state never had the item.
  */
 export function covers(line: Line, version: Version): boolean {
   const run = line[placeOf(line, version.run)];
@@ -40,8 +40,8 @@ export function covers(line: Line, version: Version): boolean {
 }
 
 /**
- * Compares two versions; negative: `one` is older. Versions of runs outside the line count as older
- * than all others.
+ * Compares two versions; negative: `one` is older. Versions of runs outside the history count as
+ * older than all others.
  */
 export function compareVersions(line: Line, one: Version, other: Version): number {
   return placeOf(line, one.run) - placeOf(line, other.run) || one.index - other.index;
@@ -56,7 +56,7 @@ export function levelOf(line: Line): Version | undefined {
   return undefined;
 }
 
-/** The line of a state that contains the data of two others. */
+/** The history of a state that contains the data of two others. */
 export function uniteLines(one: Line, other: Line): Line {
   const runs = new Map<RunId, Run>();
   for (const run of [...one, ...other]) {
@@ -68,7 +68,9 @@ export function uniteLines(one: Line, other: Line): Line {
   );
 }
 
-/** The line of a state that has begun to copy another one, and does not have all its data yet. */
+/**
+ * The history of a state that has begun to copy another one, and does not have all its data yet.
+ */
 export function foreseeLine(own: Line, source: Line): Line {
   return uniteLines(
     own,

@@ -126,7 +126,8 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#neighbours.begin(nowMs);
     this.#followers.begin(nowMs);
     this.#herald.go(nowMs);
-    // The requests that waited for the settler can be answered now.
+    // Once all items have versions from the state's history, the requests that waited for that can
+    // be answered.
     if (this.#settler.go(nowMs)) this.#desk.noteCommit();
     this.#desk.go(nowMs);
     this.#puller.go(nowMs);

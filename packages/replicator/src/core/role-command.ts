@@ -64,7 +64,10 @@ export type RoleAction =
   | { readonly type: 'admit'; readonly datacenter: string }
   /** This datacenter becomes a member of a federation. */
   | { readonly type: 'join'; readonly record: FederationRecord }
-  /** Removes a datacenter. `secret` is the new secret, which only the remaining members learn. */
+  /**
+   * Gives a new version to items whose run is not in the state's history, or sets them aside; see
+   * `RoleContext.namedMax`.
+   */
   | {
       readonly type: 'remove';
       readonly datacenter: string;

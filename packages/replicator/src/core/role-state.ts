@@ -59,7 +59,7 @@ export interface Closed {
   readonly without: Patience;
   /** Whether data was merged. The resulting state exists in no other datacenter. */
   readonly hasMerged: boolean;
-  /** Whether no items from outside the line are left. */
+  /** Whether all items have versions from this datacenter's own history. */
   readonly isSettled: boolean;
 }
 

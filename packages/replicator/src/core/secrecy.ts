@@ -87,7 +87,8 @@ export function heardAs<Heard extends Message>(
   if (isOpenToAll(message)) return message;
   if (record === undefined) {
     if (message.type !== 'beat' && message.type !== 'ask') return message;
-    // A member that lost its data has no record by which to recognise its own federation.
+    // A member that lost its data has no record by which to recognise its own federation, so it
+    // trusts a sender that proves the secret in its own message, unless joins must be explicit.
     const isBelieved = !isJoinExplicit && placeOfSeal(message.record.secrets[0] ?? '') === 0;
     return isBelieved ? message : withoutSecrets(message);
   }

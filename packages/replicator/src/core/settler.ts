@@ -7,8 +7,8 @@ import { lastingRuns } from './role/settling.js';
 const KEYS_PER_ENTRY = 500;
 
 /**
- * Gives items from outside the line a new version, or sets them aside, some with each log entry.
- * For hosts whose reducers cannot go through all items at once.
+ * Gives a new version to items whose run is not in the state's history, or sets them aside, some
+ * with each log entry. For hosts whose reducers cannot go through all items at once.
  */
 export class Settler {
   readonly #parts: CoreParts;
@@ -40,7 +40,8 @@ export class Settler {
     const found = index.keysOutside(lasting, KEYS_PER_ENTRY);
     const keys = found.slice(0, countForEntry(this.#parts.items, found, KEYS_PER_ENTRY));
     const isNothingLeft = keys.length === 0 && closed === undefined && lasting === line;
-    // If the host has not changed an item, do not propose it again and again.
+    // Stop if the same first key comes up again: the host has not changed that item, and it must
+    // not be proposed for ever.
     if (isNothingLeft || (keys[0] !== undefined && keys[0] === this.#lastKey)) {
       this.#parts.settledRevision = revision;
       this.#lastKey = undefined;

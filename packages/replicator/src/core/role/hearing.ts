@@ -107,11 +107,12 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (record === undefined || record.id !== heard.id) return false;
   if (compareClaims(heard, record) <= 0) return true;
   const isTold = heard.secrets.length > 0;
-  // The claim comes without the new secret, after a removal. Wait: members learn the secret when
-  // they are called, within one heartbeat.
+  // After a removal, a claim may arrive without the new secret. Ignore it for now: members receive
+  // the secret with the next call to them, within one heartbeat.
   if (!isTold && heard.members.includes(datacenter)) return false;
-  // Each removal raises `cuts`. If the number is not higher, this datacenter has already left
-  // because of this removal, and has joined again since, through a primary that told no other.
+  // Detect a removal that was already carried out. Each removal raises `cuts`. If the number is not
+  // higher, this datacenter has already left because of this removal, and has joined again since,
+  // through a primary that informed no other member.
   const isObeyed = removal?.id === heard.id && heard.cuts <= removal.cuts;
   // The record may lack this datacenter because its sender does not know that it joined. Then it
   // can join again.

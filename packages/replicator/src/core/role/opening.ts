@@ -15,8 +15,8 @@ export function openRun(change: RoleChange): void {
   if (record === undefined) return;
   const { datacenter, index, namedMax } = change.context;
   const version: Version = { run: change.command.random, index };
-  // The leader gives these items a new version soon, step by step. Only do it here if the history
-  // has become too long because no leader ever did.
+  // Items of runs outside the history need a new version. Normally the leader assigns it soon, step
+  // by step. Only do it here if the history has become too long because no leader ever did.
   const isSettledLater = namedMax !== undefined && line.length < 2 * LINE_LENGTH_MAX;
   const kept = isSettledLater ? line : line.slice(1 - LINE_LENGTH_MAX);
   if (!isSettledLater) adoptAll(change, kept, version);

@@ -27,8 +27,9 @@ function reapOne(change: RoleChange, key: string): void {
 }
 
 /**
- * Whether items from outside the line must be handled before anything else. This is not necessary
- * for a datacenter that was complete once, nor for a secondary, which finds them by comparing.
+ * Whether items whose run is not in the state's history must be handled before anything else. This
+ * is not necessary for a datacenter that was complete once, nor for a secondary, which finds them
+ * by comparing.
  */
 export function mustSettle(state: RoleState, datacenter: string): boolean {
   const { closed, line } = state;

@@ -106,8 +106,8 @@ function markMerged(closed: Closed, from: string): Closed['heard'] {
 }
 
 /**
- * Whether no items from outside the line can be left. This is certain if the datacenter was
- * complete once, and saves going through all its items.
+ * Whether all items are sure to have versions from the state's own history. This is certain if the
+ * datacenter was complete once, and saves going through all its items.
  */
 function isSettled({ state, context }: RoleChange, closed: Closed): boolean {
   return closed.isSettled || (context.namedMax !== undefined && levelOf(state.line) !== undefined);
