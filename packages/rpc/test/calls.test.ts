@@ -234,7 +234,8 @@ describe('a streaming answer', () => {
     const { pool } = cluster.pool();
     const answers = pool.callStreaming(peer, 'endless', text(''), { windowBytes: 10_000 });
     await answers.next();
-    // Each of these answers comes after everything that the stream could send before it.
+    // Make round trips on the same connection, to give the stream time to send all that its window
+    // allows.
     for (let round = 0; round < 50; round += 1) await pool.call(peer, 'echo', text(''));
     // The window, one answer beyond it, the answer that was taken, and the one being produced.
     expect(given).toBeLessThanOrEqual(13);

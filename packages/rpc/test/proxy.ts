@@ -2,10 +2,15 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
 
-/** Stands between a dialler and a port, and can forget the connections that pass it. */
+/**
+ * A proxy between a dialler and a port. It can silently drop the connections through it, as a NAT
+ * does.
+ */
 export interface Proxy {
   readonly endpoint: Endpoint;
-  /** From here on nothing passes on the open connections; new ones work. No end is told. */
+  /**
+   * Silently drops all traffic on the open connections, without closing them. New connections work.
+   */
   forget(): void;
   close(): void;
 }

@@ -57,7 +57,7 @@ describe('renewing the connections to a silent peer', () => {
     const renewed: unknown[] = [];
     pool.onRenewed((whom) => renewed.push(whom));
     const renewal = pool.renew(peer);
-    // This answer comes on the old connection, too.
+    // This call's answer arrives on the old connection, which shows that it still works.
     await pool.call(peer, 'echo', text(''));
     await metrics.reaches('rpc.pool.connections', 2);
     await turns();

@@ -37,8 +37,8 @@ interface Sides {
 }
 
 /**
- * A server `alpha` of dc1 that can be dialled, and a server `hidden` of dc2 that cannot: `peer` has
- * the address of `alpha` itself, as it happens where private addresses repeat.
+ * A server `alpha` of dc1 that can be dialled, and a server `hidden` of dc2 that cannot. `peer` has
+ * the address of `alpha` itself, as happens when two sites use the same private addresses.
  */
 async function twoSides({ reachable, hidden, isWayEncrypted = true }: Sides = {}) {
   const credentials = (material: TlsMaterial | undefined) =>
@@ -99,7 +99,7 @@ describe('a peer that cannot be dialled', () => {
   test('is reached although a device on the way has forgotten a connection', async () => {
     const { pool, peer, clock, open, leave, metrics } = await twoSides();
     await leave();
-    // Nobody answers on the newest connection.
+    // Open one more connection, on which nobody answers. It is the newest, so it is tried first.
     await open();
     await metrics.reaches('rpc.pool.return_ways', 2);
     const call = pool.call(peer, 'whoAmI', text(''));

@@ -46,7 +46,10 @@ export class StatusReport {
     this.#followers = present;
   }
 
-  /** Sets all metrics once more, since they keep their last value. */
+  /**
+   * Sets all gauges of the current source to a final value and forgets the source. The gauges would
+   * otherwise keep their last value.
+   */
   #forget(level: number): void {
     for (const name of ['lag_seconds', 'proof_age_seconds', 'failures']) this.#gauge(name, level);
     this.#source = undefined;

@@ -103,8 +103,8 @@ export function readRun(raw: Part<'Run'>): Run {
 }
 
 export function readLine(raw: readonly Raw<'Run'>[] | null | undefined): Run[] {
-  // Allow more runs than in the line of a primary: before a datacenter opens, its data may come
-  // from several histories.
+  // Allow more runs than a primary's history can have: before a datacenter opens as primary, its
+  // data may come from several histories.
   return readList(raw, 4 * LINE_LENGTH_MAX, readRun);
 }
 
@@ -132,8 +132,8 @@ export function readRecord(raw: Part<'FederationRecord'>): FederationRecord {
 }
 
 /**
- * Encodes items. Each refers to its run by a position in the accompanying line, which takes one
- * byte instead of ten.
+ * Encodes items. Each refers to its run by a position in the accompanying history (`line`), which
+ * takes one byte instead of ten.
  */
 export function writeItems(items: readonly Item[], line: Line): Raw<'ReplicatedEntry'>[] {
   const places = new Map(line.map(({ run }, place) => [run, place + 1]));

@@ -87,7 +87,7 @@ describe('a primary that lost its data or was reset to older data', () => {
     const { claim, line, members, gone, items } = answer;
     const late = { claim, line, members, gone, items, absent: [], isCompared: false };
     dc2.do({ type: 'apply', revision, ...late, rest: undefined }, 'outdated');
-    // dc3 is not a listed member, but it is in the pool.
+    // dc1 must also hear from dc3, which is not a listed member but is in the gossip pool.
     dc1.ask(dc3);
     expect(dc1.state.closed).toBeUndefined();
   });

@@ -89,7 +89,10 @@ export class Datacenter {
   readonly name: string;
   data: Data = emptyData;
   queue: Proposal[] = [];
-  /** Stays when the state is set back: operators keep this list elsewhere. */
+  /**
+   * The set-aside items. The list survives a rollback of the state, because operators keep it
+   * elsewhere.
+   */
   readonly setAside: (number | string)[] = [];
   core: ReplicatorCore;
   /**

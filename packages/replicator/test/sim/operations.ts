@@ -96,7 +96,7 @@ function setBack(world: World, at: Datacenter, how: 'restore' | 'rollback' | 'wi
   const { record, revision } = at.data.role;
   const { index } = at.data;
   at.queue.length = 0;
-  // The client must start again, since the index went backwards.
+  // Forget the client's last read, since the index went backwards.
   at.lastRead = undefined;
   at.data = how === 'restore' ? { ...older, index } : older;
   at.elect(NAMES);

@@ -34,7 +34,8 @@ describe('three datacenters under faults', () => {
       const failures: string[] = [];
       let acceptedCount = 0;
       for (const seed of seeds) {
-        // With access control, an emptied member does not return by itself.
+        // Every fourth run requires explicit joins, as access control does: a member that lost its
+        // data then does not return by itself.
         const parts = { ...mode, isJoinExplicit: seed % 4 === 3 };
         const operations = draw(seed, stepCount, focusOf(seed));
         const outcome = play(seed, operations, { parts });

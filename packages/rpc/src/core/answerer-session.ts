@@ -21,11 +21,11 @@ export type AnswererInput =
   | { readonly type: 'frame'; readonly frame: Frame }
   /** Bytes arrived that do not complete a frame: the peer is alive. */
   | { readonly type: 'partial-frame' }
-  /** Written bytes have begun to wait, or all of them have left. */
+  /** The write buffer has begun to back up, or has drained. */
   | { readonly type: 'congestion'; readonly isCongested: boolean }
-  /** The single answer of a call without a window. */
+  /** The single answer of a call that is not streaming. */
   | { readonly type: 'answer'; readonly id: number; readonly body: Uint8Array }
-  /** A call with a window can give its next answer when asked. */
+  /** A streaming call can give its next answer when asked. */
   | { readonly type: 'ready'; readonly id: number }
   /** The answer of a streaming call to a `pull`, or the end of its answers. */
   | { readonly type: 'item'; readonly id: number; readonly body: Uint8Array }
@@ -182,7 +182,8 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
       this.#violation(`call ${id} follows call ${this.#lastId}`);
       return;
     }
-    // Our go-away told the peer that calls with such ids are not run.
+    // Ignore the request while draining: our go-away frame told the peer that calls with such ids
+    // are not run.
     if (this.#isDraining) return;
     this.#lastId = id;
     const { callCountMax, requestBytesMax } = this.#options;
@@ -233,7 +234,8 @@ export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffe
     const call = this.#calls.get(id);
     if (call === undefined || call.isAborted) return;
     if (body.length > this.#options.answerBytesMax) {
-      // The handler still runs and reports its end, but the caller has its answer already.
+      // Fail the call with an error now, and abort its handler, which still runs and reports its
+      // end later.
       this.#respond(id, { error: tooLarge(body.length, this.#options.answerBytesMax) });
       this.#abort(id, 'cancelled');
       return;

@@ -38,7 +38,7 @@ export type CallerInput =
   | { readonly type: 'frame'; readonly frame: Frame }
   /** Bytes arrived that do not complete a frame: the peer is alive. */
   | { readonly type: 'partial-frame' }
-  /** Written bytes have begun to wait, or all of them have left. */
+  /** The write buffer has begun to back up, or has drained. */
   | { readonly type: 'congestion'; readonly isCongested: boolean }
   /** Send a ping now, whatever the keep-alive times say. */
   | { readonly type: 'ping' }
@@ -50,9 +50,9 @@ export type CallerInput =
 
 export type CallerEffect =
   | { readonly type: 'send'; readonly frame: Frame }
-  /** The single answer of a call without a window. */
+  /** The single answer of a call that is not streaming. */
   | { readonly type: 'answered'; readonly id: number; readonly body: Uint8Array }
-  /** One answer of a call with a window, or the end of its answers. */
+  /** One answer of a streaming call, or the end of its answers. */
   | { readonly type: 'item'; readonly id: number; readonly body: Uint8Array }
   | { readonly type: 'ended'; readonly id: number }
   | { readonly type: 'failed'; readonly id: number; readonly failure: CallFailure }
@@ -205,7 +205,7 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
       return;
     }
     const call = this.#calls.get(frame.id);
-    // The answer was already on its way when the call was cancelled.
+    // Ignore an answer to an unknown call: it was already in flight when the call was cancelled.
     if (call === undefined) return;
     if (frame.error !== undefined) {
       this.#fail(frame.id, failureOf(frame.error));

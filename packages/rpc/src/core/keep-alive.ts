@@ -46,7 +46,7 @@ export class KeepAlive {
     this.#askedAtMs = undefined;
   }
 
-  /** Notes that written bytes have begun to wait, or that all of them have left. */
+  /** Notes that the write buffer has begun to back up, or has drained. */
   onCongestion(isCongested: boolean, nowMs: number): void {
     this.#isCongested = isCongested;
     this.#extensionCount = 0;

@@ -3,14 +3,17 @@ import type { Cancel } from '@konsul/runtime';
 import { type DialledConnection, type DialOptions, dialOver } from './dialer.js';
 import type { KeptWays } from './return-ways.js';
 
-/** Silence after which another connection of the peer is tried beside the first. */
+/**
+ * How long to wait for an answer before another of the peer's idle connections is tried in
+ * parallel.
+ */
 const NEXT_WAY_MS = 500;
 
 /**
- * Opens a connection to a peer that cannot be dialled, over one that it has left.
+ * Opens a connection to a dial-only peer, over an idle connection that the peer has opened to us.
  *
- * A device on the way may have forgotten an idle connection, which neither end notices. So another
- * one is tried beside it when no answer comes, and the first answer counts.
+ * A NAT or firewall may have dropped an idle connection without either end noticing. So another one
+ * is tried in parallel when no answer comes, and the first answer counts.
  */
 export function dialBack(
   ways: KeptWays,
@@ -25,7 +28,10 @@ export function dialBack(
     signal?.addEventListener('abort', endAll, { once: true });
     let cancelNext: Cancel = () => undefined;
     let openCount = 0;
-    /** Why an earlier connection failed, which tells more than that no other one is left. */
+    /**
+     * The error of an earlier attempt. It is more useful to report than "no idle connection is
+     * left".
+     */
     let earlierError: unknown;
 
     const settle = (tell: () => void): void => {
@@ -55,7 +61,7 @@ export function dialBack(
         if (isOver || isAnswered || (way === undefined && openCount === 0)) {
           settle(() => reject(way === undefined ? (earlierError ?? error) : error));
         } else if (way !== undefined) {
-          // This connection was dead. The next one need not wait for its turn.
+          // This connection was dead. Try the next one at once, without the usual delay.
           earlierError = error;
           cancelNext();
           void attempt();

@@ -99,7 +99,7 @@ export class RawConnection implements PoolableConnection, PooledStream {
   retire(): void {
     this.#isOpen = false;
     this.#stream.end();
-    // The peer may never close its half: the watch then closes the connection.
+    // The peer may never close its half of the connection. The stall timer then closes it.
     this.#watchStall();
   }
 

@@ -6,25 +6,29 @@ import { watchIdle } from './idle-socket.js';
 import type { AcceptedConnection } from './protocol-route.js';
 import { socketOf } from './stream-socket.js';
 
-/** The protocol of connections that a peer opens and leaves with us, so that we can reach it. */
+/**
+ * The protocol of idle connections that a dial-only peer opens to us, so that we can call it in
+ * reverse.
+ */
 export const RETURN_WAY_PROTOCOL = 'return-way';
 
 /** Idle connections that are kept for one peer. A further one replaces the oldest. */
 const IDLE_COUNT_MAX = 8;
 
-/** How long a peer that has no idle connection with us is given to leave another one. */
+/** How long to wait for a new idle connection from a peer that has none open to us. */
 const PATIENCE_MS = 2_000;
 
 /**
- * Connections that peers have left with us because they can dial and cannot be dialled. The pool
- * uses each of them once, in place of a dial, and the peer leaves another one.
+ * Idle connections that dial-only peers (those that accept no incoming connections) have opened to
+ * us. The pool uses each of them once, in place of a dial, and the peer then opens another one.
  */
 export interface ReturnWays {
   /**
-   * Names the peers that cannot be dialled. The pool asks before it dials a {@link Peer} with a
-   * name, and uses only connections that the peer has left if the function returns true.
+   * Registers a test for dial-only peers. The pool calls it before it dials a {@link Peer} with a
+   * name; if it returns true, the pool only uses connections that the peer has opened.
    *
-   * @returns a function that ends this, and closes the connections of peers that are then unknown.
+   * @returns a function that removes the test, and closes the connections of peers that are then
+   * unknown.
    */
   expect(isDialOnly: (name: string) => boolean): () => void;
   /**
@@ -32,14 +36,14 @@ export interface ReturnWays {
    * expected. The caller must make sure that the connection comes from the peer of this name.
    */
   keep(name: string, connection: AcceptedConnection): void;
-  /** The number of idle connections that a peer has left. */
+  /** The number of idle connections that a peer has open to us. */
   countOf(name: string): number;
 }
 
-/** How a dial waits for a connection. */
+/** How long a dial waits for an idle connection from the peer. */
 export interface WayWait {
   readonly untilMs: number;
-  /** Waits until then even if the peer has left nothing for some time. */
+  /** Whether to wait until `untilMs` even if the peer has opened no connection for some time. */
   readonly isPatient: boolean;
   readonly signal: AbortSignal;
 }
@@ -52,7 +56,7 @@ interface IdleWay {
 interface PeerWays {
   /** The newest is last. */
   readonly idle: IdleWay[];
-  /** Dials that wait for a connection, the first one first. */
+  /** Dials that wait for a connection, the oldest first. */
   readonly waiting: Set<(socket: Socket) => void>;
   emptySinceMs: number;
 }
@@ -107,7 +111,7 @@ export class KeptWays implements ReturnWays {
       return;
     }
     const drop = (): void => this.#drop(ways, way);
-    // The peer has nothing to say before we do: bytes that come first are an error.
+    // The peer must not send anything before we do, so drop the connection if bytes arrive.
     const way = { socket, stopWatching: watchIdle(socket, drop, drop) };
     ways.idle.push(way);
     this.#onIdle(ways, 1);
@@ -120,7 +124,7 @@ export class KeptWays implements ReturnWays {
   }
 
   /**
-   * Takes the newest connection of a peer, since a device on the way may have forgotten older ones.
+   * Takes a peer's newest idle connection, since a NAT or firewall may have dropped older ones.
    * Waits for one if there is none.
    */
   take(name: string, { untilMs, isPatient, signal }: WayWait): Promise<Socket> {
