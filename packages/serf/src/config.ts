@@ -91,7 +91,8 @@ export function resolveConfig(input: SerfConfigInput): SerfConfig {
 function resolveBelow(input: SerfConfigInput, protocolVersion: number): SwimConfig {
   return asSerf(() =>
     resolveSwimConfig({
-      // Serf tries failed members itself, at a rate that does not grow with the pool.
+      // Turn SWIM's reconnects off: Serf retries failed members itself, at a rate that does not
+      // grow with the pool.
       isReconnectEnabled: false,
       ...input.swim,
       name: input.name,

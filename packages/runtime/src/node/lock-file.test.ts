@@ -38,8 +38,8 @@ describe('a lock file', () => {
     try {
       const [line] = (await once(parent.stdout, 'data')) as [Buffer];
       const pid = Number(line);
-      // The shell has started a child and then becomes `sleep`, which does not read the child's
-      // exit code.
+      // Wait until the shell has started its child and become `sleep`. `sleep` never reaps the
+      // child, so the killed child stays a zombie.
       await vi.waitFor(async () => {
         expect(await readFile(`/proc/${parent.pid}/comm`, 'utf8')).toBe('sleep\n');
       });

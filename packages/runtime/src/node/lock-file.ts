@@ -159,7 +159,7 @@ async function processStatus(pid: number): Promise<ProcessStatus> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state, threadCount, startedAtTicks = ''] = [fields[0], fields[17], fields[19]];
-  // The state is that of the first thread. Another thread may still be stuck in a write to the
-  // disk.
+  // The zombie state only describes the first thread, so also check the number of threads: another
+  // one may still be stuck in a write to the disk.
   return { isDead: state === 'Z' && Number(threadCount) <= 1, startedAtTicks };
 }

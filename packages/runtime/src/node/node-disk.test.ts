@@ -102,7 +102,7 @@ describe('the disk of this machine', () => {
     });
     const before = file.writeDurably(0, Uint8Array.of(1));
     const closed = [file.close(), file.close()];
-    // This is the last moment before the file's number may be used for another file.
+    // Write at the last moment before the file descriptor may be reused for another file.
     const late = before.then(() => file.writeDurably(1, Uint8Array.of(2)));
     await expect(late).rejects.toMatchObject({ code: 'EBADF' });
     await Promise.all(closed);

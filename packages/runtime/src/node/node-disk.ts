@@ -85,7 +85,8 @@ async function makeDirectory(path: string): Promise<void> {
   try {
     await syncDirectory(above);
   } catch (error) {
-    // If this process may not open the parent, somebody else has created this directory for it.
+    // Ignore a denied access to the parent of an existing directory: somebody else has created that
+    // directory for this process.
     if (!wasThere || !hasCode(error, 'EACCES')) throw error;
   }
 }

@@ -10,7 +10,8 @@ import type { DiskFile } from '../disk.js';
 const ON_LOOP_BYTES_MAX = 768;
 const ON_LOOP_MEAN_MS_MAX = 1;
 /**
- * The longest time that one write counts for, and the weight of one write in the moving average.
+ * The cap on the duration of one write in the moving average, and the weight of one write in that
+ * average.
  */
 const COUNTED_MS_MAX = 10;
 const MEAN_SHARE = 1 / 16;
@@ -46,7 +47,7 @@ export function throughFile(
     if (underWayCount === 0) onIdle();
   };
   const closeWhenIdle = async (): Promise<void> => {
-    // Wait for the running writes. They use the file's number, which could soon belong to another
+    // Wait for the running writes. They use the file descriptor, which could soon belong to another
     // file if it were closed now.
     if (underWayCount > 0) {
       await new Promise<void>((resolve) => {
@@ -58,8 +59,8 @@ export function throughFile(
   return {
     ...file,
     writeDurably(position, bytes): Promise<void> {
-      // The functions below use the file's number, which may belong to another file after closing.
-      // So use the handle, which rejects writes then.
+      // The functions below use the raw file descriptor, which may belong to another file after
+      // closing. So use the handle, which rejects writes then.
       if (closing !== undefined) return closing.then(() => file.write(position, bytes));
       meanBytes += (bytes.length - meanBytes) * MEAN_SHARE;
       const writeAll = isForLoop(bytes) ? writeOnLoop : writeOnThread;

@@ -86,8 +86,8 @@ export class SerfContext {
     this.queries = createQueryRing(config.queryBufferCount);
     this.broadcasts = new Broadcasts({
       multiplier: config.swim.retransmitMultiplier,
-      // SWIM may still gossip to members that Serf has just forgotten. Count them too, or they would use up
-      // sendings that other members need.
+      // SWIM may still gossip to members that Serf has just forgotten. Count them too, or they
+      // would use up retransmissions that other members need.
       memberCount: () => Math.max(this.members.size, this.swim.memberCount),
     });
   }

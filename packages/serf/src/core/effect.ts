@@ -44,12 +44,12 @@ export type SerfOutcome =
       readonly contactedCount: number;
       readonly failures: readonly JoinFailure[];
       /**
-       * The address of another member with our name, as peers report it. They see us only once they
-       * hold that member for dead.
+       * The address of another member with our name, as peers report it. The peers accept us only
+       * once they consider that member dead.
        */
       readonly nameHeldBy?: Endpoint;
       /**
-       * Live members of the peers that had no place in our table; see
+       * The number of the peers' live members that did not fit into our member table; see
        * `swim.memberCountMax`. Undefined for none.
        */
       readonly turnedAwayCount?: number;

@@ -6,7 +6,10 @@ import { MemberCoalescer } from './member-coalescer.js';
 import type { SnapshotLog } from './snapshot-log.js';
 import { UserEventCoalescer } from './user-event-coalescer.js';
 
-/** The way of an event to the host: it first goes to the snapshot, and may then be collected with others. */
+/**
+ * Carries events to the host: each first goes to the snapshot, and may then be coalesced with
+ * others.
+ */
 export class EventPipeline {
   readonly #context: SerfContext;
   readonly #snapshot: SnapshotLog;

@@ -41,7 +41,10 @@ export async function saveKeyring(
   await host.writeFile(path, JSON.stringify(keys, undefined, 2));
 }
 
-/** @param words - the begin of the message about a wrong key, by the key's index. */
+/**
+ * @param words - returns the beginning of the error message for an invalid key, given the key's
+ * index.
+ */
 function keyringOf(texts: readonly string[], words: (index: number) => string): Keyring {
   const keyring = new Keyring();
   for (const [index, text] of texts.entries()) {

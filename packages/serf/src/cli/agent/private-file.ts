@@ -44,7 +44,8 @@ async function hasTakenPlace(target: string, text: string): Promise<boolean> {
     if (error instanceof Error && 'code' in error && FIXED_CODES.has(error.code)) return false;
     throw error;
   }
-  // The new text is in place. Without the right to open the directory we cannot make the new name durable.
+  // Ignore a failure: the new text is in place, and without the right to open the directory the new
+  // name cannot be made durable.
   await nodeDisk.syncDirectory(dirname(target)).catch(() => undefined);
   return true;
 }

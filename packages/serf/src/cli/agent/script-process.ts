@@ -41,7 +41,7 @@ export function startScript(spawnProcess: typeof spawn, request: ScriptRequest):
   const tail = new OutputTail();
   child.stdout?.on('data', (bytes: Uint8Array) => tail.add(bytes));
   child.stderr?.on('data', (bytes: Uint8Array) => tail.add(bytes));
-  // A script may end without reading its input.
+  // Ignore this error: a script may end without reading its input.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(input);
   const kill = (): void => {
@@ -72,7 +72,7 @@ function killGroup(child: ChildProcess, isWindows: boolean): void {
     if (isWindows) child.kill('SIGKILL');
     else process.kill(-child.pid, 'SIGKILL');
   } catch {
-    // The process has ended meanwhile.
+    // Ignore the error: the process has ended meanwhile.
   }
 }
 

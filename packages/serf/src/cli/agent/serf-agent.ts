@@ -159,7 +159,10 @@ export class SerfAgent {
     if (peers.length > 0) void attempt();
   }
 
-  /** Joins the other peers as soon as one is running, after only our own address has answered. */
+  /**
+   * Keeps trying to join the other peers in the background. Used when only our own address answered
+   * the first join.
+   */
   async #joinOthers(peers: readonly string[]): Promise<void> {
     const { settings, logBook } = this.#parts;
     try {

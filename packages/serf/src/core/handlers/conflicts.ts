@@ -98,7 +98,7 @@ export class Conflicts {
 
   /** Called when the votes are counted and when the ping has ended. Decides at the second call. */
   #decide({ responseCount, matchCount, isCounted, isOtherThere }: Vote): void {
-    // A member that is leaving gives up its name anyway.
+    // Decide nothing unless this member is running: one that is leaving gives up its name anyway.
     if (!isCounted || isOtherThere !== true || this.#context.state !== 'running') return;
     const majorityCount = Math.floor(responseCount / 2) + 1;
     if (responseCount === 0 || matchCount >= majorityCount) return;

@@ -43,9 +43,10 @@ export class Coordinates {
   }
 
   onPingComplete(member: Member, rttMs: number, payload: Uint8Array): void {
-    // The peer has turned coordinates off.
+    // Do nothing if coordinates are off, here or at the peer (which then sends an empty payload).
     if (this.#vivaldi === undefined || payload.length === 0) return;
-    // `forget` was called for this member already, so its coordinate would never be removed.
+    // Ignore a member that has already been forgotten: a coordinate stored now would never be
+    // removed.
     if (this.#context.members.get(member.name) === undefined) return;
     const other = this.#context.codec.decodeCoordinate(payload);
     if (other === undefined) {
