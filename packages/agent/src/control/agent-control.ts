@@ -38,6 +38,9 @@ export interface AgentControlOptions {
   readonly recovery: Recovery | undefined;
 }
 
+const DIAL_ONLY_NOTICE =
+  'this server has dial_only, but the servers of the WAN pool must dial each other: create a network area instead, with "konsul operator area create"';
+
 /** The agent's own operations and data, for its HTTP API. */
 export function createAgentControl(options: AgentControlOptions): AgentControl {
   const { config, lan, wan, metrics, logs } = options;
@@ -49,7 +52,8 @@ export function createAgentControl(options: AgentControlOptions): AgentControl {
       if (isWan && wan === undefined) {
         throw new RequestError('INTERNAL', 'Must be a server to join WAN cluster');
       }
-      return await joinPool(isWan && wan !== undefined ? wan : lan, address);
+      const notices = isWan && config.isDialOnly ? [DIAL_ONLY_NOTICE] : [];
+      return await joinPool(isWan && wan !== undefined ? wan : lan, address, notices);
     },
     leave: options.leave,
     forceLeave: (request) => forceLeave(options, request, askedLeaves),
@@ -99,8 +103,12 @@ function membersOf(
   return [...byName.values()];
 }
 
-async function joinPool(pool: Serf, address: string): Promise<string | undefined> {
-  const notices: string[] = [];
+async function joinPool(
+  pool: Serf,
+  address: string,
+  known: readonly string[],
+): Promise<string | undefined> {
+  const notices = [...known];
   try {
     await pool.join([address], {
       ignoreOldEvents: true,

@@ -47,6 +47,17 @@ describe('a WAN join', () => {
   });
 });
 
+test('a WAN join of a server that only dials out warns that the WAN pool needs both directions', async () => {
+  const [hidden, other] = await Promise.all([
+    start({ host: '127.0.77.11', hcl: 'dial_only = true' }),
+    start({ host: '127.0.77.12', datacenter: 'dc2' }),
+  ]);
+  expect(await hidden.put(`/v1/agent/join/${other.host}?wan=1`)).toMatchObject({
+    status: 200,
+    text: expect.stringContaining('create a network area instead'),
+  });
+});
+
 test('two clusters with the same datacenter name are not federated, and the error names both', async () => {
   const [one, other, third] = await Promise.all([
     start({ host: '127.0.77.13', name: 'one' }),

@@ -70,3 +70,19 @@ export function missingAreaHint(
 export function gossipKeyHint(reason: string): string | undefined {
   return KEY_TROUBLE.test(reason) ? 'is the gossip key (encrypt) the same everywhere?' : undefined;
 }
+
+/** The default ports that operators mistake for the server port, with their real purpose. */
+const OTHER_PORTS: Readonly<Record<number, string>> = {
+  8301: 'LAN gossip',
+  8302: 'WAN gossip',
+  8500: 'HTTP',
+  8501: 'HTTPS',
+  8600: 'DNS',
+};
+
+/** Adds advice to the reason of a failed area join if the address has a port for something else. */
+export function withPortHint(reason: string, { port }: Endpoint): string {
+  const purpose = OTHER_PORTS[port];
+  if (purpose === undefined) return reason;
+  return `${reason} (${port} is usually the port for ${purpose}; a network area uses the server port, by default 8300)`;
+}

@@ -247,6 +247,16 @@ describe('network areas', () => {
     ]);
   });
 
+  test('a failed join at the port of WAN gossip names the server port', async () => {
+    const world = rig();
+    world.wanted.push(area('x'));
+    world.prepare = (pool) => pool.refused.add('10.2.0.1:8302').add(OTHER_SIDE);
+    await changed(world);
+    const [wrong, right] = await world.pools.join('x', ['10.2.0.1:8302', OTHER_SIDE]);
+    expect(wrong?.error).toContain('a network area uses the server port, by default 8300');
+    expect(right?.error).toBe('refused');
+  });
+
   test('a stop also stops the pool that is just being started', async () => {
     const world = rig();
     world.wanted.push(area('x'));

@@ -2,7 +2,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
 import { allDone } from '../../../cluster/all-done.js';
-import { joinReason, missingAreaHint } from '../../../cluster/gossip/join-reason.js';
+import { joinReason, missingAreaHint, withPortHint } from '../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import { type PoolContext, routeThrough } from '../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
@@ -266,7 +266,7 @@ export class AreaPools {
       const { datacenter } = this.#options.context.config;
       const wasJoined = this.#wasJoined(area, pool);
       const hint = missingAreaHint(reason, { ...area, datacenter, wasJoined });
-      return { address, isJoined: false, error: hint ?? reason };
+      return { address, isJoined: false, error: hint ?? withPortHint(reason, endpoint) };
     }
   }
 
