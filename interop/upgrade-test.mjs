@@ -57,10 +57,10 @@ async function isNewRefused({ cluster }) {
     await upgraded.http(path, { method: 'POST' });
     throw new Error('another one still does');
   });
-  const Service = { Service: 'new', Failover: [{ Datacenter: 'dc2' }] };
-  const { status, text } = await upgraded.http('/v1/catalog/register', {
-    method: 'PUT',
-    body: { Node: 'external', Address: '10.1.0.9', Service },
+  // No earlier release knows relay permissions.
+  const { status, text } = await upgraded.http('/v1/operator/area', {
+    method: 'POST',
+    body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },
   });
   assert(
     status >= 400 && text.includes(old.name),
