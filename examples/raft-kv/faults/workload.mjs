@@ -64,7 +64,7 @@ export class Workload {
       const key = this.#drawKey();
       const input = this.#drawInput(key, `${client}-${serial}`, known.get(key));
       const members = this.#members();
-      // Half of the reads always go to the same server, even if it has a fault.
+      // Half of the reads are sent to a fixed server, even while that server is paused or cut off.
       const isLoyal = input.type === 'read' && randomRatio(this.#rng) < 0.5;
       const home = members[number % members.length];
       const believed = members.find(({ id }) => id === writeTo) ?? home;

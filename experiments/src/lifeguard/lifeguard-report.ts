@@ -67,7 +67,7 @@ function head({ grid, firstSeed }: Options, runs: readonly LifeguardRun[], wante
     '# Lifeguard, reproduced',
     `This report repeats the experiments of Dadgar, Phillips and Currey, "Lifeguard: Local Health Awareness for More
 Accurate Failure Detection" (arXiv 1707.00788v2, Section V), with the real core, codec and driver of \`@konsul/swim\`
-on virtual time. 128 members probe each other every second. After 15 s some of them get into trouble: they block
+on virtual time. 128 members probe each other every second. After 15 s some of them become slow, which this report calls being in trouble: they block
 before every send and after every receipt, while their timers go on.`,
     `Grid \`${grid}\` from seed ${firstSeed}: ${runs.length} of ${wanted} runs are in this report, at commit
 ${commit()}. \`npm run experiments -- lifeguard --grid ${grid}\` runs the missing ones and writes the report again.`,
@@ -107,8 +107,7 @@ function notes(): string {
   after that, using only runs of SWIM, and before any run of the Buddy System.
 - LHA-Probe avoids a third of the false positives (FP) in the paper, and fewer here. A member in trouble spends at
   most nine seconds on a probe. If the anomaly is shorter, the member often gets an answer after it and accuses
-  nobody: after anomalies of 8 s, members with LHA-Probe make about half as many mistakes as those of SWIM. After
-  longer anomalies both accuse others alike, and most of the mistakes here happen then.
+  nobody: after anomalies of 8 s, members with LHA-Probe make about half as many mistakes as those of SWIM. After longer anomalies, members with and without LHA-Probe accuse others equally often, and these anomalies cause most false positives in this grid.
 - Confirmations, which only LHA-Suspicion knows, are sent half as often as other news.
   [ADR 0014](../../docs/adr/0014-confirmations-are-sent-less-often.md) gives the reason.
 - An accusation may reach only members in trouble before its sender is blocked again. Then the later "failed" is the

@@ -31,7 +31,7 @@ const NOTES = `## Rules that do not fit into the table
 - Deleting a tree of keys needs a rule with \`write\` for the whole prefix, and no rule below it that allows less.
   Reading a tree leaves out keys without \`key:read\`. With \`acl.enable_key_list_policy\`, reading a tree needs the
   level \`list\` on the prefix.
-- In a transaction, reads are shown less. Writes and checks need the same rights as single requests. If one is
+- In a transaction, the results of reads leave out everything that the caller may not see. Writes and checks need the same rights as single requests. If one is
   refused, the answer is 409 with a list of the refused operations, and nothing is changed.
 - Every caller that knows the id of a prepared query without a name can use it. Lists show such a query only to
   callers with \`acl:write\`. A query that has a token runs with the rights of that token.

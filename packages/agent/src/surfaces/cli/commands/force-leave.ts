@@ -7,7 +7,7 @@ import type { CliCommand } from '../command.js';
 /** `force-leave`. Source: Consul's command of that name. */
 export const forceLeave: CliCommand = {
   usage: '[options] NAME',
-  help: 'Turns a failed member into one that left. A member that lives comes back.',
+  help: 'Marks a failed member as left. If the member is still running, it rejoins by itself.',
   flags: [
     ...clientFlags,
     ...booleanFlags({

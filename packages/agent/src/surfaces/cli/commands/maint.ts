@@ -11,7 +11,7 @@ const SERVICE_CHECK = '_service_maintenance:';
 /** `maint`. Source: Consul's command of that name. */
 export const maint: CliCommand = {
   usage: '[options]',
-  help: 'Takes a node or one of its services out of use, or back, by a critical check that outlives restarts. Without options, shows what is out of use.',
+  help: 'Turns maintenance mode of a node or of one of its services on or off. The mode adds a critical check, which survives restarts. Without options, lists everything in maintenance.',
   flags: [
     ...clientFlags,
     ...booleanFlags({ enable: 'Begin maintenance.', disable: 'End maintenance.' }),

@@ -6,7 +6,7 @@ import type { CliCommand } from '../command.js';
 /** `monitor`. Source: Consul's command of that name. */
 export const monitor: CliCommand = {
   usage: '[options]',
-  help: 'Shows the log of an agent from its last lines on, until it is ended.',
+  help: 'Prints the last lines of an agent log, and then each new line until the command is stopped.',
   flags: [
     ...clientFlags,
     ...valueFlags({

@@ -13,7 +13,7 @@ const WORDS = 'Error getting coordinates';
 /** `rtt`. Source: Consul's command of that name. */
 export const rtt: CliCommand = {
   usage: '[options] NODE [NODE]',
-  help: 'Estimates the round-trip time between two nodes by their network coordinates. The second is this agent unless it is named.',
+  help: 'Estimates the round-trip time between two nodes by their network coordinates. The second node defaults to this agent.',
   flags: [
     ...clientFlags,
     ...booleanFlags({ wan: 'Servers of any datacenters, named NAME.DATACENTER.' }),

@@ -100,7 +100,7 @@ export const bindingRuleRead: CliCommand = readCommand(rules, 'Shows a binding r
 /** `acl binding-rule delete`. Source: Consul's command of that name. */
 export const bindingRuleDelete: CliCommand = deleteCommand(
   rules,
-  'Deletes a binding rule. Tokens that it gave rights to keep them.',
+  'Deletes a binding rule. Existing tokens keep the rights that they got from the rule.',
 );
 
 /** `acl binding-rule list`. Source: Consul's command of that name. */

@@ -9,7 +9,7 @@ import { renderToken } from './render.js';
 /** `acl bootstrap`. Source: Consul's command of that name. */
 export const aclBootstrap: CliCommand = {
   usage: '[options] [@FILE|-]',
-  help: 'Makes the first token that may do everything. Its secret is a new one, or that of a file or of standard input.',
+  help: 'Creates the first token, which may do everything. Its secret is generated, or read from a file or from standard input.',
   flags: [...outputFlags, ...clientFlags],
   async run(context) {
     const { client, host, positionals } = context;

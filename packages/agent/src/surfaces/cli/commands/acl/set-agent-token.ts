@@ -17,7 +17,7 @@ const TYPES: Readonly<Record<string, string>> = {
 /** `acl set-agent-token`. Source: Consul's command of that name. */
 export const setAgentToken: CliCommand = {
   usage: '[options] TYPE TOKEN',
-  help: `Gives the agent a token for its own use: TYPE is one of ${Object.keys(TYPES).join(', ')}. The token is given as it is, of a file as @FILE, or of standard input as -.`,
+  help: `Gives the agent a token for its own use: TYPE is one of ${Object.keys(TYPES).join(', ')}. Give the token itself, @FILE to read it from a file, or - to read it from standard input.`,
   flags: clientFlags,
   dataAt: 1,
   async run({ client, host, positionals, say }) {

@@ -14,7 +14,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `cluster recover`. */
 export const clusterRecover: CliCommand = {
   usage: '[options]',
-  help: 'Makes the server that is asked the only one of its datacenter, when most of the others are gone for good and there is no leader. New servers are then added by starting them.',
+  help: 'Makes the addressed server the only Raft member of its datacenter, when most of the others are gone for good and there is no leader. New servers are then added by starting them.',
   flags: [
     ...clientFlags,
     ...booleanFlags({ yes: 'Do it. Without this the command only says what it would do.' }),

@@ -51,7 +51,7 @@ export const caSetConfig: CliCommand = {
  */
 export const caRotate: CliCommand = {
   usage: '[options]',
-  help: 'Makes a new root certificate. The former one vouches for it, and stays trusted until every certificate is renewed.',
+  help: 'Makes a new root certificate. The former root cross-signs it, and stays trusted until every certificate is renewed.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);

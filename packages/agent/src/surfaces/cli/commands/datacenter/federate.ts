@@ -11,7 +11,7 @@ import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 /** `datacenter federate`. */
 export const datacenterFederate: CliCommand = {
   usage: '[options] -primary=DATACENTER',
-  help: 'Brings two datacenters into one federation, of which one is the primary. Of a datacenter that belongs to none and a federation, the global data of the federation stays. One datacenter named twice founds a federation.',
+  help: 'Brings two datacenters into one federation, of which one is the primary. If only one of the two belongs to a federation, that federation keeps its global data. Naming the same datacenter as primary and as secondary founds a new federation.',
   flags: [
     ...changeFlags,
     ...valueFlags({

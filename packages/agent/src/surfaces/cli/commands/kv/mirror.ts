@@ -14,7 +14,7 @@ const RETRY_MS_MAX = 30_000;
 /** `kv mirror`. */
 export const kvMirror: CliCommand = {
   usage: '[options] PREFIX...',
-  help: 'Keeps keys below prefixes equal to those of another datacenter, or of any Consul-compatible API, until it is ended; it can be started again at any time. Keys that the source does not have are deleted only where the mirror wrote them.',
+  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and follows their changes until it is stopped; it can be started again at any time. A key that the source does not have is deleted only if the mirror wrote it.',
   flags: [
     ...clientFlags,
     ...valueFlags({

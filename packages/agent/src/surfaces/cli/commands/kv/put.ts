@@ -12,7 +12,7 @@ import { globalKey, kvPath, readKey, requireKey } from './pair.js';
 export const kvPut: CliCommand = {
   usage: '[options] KEY [DATA]',
   dataAt: 1,
-  help: 'Writes a value: as given, of a file as @FILE, or of standard input as -.',
+  help: 'Writes a value. Give the value itself, @FILE to read it from a file, or - to read it from standard input.',
   flags: [
     ...serverFlags,
     ...booleanFlags({

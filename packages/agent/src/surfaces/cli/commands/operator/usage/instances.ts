@@ -13,7 +13,7 @@ type Usage = readonly (readonly [datacenter: string, usage: JsonView])[];
 /** `operator usage instances`. Source: Consul's command of that name. */
 export const usageInstances: CliCommand = {
   usage: '[options]',
-  help: 'Counts nodes, services and their instances. Billable is what Consul calls instances that are neither servers nor proxies; nothing is billed here.',
+  help: 'Counts nodes, services and their instances. As in Consul, "billable" instances are those that are neither servers nor proxies; Konsul bills nothing.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
