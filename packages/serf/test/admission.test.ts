@@ -43,7 +43,8 @@ describe('a check function of the host that throws', () => {
     const cluster = new SerfCluster({ seed: 5 });
     await cluster.add('n0', { validateMember: broken });
     await cluster.add('n1');
-    // The refused member has answered the join already, and does not learn that it was refused.
+    // The join succeeds for n1: it gets its answer before n0 refuses it, and never learns of the
+    // refusal.
     await cluster.settle(cluster.join('n1', 'n0'));
     await cluster.run(1_000);
     expect([cluster.serf('n0').state, cluster.serf('n0').memberCount]).toEqual(['running', 1]);

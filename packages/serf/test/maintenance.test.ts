@@ -16,7 +16,8 @@ describe('failed members', () => {
     for (let index = 1; index <= 9; index += 1) bench.arrive(`m${index}`);
     bench.depart('m1');
     bench.effects.length = 0;
-    // There are 120 intervals, and in each of them one of nine members tries.
+    // An hour has 120 reconnect intervals. In each, one of the nine members tries, so this one
+    // should try about 13 times.
     bench.run(3_600_000);
     expect(dialCount(bench, 'm1')).toBeGreaterThan(2);
     expect(dialCount(bench, 'm1')).toBeLessThan(40);

@@ -89,7 +89,8 @@ export class IpcPeer {
   }
 
   #flush(): void {
-    // An action may write a log line, which calls this method again. The loop below handles it.
+    // Guard against re-entry: an action may write a log line, which calls this method again. The
+    // loop below handles the new actions.
     if (this.#isFlushing || this.#isGone) return;
     this.#isFlushing = true;
     for (let actions = this.#take(); actions.length > 0; actions = this.#take()) {
@@ -161,7 +162,7 @@ export class IpcPeer {
   async #query(seq: number, request: IpcQueryRequest): Promise<void> {
     const opening = this.#parts.backend.query(request);
     await this.#settle(opening.then(() => ({})));
-    // The client was told of the failure above.
+    // Ignore a failure here: `#settle` above has reported it to the client.
     const query = await opening.catch(() => undefined);
     if (query !== undefined) await this.#streamReplies(seq, query);
   }

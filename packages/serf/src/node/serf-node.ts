@@ -294,7 +294,8 @@ function filtersOf({ filterNodes, filterTags }: QueryOptions): readonly QueryFil
   const filters: QueryFilter[] = [];
   if (filterNodes !== undefined) filters.push({ type: 'nodes', names: [...filterNodes] });
   for (const [tag, expression] of Object.entries(filterTags ?? {})) {
-    // Check the expression here: an invalid one matches no member, so the query would wait in vain.
+    // Check the expression here: an invalid one matches no member, so the query would only time out
+    // without an answer.
     const pattern = compilePattern(expression);
     if (pattern.type === 'failure') {
       const shown = JSON.stringify(expression);

@@ -203,7 +203,8 @@ export class SnapshotFile {
     const old = this.#file;
     this.#file = await disk.open(this.#path, { create: true });
     this.#sizeBytes = bytes.length;
-    // If another write failed meanwhile, its lines are missing behind the new content.
+    // The file stays broken if another write failed meanwhile, because its lines are missing after
+    // the new content.
     this.#isBroken = failureCount !== this.#failureCount;
     await old?.close();
   }

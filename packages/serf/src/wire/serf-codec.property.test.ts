@@ -127,7 +127,8 @@ describe("the codec of Serf's messages", () => {
   });
 
   test.prop([message, fc.nat()])('refuses a message that is incomplete', (original, cut) => {
-    // The message behind a relay's header is not decoded.
+    // Skip relay messages: the message after a relay's header is not decoded, so cutting it is not
+    // noticed.
     fc.pre(original.type !== 'relay');
     const bytes = codec.encode(original);
     const decoding = codec.decode(bytes.subarray(0, cut % bytes.length));

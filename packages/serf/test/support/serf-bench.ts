@@ -62,7 +62,7 @@ export class SerfBench {
     recovered?: RecoveredState,
   ) {
     this.core = new SerfCore({
-      // Probes would notice that the peers do not exist.
+      // Turn probes off: they would notice that the peers do not exist.
       config: resolveConfig({ name: 'm0', tuning, swim: { probeIntervalMs: 0 } }),
       codec: this.codec,
       swimCodec: this.swimCodec,

@@ -54,7 +54,8 @@ export class Intents {
     }
     if (time <= record.statusTime) return false;
     if (this.#context.isLocal(node) && this.#context.state === 'running') {
-      // We are not leaving. Refute it, because other members may have received it too.
+      // The intent says that we leave, but we do not. Refute it, because other members may have
+      // received it too.
       this.announceJoin();
       return false;
     }
@@ -83,7 +84,7 @@ export class Intents {
     if (record === undefined) return;
     const { status, view } = record;
     const isAlive = status === 'alive';
-    // We know of this leave, and that the member has come back since.
+    // Ignore the listed leave if we already know of it and the member has come back since.
     if (isAlive && listedTime <= record.statusTime && !this.#context.isLocal(node)) return;
     // The peer may use the listed time plus one, so our next intents must be newer than that.
     if (!this.#context.hasWitnessed(memberClock, listedTime + 1)) return;
@@ -122,8 +123,9 @@ export class Intents {
 }
 
 /**
- * If both sides know of a leave, the later time counts. Serf raises the time in every exchange, so that the
- * next intent about the member, such as a prune or its return, may count as old.
+ * If both sides know of a leave, keeps the later of the two times. Otherwise the next intent about
+ * the member, such as a prune or its return, could count as old at peers, because HashiCorp's Serf
+ * raises the time in every exchange.
  */
 function confirmLeave(record: MemberRecord, listedTime: number): void {
   if (record.status === 'left') record.statusTime = Math.max(record.statusTime, listedTime);

@@ -57,7 +57,8 @@ export class OutgoingQueries {
     }
     const message = this.#message(request);
     const bytes = codec.encode(message);
-    // Exchanges of full state have no queries, so a query that fits into no packet would reach no member.
+    // Refuse a query that fits into no packet. It would reach no member, because exchanges of full
+    // state do not carry queries.
     for (const [bytesMax, what] of [
       [config.queryBytesMax, 'are allowed'],
       [this.#context.swim.broadcastBytesMax, 'fit into a packet'],

@@ -13,24 +13,32 @@ export type CapturingPattern =
     }
   | { readonly type: 'failure'; readonly message: string };
 
-/** A list of noted positions on the way to a step, the newest first. */
+/**
+ * The capture positions that a thread of the matcher has recorded so far, as a linked list, the
+ * newest first.
+ */
 interface Note {
   readonly slot: number;
   readonly at: number;
   readonly before: Note | undefined;
 }
 
-/** One way through the pattern. Ways are ordered by preference, the best first. */
+/**
+ * One thread of the matcher: a path through the pattern. Threads are ordered by preference, the
+ * best first.
+ */
 interface Way {
   readonly step: number;
   readonly notes: Note | undefined;
 }
 
 /**
- * Like `compilePattern`, but also returns the matched texts. It finds the first match, and of several ways to
- * it the one that RE2 prefers. The time is also proportional to the length of the text.
+ * Like `compilePattern`, but also returns the matched texts. It finds the first match, and of
+ * several alternatives for it the one that RE2 prefers. The time is also proportional to the length
+ * of the text.
  *
- * Source: Pike's virtual machine, in Cox, "Regular Expression Matching: the Virtual Machine Approach" (2009).
+ * Source: Pike's virtual machine, in Cox, "Regular Expression Matching: the Virtual Machine
+ * Approach" (2009).
  */
 export function compileCapturingPattern(source: string): CapturingPattern {
   try {
@@ -69,8 +77,8 @@ function takes(step: Step | undefined, point: number): boolean {
 }
 
 /**
- * Follows all ways up to the steps that need a character, the best way first. When one way ends,
- * the worse ones are dropped.
+ * Advances all threads up to the steps that need a character, the best thread first. When one
+ * thread reaches the end of the pattern, the worse ones are dropped.
  */
 function follow(
   steps: readonly Step[],
