@@ -56,7 +56,7 @@ export class RpcError extends Error {
   readonly mayHaveRun: boolean;
   /** With `REMOTE`: the handler's error. */
   readonly remote: RemoteFailure | undefined;
-  /** With `HANDSHAKE_FAILED`: the code of the peer's refusal, if the peer refused our hello. */
+  /** The code of a refusal: with `HANDSHAKE_FAILED` the peer's, with `DIAL_FAILED` a gateway's. */
   readonly refusalCode: string | undefined;
 
   constructor(code: RpcErrorCode, detail: string, options: RpcErrorOptions = {}) {

@@ -1,6 +1,6 @@
 import type { FederationRouter } from '@konsul/federation-router';
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { ConnectionPool, PortListener, RpcHandler } from '@konsul/rpc';
+import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
 import type { Serf } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
@@ -20,6 +20,8 @@ export interface ServerParts {
   readonly dataDirectory: DataDirectory | undefined;
   readonly connections: ConnectionPool;
   readonly listener: PortListener;
+  /** Asks callers of this server to open new connections for their further calls. */
+  readonly askToRedial: RpcServer['askToRedial'];
   readonly router: FederationRouter;
   readonly group: RaftGroup;
   readonly consensus: Consensus;

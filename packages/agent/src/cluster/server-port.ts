@@ -4,6 +4,7 @@ import {
   createRpcServer,
   type PortListener,
   type RpcHandler,
+  type RpcServer,
   type TlsCredentials,
 } from '@konsul/rpc';
 import type { AgentConfig } from '../config/agent-config.js';
@@ -55,7 +56,7 @@ export function answerCalls(
   requests: RequestPath,
   context: PoolContext,
   { strangerObjection, methods }: CallTakers,
-): void {
+): RpcServer {
   const { config, clock, logger, metrics } = context;
   const server = createRpcServer({
     methods: new Map<string, RpcHandler>([
@@ -80,6 +81,7 @@ export function answerCalls(
   const accept = (connection: AcceptedConnection): void => server.accept(connection);
   const { isIssuing } = config.autoEncrypt;
   listener.handle({ protocol: 'rpc', ...(isIssuing ? { strangerObjection } : {}) }, accept);
+  return server;
 }
 
 /** Facts about the server that callers need to know before they ask for something. */

@@ -1,5 +1,5 @@
 import type { FederationRouter } from '@konsul/federation-router';
-import type { ConnectionPool, PortListener, TlsCredentials } from '@konsul/rpc';
+import type { ConnectionPool, PortListener, RpcServer, TlsCredentials } from '@konsul/rpc';
 import type { Serf } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
 import { openListener } from '../kit/open-listener.js';
@@ -70,6 +70,7 @@ export class Server {
   readonly #repeaters: Repeater[] = [];
   #formats: ServerFormats;
   #requests: RequestPath | undefined;
+  #calls: RpcServer | undefined;
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -127,6 +128,7 @@ export class Server {
       dataDirectory,
       connections,
       listener: this.#listener,
+      askToRedial: (isChosen) => this.#calls?.askToRedial(isChosen),
       router,
       group: this.group,
       consensus: this.#consensus,
@@ -206,7 +208,7 @@ export class Server {
     await openListener('server port', serverPort, () => this.#listener.listen());
     this.#requests = requests;
     const objection = halves.find((half) => half.strangerObjection !== undefined);
-    answerCalls(this.#listener, requests, context, {
+    this.#calls = answerCalls(this.#listener, requests, context, {
       strangerObjection: (shown) => objection?.strangerObjection?.(shown),
       methods: halves.flatMap((half) => half.methods ?? []),
     });

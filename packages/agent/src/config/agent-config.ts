@@ -18,6 +18,7 @@ type Worked =
   | 'clientAddress'
   | 'addresses'
   | 'segments'
+  | 'wanGateway'
   | 'tls'
   | 'leaveOnTerminate'
   | 'skipLeaveOnInterrupt';
@@ -36,6 +37,8 @@ export interface AgentConfig extends Readonly<Omit<AgentSettings, Worked>> {
   readonly advertiseAddressWan: string;
   /** The port of WAN gossip at `advertiseAddressWan`; 0: `ports.serfWan`. */
   readonly advertisePortWan: number;
+  /** The gateways through which other datacenters reach this server; none: they dial it. */
+  readonly wanGateways: readonly Endpoint[];
   readonly serfLanBindAddress: string;
   readonly serfWanBindAddress: string;
   /** The node's addresses in the catalogue: `lan`, `wan`, `lan_ipv4` and so on. */

@@ -37,6 +37,10 @@ export const identityFields = {
     'A server that other datacenters cannot dial, for example because it is behind NAT. In network areas it keeps connections open by which they reach it.',
     { key: 'dial_only' },
   ],
+  wanGateway: [
+    'texts',
+    'The addresses at which other datacenters reach the gateways of this one, each as `host` or `host:port` (8443). In network areas they then call this server through a gateway. Requires TLS.',
+  ],
   dataDirectory: [
     'text',
     'Directory that keeps the state across restarts; required, except with `-dev`.',

@@ -14,6 +14,7 @@ import { resolveTls } from './resolve-tls.js';
 import type { SecurityFile } from './security-file-fields.js';
 import type { PerformanceSettings } from './server-settings.js';
 import type { AgentSettings } from './settings.js';
+import { resolveGateways } from './wan-gateway.js';
 
 /** The objects that resolving a configuration needs. */
 export interface ResolveOptions {
@@ -50,6 +51,7 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
     ...settings,
     ...addresses,
     tls,
+    wanGateways: resolveGateways(settings, tls, findings),
     security,
     datacenter,
     primaryDatacenter: (settings.primaryDatacenter ?? datacenter).toLowerCase(),

@@ -202,7 +202,7 @@ const serviceTraffic: readonly MetricDescription[] = [
     ],
     [
       'mesh_gateway.connections_total',
-      'Connections that the gateway has passed on. `source_dc` is `unknown` for callers from outside.',
+      'Connections that the gateway has passed on. `source_dc` is `unknown` for services that call from outside, since TLS hides them.',
       'source_dc',
       'target_dc',
     ],

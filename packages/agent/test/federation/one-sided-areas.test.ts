@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
@@ -9,8 +7,8 @@ import {
   clusterOfThisFile,
   eventually,
   leaderKnownBy,
-  SERVER_PORT,
 } from '../cluster/cluster-harness.js';
+import { PrivateAddresses } from './private-addresses.js';
 
 const REACHABLE = '127.0.92.1';
 /** The servers behind NAT, each with the address that it announces to other datacenters. */
@@ -28,32 +26,7 @@ const cluster = await clusterOfThisFile();
 const authority = await createAuthority('Two Sites');
 let reachable: AgentProcess;
 let hidden: readonly AgentProcess[];
-/** Connections from outside the site to an address in it. */
-let intruderCount = 0;
-const walls: ReturnType<typeof createServer>[] = [];
-
-/**
- * Listens on a server's announced address and accepts only connections from inside the site, to
- * imitate a private address behind a NAT.
- */
-async function buildWall({ host, announced }: (typeof SITE)[number]): Promise<void> {
-  const wall = createServer((near) => {
-    near.on('error', () => undefined);
-    if (!SITE.some((server) => server.host === near.remoteAddress)) {
-      intruderCount += 1;
-      near.destroy();
-      return;
-    }
-    const far = connect({ host, port: SERVER_PORT, localAddress: near.remoteAddress ?? '' });
-    far.on('error', () => near.destroy());
-    far.once('close', () => near.destroy());
-    near.once('close', () => far.destroy());
-    near.pipe(far).pipe(near);
-  });
-  walls.push(wall);
-  wall.listen(SERVER_PORT, announced);
-  await once(wall, 'listening');
-}
+const walls = new PrivateAddresses();
 
 /** Settings with which servers talk only to servers whose certificate proves their datacenter. */
 async function tls(datacenter: string): Promise<Record<string, unknown>> {
@@ -68,7 +41,7 @@ async function tls(datacenter: string): Promise<Record<string, unknown>> {
 }
 
 beforeAll(async () => {
-  await Promise.all(SITE.map(buildWall));
+  await walls.add(SITE);
   const [open] = cluster.servers([REACHABLE], { config: await tls('dc1') });
   reachable = open as AgentProcess;
   const own = await tls('dc2');
@@ -85,9 +58,7 @@ beforeAll(async () => {
   await Promise.all([leaderKnownBy(reachable), ...hidden.map(leaderKnownBy)]);
 }, 180_000);
 
-afterAll(() => {
-  for (const wall of walls) wall.close();
-});
+afterAll(() => walls.close());
 
 async function expectPaths(value: string): Promise<void> {
   await eventually(async () => {
@@ -115,7 +86,7 @@ test('an area works in both directions although one side cannot be dialled', asy
     const alive = members.filter(({ Status }) => Status === 'alive').map(({ Name }) => Name);
     expect(alive).toEqual(['dc1-server-1.dc1', 'hidden-1.dc2', 'hidden-2.dc2']);
   });
-  expect(intruderCount).toBe(0);
+  expect(walls.intruderCount).toBe(0);
 }, 120_000);
 
 test('the way back is there again after the reachable side was lost', async () => {
@@ -123,5 +94,5 @@ test('the way back is there again after the reachable side was lost', async () =
   await reachable.start();
   await leaderKnownBy(reachable);
   await expectPaths('second');
-  expect(intruderCount).toBe(0);
+  expect(walls.intruderCount).toBe(0);
 }, 120_000);

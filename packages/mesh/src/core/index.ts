@@ -6,5 +6,7 @@ export type { RegisteredProxy } from './registered-proxy.js';
 export { planOfRegistration } from './registered-proxy.js';
 export type { MeshTarget } from './server-name.js';
 export { parseServerName, serverNameOf } from './server-name.js';
+export type { WantedServer } from './server-traffic.js';
+export { nodeLabelOf, parseWantedServer } from './server-traffic.js';
 export type { ResolverEntry, Target } from './targets.js';
 export { resolveTargets } from './targets.js';

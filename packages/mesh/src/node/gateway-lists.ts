@@ -2,20 +2,13 @@ import type { Place, ResolverEntry } from '../core/index.js';
 import { type AddressedEntry, placeOf } from './addressed-entry.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/** An address that a gateway passes connections on to. */
-export interface GatewayPlace extends Place {
-  /** The node, in small letters. */
-  readonly node: string;
-}
-
 /** The healthy addresses that a connection can be passed on to. */
 export type GatewayList =
-  | { readonly type: 'servers' }
   | { readonly type: 'service'; readonly service: string; readonly subset: string }
   | { readonly type: 'gateways'; readonly datacenter: string };
 
 interface Known {
-  places: readonly GatewayPlace[];
+  places: readonly Place[];
   readAtMs: number;
   reading: Promise<void> | undefined;
 }
@@ -46,7 +39,7 @@ export class GatewayLists {
    *
    * @throws Error if a list that was never read cannot be read.
    */
-  async get(list: GatewayList): Promise<readonly GatewayPlace[]> {
+  async get(list: GatewayList): Promise<readonly Place[]> {
     const key = JSON.stringify(Object.values(list));
     const known = this.#known.get(key) ?? { places: [], readAtMs: -Infinity, reading: undefined };
     this.#known.delete(key);
@@ -74,10 +67,7 @@ export class GatewayLists {
       const text = await this.#fetch(await this.#pathOf(list));
       const isFar = list.type === 'gateways';
       const entries = JSON.parse(text ?? '[]') as readonly AddressedEntry[];
-      known.places = entries.map((entry) => ({
-        ...placeOf(entry, isFar),
-        node: entry.Node.Node.toLowerCase(),
-      }));
+      known.places = entries.map((entry) => placeOf(entry, isFar));
       known.readAtMs = this.#world.clock.nowMs();
     } finally {
       this.#readCount -= 1;
@@ -86,8 +76,6 @@ export class GatewayLists {
 
   async #pathOf(list: GatewayList): Promise<string> {
     switch (list.type) {
-      case 'servers':
-        return 'health/service/consul?passing=true';
       case 'gateways':
         return `health/service/mesh-gateway?passing=true&dc=${encodeURIComponent(list.datacenter)}`;
       default: {

@@ -4,8 +4,9 @@ import { pick } from '@konsul/runtime/core';
 import { type Place, parseServerName } from '../core/index.js';
 import { HELLO_BYTES_MAX, readClientHello } from '../wire/client-hello.js';
 import { dial } from './dial.js';
-import { type GatewayList, GatewayLists, type GatewayPlace } from './gateway-lists.js';
+import { type GatewayList, GatewayLists } from './gateway-lists.js';
 import type { MeshWorld } from './mesh-world.js';
+import { ServerDoor } from './server-door.js';
 import { splice } from './splice.js';
 import { stopIfFailed } from './stop-if-failed.js';
 import { TrafficMeter } from './traffic-meter.js';
@@ -20,16 +21,22 @@ export interface GatewayOptions {
   readonly world: MeshWorld;
   readonly listen: Place;
   readonly datacenter: string;
-  /** The domain of the servers' certificates. Default `consul`. */
-  readonly domain?: string;
 }
 
-/** The destination of a connection: a list of addresses, and the one node that is meant, if any. */
-interface Wish {
+/** The destination of a connection to a service. */
+interface ServiceWish {
   readonly list: GatewayList;
-  readonly node?: string;
   /** The datacenter that the connection leads to. */
   readonly datacenter: string;
+}
+
+/** The destination of a connection: a service, or the server that a name in the hello asks for. */
+type Wish = ServiceWish | { readonly serverName: string };
+
+/** A connection to a destination, with the labels of its metrics. */
+interface Passage {
+  readonly target: Socket;
+  readonly labels: { readonly source_dc: string; readonly target_dc: string };
 }
 
 /**
@@ -40,6 +47,7 @@ interface Wish {
 export class Gateway {
   readonly #options: GatewayOptions;
   readonly #lists: GatewayLists;
+  readonly #door: ServerDoor;
   readonly #roots: FollowedValue;
   readonly #server: Server;
   readonly #unknown = new Set<Socket>();
@@ -51,6 +59,7 @@ export class Gateway {
     const { world } = options;
     this.#options = options;
     this.#lists = new GatewayLists(world);
+    this.#door = new ServerDoor(world, options.datacenter);
     this.#meter = new TrafficMeter(world.clock);
     this.#roots = new FollowedValue(world, {
       path: 'agent/connect/ca/roots',
@@ -69,7 +78,11 @@ export class Gateway {
   }
 
   async #listen(): Promise<number> {
-    await this.#roots.start();
+    // Servers pass without the roots, so start even in a datacenter that has none or no leader.
+    await this.#roots.start().catch((error: unknown) => {
+      this.#options.world.logger.warn('services cannot be called yet', { error });
+      this.#roots.followLater();
+    });
     const { listen } = this.#options;
     return await new Promise((resolve, reject) => {
       this.#server.once('error', reject);
@@ -132,19 +145,13 @@ export class Gateway {
 
   /** Reads the destination; a text says why there is none. */
   #wishOf(read: Buffer): Wish | string {
-    const { datacenter, domain = 'consul' } = this.#options;
+    const { datacenter } = this.#options;
     const isServers = read[0] === SERVER_TLS_BYTE;
     const hello = readClientHello(read, isServers ? 1 : 0);
     if (hello.type === 'incomplete') return 'incomplete';
     if (hello.type === 'malformed') return 'no TLS hello';
     const { serverName } = hello;
-    if (isServers) {
-      const servers = `server.${datacenter}.${domain}`.toLowerCase();
-      const list = { type: 'servers' } as const;
-      if (serverName === servers) return { list, datacenter };
-      if (!serverName.endsWith(`.${servers}`)) return `no server of ${datacenter}: "${serverName}"`;
-      return { list, node: serverName.slice(0, -servers.length - 1), datacenter };
-    }
+    if (isServers) return { serverName };
     const target = parseServerName(serverName, this.#trustDomain);
     if (target === undefined) return this.#foreignName(serverName);
     const { service, subset } = target;
@@ -172,8 +179,10 @@ export class Gateway {
       this.#reportCount();
     });
     try {
-      const target = await this.#connect(wish);
-      const labels = this.#labelsOf(wish);
+      const { target, labels } =
+        'serverName' in wish
+          ? await this.#connectServer(socket, wish.serverName)
+          : { target: await this.#connect(wish), labels: this.#labelsOf(wish) };
       world.metrics.increment('mesh_gateway.connections_total', 1, labels);
       target.write(read);
       const passed = splice(socket, target, () => end());
@@ -191,20 +200,30 @@ export class Gateway {
     world.metrics.gauge('mesh_gateway.connections', this.#passed.size, { datacenter });
   }
 
-  /** The origin of calls from outside is not known, since TLS hides it. */
-  #labelsOf({ datacenter }: Wish): { readonly source_dc: string; readonly target_dc: string } {
+  /** Connects to a server. If that fails, the caller gets the reason as a TLS alert. */
+  async #connectServer(caller: Socket, serverName: string): Promise<Passage> {
+    const passage = await this.#door.open(serverName);
+    if ('alert' in passage) {
+      await new Promise((resolve) => caller.write(passage.alert, resolve));
+      throw new Error(passage.reason);
+    }
+    const labels = { source_dc: passage.source, target_dc: this.#options.datacenter };
+    return { target: passage.target, labels };
+  }
+
+  /** The origin of a service's call from outside is not known, since TLS hides it. */
+  #labelsOf({ datacenter }: ServiceWish): Passage['labels'] {
     const own = this.#options.datacenter;
     return { source_dc: datacenter === own ? 'unknown' : own, target_dc: datacenter };
   }
 
   /** Connects to one of the addresses, in random order. */
-  async #connect({ list, node }: Wish): Promise<Socket> {
+  async #connect({ list }: ServiceWish): Promise<Socket> {
     const { world } = this.#options;
-    const all = await this.#lists.get(list);
-    const left = all.filter((place) => node === undefined || place.node === node);
+    const left = [...(await this.#lists.get(list))];
     let reason: unknown = new Error(`nothing healthy for ${Object.values(list).join(' ')}`);
     for (;;) {
-      const place: GatewayPlace | undefined = pick(world.rng, left);
+      const place = pick(world.rng, left);
       if (place === undefined) throw reason;
       left.splice(left.indexOf(place), 1);
       try {

@@ -17,8 +17,9 @@ import { resolveIdentity } from '../identity.js';
 import { type CallConnection, callConnection } from './call-connection.js';
 import type { CallOptions, StreamingCallOptions } from './caller-connection.js';
 import type { ConnectionSlot, PoolableConnection } from './connection-slot.js';
-import { dialBack } from './dial-back.js';
-import { type DialledConnection, dial, type Peer } from './dialer.js';
+import { isOthersCertificate } from './dial-error.js';
+import type { DialledConnection, Peer } from './dialer.js';
+import { type Gateways, PeerPaths } from './peer-paths.js';
 import {
   POOL_RULES,
   type PoolLimits,
@@ -26,7 +27,7 @@ import {
   resolvePoolLimits,
 } from './pool-options.js';
 import { type PooledStream, RawConnection } from './pooled-stream.js';
-import { KeptWays, type ReturnWays } from './return-ways.js';
+import type { ReturnWays } from './return-ways.js';
 import { peerKey, SlotMap } from './slot-map.js';
 import { waitFor } from './wait-for.js';
 
@@ -88,6 +89,8 @@ export interface ConnectionPool {
   onRenewed(listener: (peer: Peer) => void): () => void;
   /** Connections that peers have left with this process because they cannot be dialled. */
   readonly returnWays: ReturnWays;
+  /** The gateways in front of peers. */
+  readonly gateways: Gateways;
   /** The number of connections that are kept, or lent for one message. */
   readonly connectionCount: number;
   /**
@@ -128,7 +131,7 @@ class Pool implements ConnectionPool {
   readonly #connections = new Set<PoolableConnection>();
   /** Cancels the dials under way. */
   readonly #dials = new Set<AbortController>();
-  readonly #ways: KeptWays;
+  readonly #paths: PeerPaths;
   readonly #renewals = new Map<string, Promise<boolean>>();
   readonly #renewedListeners = new Set<(peer: Peer) => void>();
   #isClosed = false;
@@ -142,12 +145,13 @@ class Pool implements ConnectionPool {
     this.#logger = logger;
     this.#occasionalLog = createOccasionalLog({ logger, clock: this.#clock });
     this.#metrics = metrics;
-    this.#ways = new KeptWays(this.#clock, metrics);
+    const { rng = createSystemRng() } = options;
+    this.#paths = new PeerPaths(this.#clock, rng, metrics);
     const slotOptions = {
       idleTimeoutMs: this.#limits.idleTimeoutMs,
       reconnect: this.#limits.reconnect,
       clock: this.#clock,
-      rng: options.rng ?? createSystemRng(),
+      rng,
       onReaped: () => metrics.increment('rpc.pool.reaped'),
     };
     this.#callSlots = new SlotMap(slotOptions);
@@ -155,7 +159,11 @@ class Pool implements ConnectionPool {
   }
 
   get returnWays(): ReturnWays {
-    return this.#ways;
+    return this.#paths.ways;
+  }
+
+  get gateways(): Gateways {
+    return this.#paths;
   }
 
   get usesTls(): boolean {
@@ -217,7 +225,7 @@ class Pool implements ConnectionPool {
     options: ConnectionOptions = {},
   ): Promise<PooledStream> {
     this.#assertOpen();
-    const peer = this.#ways.addressed(to);
+    const peer = this.#paths.addressed(to);
     const slot = this.#rawSlots.slot(peer, protocol, options.area, async () => {
       const dialled = await this.open(peer, protocol, options);
       const { writeStallTimeoutMs } = this.#limits;
@@ -235,7 +243,7 @@ class Pool implements ConnectionPool {
     options: ConnectionOptions = {},
   ): Promise<DialledConnection> {
     this.#assertOpen();
-    const peer = this.#ways.addressed(to);
+    const peer = this.#paths.addressed(to);
     const { area = '', dialTimeoutMs: timeoutMs = this.#limits.dialTimeoutMs } = options;
     const { tls, localHost } = this.#options;
     const startedAtMs = this.#clock.nowMs();
@@ -247,10 +255,7 @@ class Pool implements ConnectionPool {
       const { identity } = this;
       const clock = this.#clock;
       const how = { tls, localHost, timeoutMs, signal, clock };
-      const dialOptions = { peer, protocol, area, identity, ...how };
-      const dialled = await (peer.name === undefined
-        ? dial(dialOptions)
-        : dialBack(this.#ways, peer.name, dialOptions));
+      const dialled = await this.#paths.dial({ peer, protocol, area, identity, ...how });
       if (this.#isClosed) dialled.stream.destroy();
       this.#assertOpen();
       this.#metrics.sample('rpc.pool.dial_ms', clock.nowMs() - startedAtMs, { protocol });
@@ -275,7 +280,7 @@ class Pool implements ConnectionPool {
   }
 
   renew(to: Peer): Promise<boolean> {
-    const peer = this.#ways.addressed(to);
+    const peer = this.#paths.addressed(to);
     const key = peerKey(peer);
     const underWay = this.#renewals.get(key);
     if (underWay !== undefined) return underWay;
@@ -310,7 +315,7 @@ class Pool implements ConnectionPool {
   close(): Promise<void> {
     this.#isClosed = true;
     for (const dialUnderWay of this.#dials) dialUnderWay.abort();
-    this.#ways.close();
+    this.#paths.ways.close();
     this.#callSlots.close();
     this.#rawSlots.close();
     for (const connection of this.#connections) connection.destroy();
@@ -322,7 +327,7 @@ class Pool implements ConnectionPool {
     wait: { readonly untilMs: number | undefined; readonly signal: AbortSignal | undefined },
   ): Promise<CallConnection> {
     this.#assertOpen();
-    const slot = this.#callSlot(this.#ways.addressed(to));
+    const slot = this.#callSlot(this.#paths.addressed(to));
     if (slot.current !== undefined) return Promise.resolve(slot.current);
     const acquired = slot.acquire();
     return waitFor(acquired, {
@@ -392,9 +397,4 @@ class Pool implements ConnectionPool {
 
 function isSafeToRepeat(error: unknown): boolean {
   return isRpcError(error) && error.code === 'CONNECTION_CLOSED' && !error.mayHaveRun;
-}
-
-function isOthersCertificate(error: unknown): boolean {
-  const cause: unknown = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && 'code' in cause && cause.code === 'ERR_TLS_CERT_ALTNAME_INVALID';
 }

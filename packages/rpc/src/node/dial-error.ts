@@ -1,5 +1,5 @@
 import { dialReason, type Endpoint, formatEndpoint, systemReason } from '@konsul/runtime';
-import { RpcError, type RpcErrorCode } from '../errors.js';
+import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
 
 /** The step in which a dial failed. */
 export type DialPhase = 'connect' | 'tls' | 'hello';
@@ -33,6 +33,46 @@ export function dialTimeout(to: Endpoint): RpcError {
       ? `dial tcp ${formatEndpoint(to)}: i/o timeout`
       : 'no answer on the connection that it has opened';
   return failed(to, 'DIAL_TIMEOUT', { reason });
+}
+
+/** A gateway has no certificate, so it can only give its reason for a refusal as a TLS alert. */
+const GATEWAY_ALERTS: readonly (readonly [alert: RegExp, code: string, reason: string])[] = [
+  [/UNRECOGNIZED_NAME/, 'GATEWAY_UNKNOWN_SERVER', 'the gateway knows no such server'],
+  [/ACCESS_DENIED/, 'GATEWAY_NO_SERVERS', 'the gateway knows no server with wan_gateway'],
+  [/INTERNAL_ERROR/, 'GATEWAY_SERVER_DOWN', 'the gateway cannot connect to the server'],
+];
+
+/** The error of a dial that got only a TLS alert; undefined if gateways send no such alert. */
+export function gatewayRefusal(to: Endpoint, cause: Error): RpcError | undefined {
+  const [, refusalCode, reason] =
+    GATEWAY_ALERTS.find(([alert]) => 'code' in cause && alert.test(String(cause.code))) ?? [];
+  if (refusalCode === undefined) return undefined;
+  return failed(to, 'DIAL_FAILED', { reason: `${reason} (${refusalCode})`, refusalCode });
+}
+
+/** Whether a gateway has answered, and has not passed the connection on. */
+export function isGatewayRefusal(error: unknown): boolean {
+  return isRpcError(error) && GATEWAY_ALERTS.some(([, code]) => code === error.refusalCode);
+}
+
+/** Adds the peer's name to the error of a dial through a gateway. */
+export function gatewayFailure(name: string, gateway: Endpoint, error: unknown): unknown {
+  if (!isRpcError(error)) return error;
+  const { code, refusalCode, cause } = error;
+  const address = formatEndpoint(gateway);
+  const reason = error.detail.replace(`failed to connect to "${address}": `, '');
+  const text = `failed to connect to "${name}" through the gateway ${address}: ${reason}`;
+  return new RpcError(code, text, {
+    // Hide the system's code of a failed connect: callers take ECONNREFUSED for the end of the peer.
+    cause: code === 'HANDSHAKE_FAILED' ? cause : error,
+    ...(refusalCode === undefined ? {} : { refusalCode }),
+  });
+}
+
+/** Whether a dial failed because the peer's certificate is valid, but names another server. */
+export function isOthersCertificate(error: unknown): boolean {
+  const cause: unknown = error instanceof Error ? error.cause : undefined;
+  return cause instanceof Error && 'code' in cause && cause.code === 'ERR_TLS_CERT_ALTNAME_INVALID';
 }
 
 interface Failure {

@@ -19,7 +19,13 @@ import {
 } from '../core/index.js';
 import { RpcError } from '../errors.js';
 import { handshakeCodec } from '../wire/handshake-codec.js';
-import { type DialPhase, dialError, dialTimeout, helloRefused } from './dial-error.js';
+import {
+  type DialPhase,
+  dialError,
+  dialTimeout,
+  gatewayRefusal,
+  helloRefused,
+} from './dial-error.js';
 import { prepareSocket, stopReading } from './handover.js';
 import { isStranger } from './strangers.js';
 import { streamOf } from './stream-socket.js';
@@ -41,6 +47,11 @@ export interface Peer extends Endpoint {
   readonly datacenters?: readonly string[];
   /** False dials without TLS even if certificates are configured. Default true. */
   readonly useTls?: boolean;
+  /**
+   * Gateways through which a pool reaches the peer in place of its address. They find the peer by
+   * its `name` and `datacenter`, and pass TLS only. Default: those that the pool's `gateways` know.
+   */
+  readonly gateways?: readonly Endpoint[];
 }
 
 export interface DialOptions {
@@ -55,6 +66,8 @@ export interface DialOptions {
    * system's choice.
    */
   readonly localHost?: string | undefined;
+  /** The server name in the TLS hello. It does not change which certificate is accepted. */
+  readonly serverName?: string;
   /** The time limit for opening the connection, in milliseconds. */
   readonly timeoutMs: number;
   /** Cancels the dial. */
@@ -91,6 +104,9 @@ export function dialOver(socket: Socket, options: DialOptions): Promise<DialledC
     new Dial(options, { resolve, reject }, socket).start();
   });
 }
+
+/** The size of a TLS record with an alert, by which a gateway refuses a connection. */
+const ALERT_BYTES = 7;
 
 interface Settle {
   readonly resolve: (connection: DialledConnection) => void;
@@ -164,7 +180,9 @@ class Dial {
   #watch(socket: Socket): void {
     socket.once('error', (error) => {
       const isUnanswered = this.#phase === 'tls' && this.#raw.bytesRead === 0;
-      this.#fail(isUnanswered ? this.#closedError() : this.#dialError(error));
+      const isAlert = this.#phase === 'tls' && this.#raw.bytesRead === ALERT_BYTES;
+      const refusal = isAlert ? gatewayRefusal(this.#to, error) : undefined;
+      this.#fail(refusal ?? (isUnanswered ? this.#closedError() : this.#dialError(error)));
     });
     socket.once('close', () => this.#fail(this.#closedError()));
   }
@@ -176,7 +194,9 @@ class Dial {
     const options = tls.dialOptions(datacenter);
     // Some servers choose their certificate by this name. TLS does not allow an address here.
     const named = isIP(host) === 0 ? { servername: host } : {};
-    const secured = connectTls({ ...named, ...options, socket: this.#raw });
+    const { serverName: servername } = this.#options;
+    const routed = servername === undefined ? {} : { servername };
+    const secured = connectTls({ ...named, ...options, ...routed, socket: this.#raw });
     secured.on('error', () => undefined);
     this.#watch(secured);
     secured.once('secureConnect', () => this.#attempt(() => this.#sayHello(secured)));
@@ -243,7 +263,9 @@ class Dial {
     const during = this.#phase === 'connect' ? 'connect' : `${this.#phase} handshake`;
     const isUnanswered = this.#phase === 'tls' && this.#raw.bytesRead === 0;
     // A listener without a certificate cannot report that in a TLS message; it just closes.
-    const guess = isUnanswered ? ' without an answer: this port seems not to use TLS' : '';
+    const isToGateway = this.#options.serverName !== undefined;
+    const guess =
+      isUnanswered && !isToGateway ? ' without an answer: this port seems not to use TLS' : '';
     return this.#dialError(new Error(`closed by peer during ${during}${guess}`));
   }
 

@@ -20,6 +20,7 @@ import {
   FRAME_BYTES_BOUNDS,
   TIMEOUT_BOUNDS,
 } from '../config.js';
+import type { PeerIdentity } from '../core/index.js';
 import { refuseOption } from '../errors.js';
 import { AnswererConnection } from './answerer-connection.js';
 import type { RpcHandler } from './call-context.js';
@@ -51,6 +52,11 @@ export interface RpcServer {
   readonly connectionCount: number;
   /** Calls whose handlers have not ended. */
   readonly callCount: number;
+  /**
+   * Asks the chosen callers to dial again for further calls, for example because a gateway between
+   * them and this server is about to stop. Running calls end on the old connections.
+   */
+  askToRedial(isChosen: (caller: PeerIdentity) => boolean): void;
   /**
    * Tells callers to use another server, lets running calls end for up to `drainTimeoutMs` (default
    * 5 s), and then closes every connection. Repeated calls wait for the first one.
@@ -86,7 +92,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
   const { logger, metrics } = hostOutputs(options);
   const occasionalLog = createOccasionalLog({ logger, clock });
   const resolved = resolveLimits(options);
-  const connections = new Set<AnswererConnection>();
+  const connections = new Map<AnswererConnection, PeerIdentity>();
   let onEmpty: (() => void) | undefined;
   let closing: Promise<void> | undefined;
 
@@ -102,9 +108,9 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       onEmpty = resolve;
     });
     const cancel = clock.schedule(clock.nowMs() + timeoutMs, () => {
-      for (const connection of connections) connection.destroy();
+      for (const connection of connections.keys()) connection.destroy();
     });
-    for (const connection of connections) connection.drain('the server is going away');
+    for (const connection of connections.keys()) connection.drain('the server is going away');
     await drained;
     cancel();
   };
@@ -126,7 +132,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
         occasionalLog,
         onClosed: () => remove(connection),
       });
-      connections.add(connection);
+      connections.set(connection, accepted.hello);
       metrics.gauge('rpc.server.connections', connections.size);
     },
     get connectionCount() {
@@ -134,8 +140,12 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     },
     get callCount() {
       let count = 0;
-      for (const connection of connections) count += connection.callCount;
+      for (const connection of connections.keys()) count += connection.callCount;
       return count;
+    },
+    askToRedial(isChosen) {
+      for (const [connection, caller] of connections)
+        if (isChosen(caller)) connection.drain('the caller is asked to dial again');
     },
     close({ drainTimeoutMs = DEFAULT_DRAIN_TIMEOUT_MS } = {}) {
       closing ??= drain(drainTimeoutMs);

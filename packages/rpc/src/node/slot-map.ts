@@ -67,6 +67,7 @@ export class SlotMap<T extends PoolableConnection> {
 
 /** Tells peers apart. A peer with a name may have the address of another one. */
 export function peerKey(peer: Peer): string {
-  const { name = '', datacenter = '', datacenters = [] } = peer;
-  return [formatEndpoint(peer), name, datacenter, datacenters.join()].join('|');
+  const { name = '', datacenter = '', datacenters = [], gateways = [] } = peer;
+  const through = gateways.map(formatEndpoint).join();
+  return [formatEndpoint(peer), name, datacenter, datacenters.join(), through].join('|');
 }

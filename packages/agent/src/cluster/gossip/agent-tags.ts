@@ -1,8 +1,10 @@
 import type { AgentConfig } from '../../config/agent-config.js';
 import { LOG_FORMAT, VERSION } from '../../version.js';
 import {
+  BEHIND_GATEWAY_TAGS,
   encodeClientTags,
   encodeDialTags,
+  encodeGatewayTags,
   encodeServerTags,
   POOL_TAG,
   type ServerTags,
@@ -27,6 +29,7 @@ export function lanTags(
   }
   return {
     ...encodeServerTags({ ...serverTags(config, nodeId), wanJoinPort: wanPort, clusterId }),
+    ...(config.wanGateways.length > 0 ? BEHIND_GATEWAY_TAGS : {}),
     // The address of this server in each segment, for the segment's clients.
     ...Object.fromEntries(
       config.segments.map(({ name, advertiseAddress, port }) => [
@@ -43,7 +46,8 @@ export function wideTags(
   clusterId: string | undefined,
 ): Record<string, string> {
   const tags = encodeServerTags({ ...serverTags(config, nodeId), clusterId });
-  return { ...tags, ...encodeDialTags(config.isDialOnly), [POOL_TAG]: 'wan' };
+  const paths = { ...encodeDialTags(config.isDialOnly), ...encodeGatewayTags(config.wanGateways) };
+  return { ...tags, ...paths, [POOL_TAG]: 'wan' };
 }
 
 function serverTags(config: AgentConfig, nodeId: string): ServerTags {

@@ -1,4 +1,5 @@
-import { type Endpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { parseGateways } from '../../config/wan-gateway.js';
 
 /** The facts that a server announces in its gossip tags. The tags' names are Consul's. */
 export interface ServerTags {
@@ -49,6 +50,11 @@ export const POOL_TAG = 'pool';
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
 const TAKES_WAYS_TAGS = { ways: '1' } as const;
 
+/** Tag in the LAN pool: gateways pass connections on only to servers that have it. */
+export const BEHIND_GATEWAY_TAGS = { wan_gateway: '1' } as const;
+/** Tag in pools between datacenters: the addresses of the gateways in front of a server. */
+const GATEWAYS_TAG = 'gateways';
+
 const PROTOCOL_TAGS = { vsn: '2', vsn_min: '2', vsn_max: '3' } as const;
 
 export function encodeServerTags(tags: ServerTags): Record<string, string> {
@@ -85,6 +91,17 @@ export function isDialOnly(tags: Readonly<Record<string, string>>): boolean {
 /** Whether a server can call others by connections that they open. Older releases cannot. */
 export function takesWays(tags: Readonly<Record<string, string>>): boolean {
   return tags['ways'] === TAKES_WAYS_TAGS.ways;
+}
+
+/** The tag that tells other datacenters through which gateways they reach a server. */
+export function encodeGatewayTags(gateways: readonly Endpoint[]): Readonly<Record<string, string>> {
+  return gateways.length === 0 ? {} : { [GATEWAYS_TAG]: gateways.map(formatEndpoint).join() };
+}
+
+/** The gateways through which other datacenters reach a server; none: they dial it. */
+export function gatewaysOf(tags: Readonly<Record<string, string>>): readonly Endpoint[] {
+  const text = tags[GATEWAYS_TAG];
+  return text === undefined ? [] : parseGateways(text).flatMap((endpoint) => endpoint ?? []);
 }
 
 export function encodeClientTags(tags: ClientTags): Record<string, string> {

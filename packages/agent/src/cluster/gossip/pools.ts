@@ -9,7 +9,7 @@ import type { Turns } from '../../request/turns.js';
 import { lanTags, wideTags } from './agent-tags.js';
 import { clusterObjection, namesakeObjection } from './cluster-identity.js';
 import type { KeptKeyring, Keyrings } from './keyrings.js';
-import { decodeServerTags, isDialOnly } from './member-tags.js';
+import { decodeServerTags, gatewaysOf, isDialOnly } from './member-tags.js';
 import { idObjection, lanObjection, serverPoolObjection } from './merge-rule.js';
 import { createReportedPool } from './reported-pool.js';
 
@@ -212,8 +212,8 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
     endpoint: {
       host: endpoint.host,
       port: server.rpcPort,
-      // A server that cannot be dialled is found by its name.
-      ...(isDialOnly(tags) ? { name } : {}),
+      // A server that cannot be dialled at its address is found by its name.
+      ...(isDialOnly(tags) || gatewaysOf(tags).length > 0 ? { name } : {}),
     },
   };
 }

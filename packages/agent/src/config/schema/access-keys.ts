@@ -102,8 +102,10 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
     ca_config: 'How certificates are issued.',
     ca_provider: 'Who issues them.',
   }),
-  ...idle('there is no service mesh', {
+  ...idle('servers are put behind gateways by `wan_gateway`', {
     enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
+  }),
+  ...idle('the built-in proxy has no such setting', {
     enable_serverless_plugin: 'Certificates for functions of a cloud.',
     proxy: 'Programs that agents once started as proxies.',
     proxy_defaults: 'Settings of such programs.',

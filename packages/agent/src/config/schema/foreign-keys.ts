@@ -5,7 +5,7 @@ import { OWN_PAGES } from './network-keys.js';
 import { type ForeignKey, idle, type KeyTable } from './section.js';
 import { flag, secret, text, textMap, texts } from './values.js';
 
-const NO_MESH = 'there is no service mesh';
+const NO_MESH = 'the built-in proxy needs no such setting';
 const NO_STREAM = 'answers to `?cached` are kept up to date without it';
 const NO_SYSLOG = 'logs go to standard output and to log_file';
 const NOT_SENT = 'nothing is sent home';
@@ -93,9 +93,11 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   }),
   ...idle(NO_MESH, {
     enable_central_service_config: 'Applies `service-defaults` to services.',
-    primary_gateways: 'Gateways of the primary; servers reach each other directly here.',
-    primary_gateways_interval: 'How often they are looked for.',
     xds: 'Configures proxies.',
+  }),
+  ...idle('gateways are joined by `konsul operator area create -retry-join`', {
+    primary_gateways: 'Gateways of the primary.',
+    primary_gateways_interval: 'How often they are looked for.',
   }),
   ...idle(NO_STREAM, {
     cache: 'Bounds how often answers to `?cached` are fetched.',

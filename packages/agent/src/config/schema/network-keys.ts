@@ -37,7 +37,7 @@ import {
 
 const NO_COMMAND_PORT = 'commands ask the HTTP API';
 const NO_GRPC = 'nothing is served by gRPC';
-const NO_MESH = 'there is no service mesh';
+const NO_MESH = 'the built-in proxy has no such setting';
 
 /** The reason in warnings about a folder with other pages, which has no effect. */
 export const OWN_PAGES = 'the pages are part of the agent';

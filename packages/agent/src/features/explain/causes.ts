@@ -27,6 +27,10 @@ export type CauseName =
   | 'wrong-datacenter'
   | 'address-elsewhere'
   | 'address-private'
+  | 'gateway-down'
+  | 'gateway-wrong'
+  | 'gateway-unset'
+  | 'behind-gateway'
   | 'name-unresolved'
   | 'no-route'
   | 'refused'
@@ -123,6 +127,22 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'address-private': {
     text: 'announces an address that does not lead to it from here, though another address does',
     cure: 'Set advertise_addr_wan there to the address that works, and open the server port for it.',
+  },
+  'gateway-down': {
+    text: 'is down: no gateway answers there',
+    cure: 'Start konsul gateway there. If it runs, open the firewall for its port, and compare its outside address with wan_gateway of the servers.',
+  },
+  'gateway-wrong': {
+    text: 'answers, but passes no connection on to the servers',
+    cure: 'Check that wan_gateway is set on the servers there, that the address is that of a gateway of their datacenter, and that its token has node:read. The log of the gateway gives the reason.',
+  },
+  'gateway-unset': {
+    text: 'announces no gateway, unlike other servers of its datacenter, and is not reached at its own address',
+    cure: 'Set wan_gateway on this server, too, and start it again.',
+  },
+  'behind-gateway': {
+    text: 'is not reached by the gateway of its datacenter, although the gateway works',
+    cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
   },
   'name-unresolved': {
     text: 'has a name that does not resolve',

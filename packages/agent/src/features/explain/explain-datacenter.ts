@@ -1,4 +1,5 @@
 import { type Cause, type CauseName, sortCauses } from './causes.js';
+import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
 
 /**
@@ -29,11 +30,13 @@ export interface Verdict {
  * Derives the causes of a datacenter's problems from the findings of the probes. A pure function.
  */
 export function explainDatacenter(findings: DatacenterFindings): Verdict {
-  const { datacenter, servers, joins } = findings;
+  const gateways = blameGateways(findings);
+  const { datacenter, servers, joins } = gateways.findings;
   const answering = servers.filter(({ condition }) => condition !== undefined);
   const hasLeader = answering.some(({ condition }) => condition?.leader !== '');
   const isLeaderless = answering.length > 0 && !hasLeader;
   const causes = [
+    ...gateways.causes,
     ...servers.flatMap(causesOfServer),
     ...joins.map(({ cause, detail, address }) => ({ cause, subject: address, evidence: [detail] })),
     ...(isLeaderless ? [leaderless(datacenter, answering, servers.length)] : []),
@@ -68,6 +71,9 @@ export function causesOfServer(server: ServerFinding): readonly Cause[] {
   }
   const { backCause, backDetail } = condition;
   if (backCause === '') return causes;
-  note(BACKWARDS[backCause] ?? 'one-way', `from there: ${backDetail}`);
+  const evidence = [`from there: ${backDetail}`];
+  if (isOfGateway(backCause))
+    causes.push({ cause: backCause, subject: 'the gateway of this datacenter', evidence });
+  else note(BACKWARDS[backCause] ?? 'one-way', ...evidence);
   return causes;
 }

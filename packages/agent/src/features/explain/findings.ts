@@ -49,4 +49,13 @@ export interface DatacenterFindings {
   readonly datacenter: string;
   readonly servers: readonly ServerFinding[];
   readonly joins: readonly JoinFinding[];
+  /** The gateways that its servers announce. */
+  readonly gateways?: readonly GatewayFinding[];
+}
+
+/** A gateway through which a connection to each server behind it was tried. */
+export interface GatewayFinding {
+  readonly address: string;
+  /** The result for each server; undefined: the connection was opened. */
+  readonly outcomes: readonly (LinkFailure | undefined)[];
 }

@@ -51,7 +51,8 @@ test('a gateway whose port for metrics is taken removes its registration and end
   const { code, stderr, requests } = await host.run('gateway', ...argv);
   other.close();
   expect({ code, stderr }).toMatchObject({ code: 1, stderr: expect.stringContaining(`:${port}`) });
-  const [, id = ''] = /deregister\/mesh-gateway-(\d+)$/.exec(requests.at(-1) ?? '') ?? [];
+  const [, id = ''] =
+    /deregister\/mesh-gateway-127\.0\.0\.1-(\d+)$/.exec(requests.at(-1) ?? '') ?? [];
   const [error] = await once(connect(Number(id), '127.0.0.1'), 'error');
   expect(error).toMatchObject({ code: 'ECONNREFUSED' });
 });

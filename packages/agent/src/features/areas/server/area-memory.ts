@@ -1,5 +1,12 @@
-import { type Disk, formatEndpoint, type Logger, writeFileAtomically } from '@konsul/runtime';
-import { isDialOnly } from '../../../cluster/gossip/member-tags.js';
+import {
+  type Disk,
+  type Endpoint,
+  formatEndpoint,
+  type Logger,
+  parseEndpoint,
+  writeFileAtomically,
+} from '@konsul/runtime';
+import { gatewaysOf, isDialOnly } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 
 /**
@@ -16,6 +23,8 @@ export interface AreaMemory {
    * when it was last seen.
    */
   wasDialOnly(areaId: string, name: string): boolean;
+  /** The gateways of the peer datacenter when it was last seen. */
+  gatewaysOf(areaId: string): readonly Endpoint[];
   /** Updates the stored addresses from the current members of the peer datacenter. */
   observe(areaId: string, others: readonly PoolMember[]): void;
   forget(areaId: string): void;
@@ -35,22 +44,29 @@ const FILE = 'areas.json';
  * skip it.
  */
 const DIAL_ONLY_KEY = 'dial_only';
+/** The key in the stored file for the addresses of gateways. */
+const GATEWAYS_KEY = 'gateways';
 /** The most addresses kept for each area. One reachable address is enough to find all members. */
 const ADDRESS_COUNT_MAX = 16;
 
 /**
  * Chooses which addresses of an area's peer datacenter to store: those of its living members that
- * accept connections. Returns none once all members have left, and the previous addresses if the
- * members have only failed.
+ * accept connections, or of their gateways. Returns none once all members have left, and the previous
+ * addresses if the members have only failed.
  */
 export function rememberedAddresses(
   known: readonly string[],
   others: readonly PoolMember[],
 ): readonly string[] {
-  return remembered(known, others.filter(canBeDialled), ({ name, endpoint }) => {
-    const { host, port } = endpoint;
-    return `${name}/${formatEndpoint({ host, port })}`;
+  return remembered(known, others.filter(canBeDialled), (member) => {
+    const { host, port } = member.endpoint;
+    const gateways = gatewayAddresses(member);
+    return gateways.length > 0 ? gateways : [`${member.name}/${formatEndpoint({ host, port })}`];
   }).slice(0, ADDRESS_COUNT_MAX);
+}
+
+function gatewayAddresses({ tags }: PoolMember): readonly string[] {
+  return gatewaysOf(tags).map(formatEndpoint);
 }
 
 function canBeDialled({ tags }: PoolMember): boolean {
@@ -60,10 +76,10 @@ function canBeDialled({ tags }: PoolMember): boolean {
 function remembered(
   known: readonly string[],
   others: readonly PoolMember[],
-  textOf: (member: PoolMember) => string,
+  textsOfMember: (member: PoolMember) => readonly string[],
 ): readonly string[] {
   const living = others.filter(({ status }) => status === 'alive');
-  if (living.length > 0) return living.map(textOf).sort();
+  if (living.length > 0) return [...new Set(living.flatMap(textsOfMember))].sort();
   const haveLeft = others.length > 0 && others.every(({ status }) => status === 'left');
   return haveLeft ? [] : known;
 }
@@ -75,11 +91,17 @@ type Texts = Map<string, readonly string[]>;
 export function createAreaMemory({ directory, logger }: AreaMemoryOptions): AreaMemory {
   const addresses: Texts = new Map();
   const dialOnly: Texts = new Map();
+  const gateways: Texts = new Map();
   let writing: Promise<void> = Promise.resolve();
   const keep = async (): Promise<void> => {
     if (directory === undefined) return;
-    const names = dialOnly.size === 0 ? {} : { [DIAL_ONLY_KEY]: Object.fromEntries(dialOnly) };
-    const content = { ...Object.fromEntries(addresses), ...names };
+    const under = (key: string, texts: Texts): object =>
+      texts.size === 0 ? {} : { [key]: Object.fromEntries(texts) };
+    const content = {
+      ...Object.fromEntries(addresses),
+      ...under(DIAL_ONLY_KEY, dialOnly),
+      ...under(GATEWAYS_KEY, gateways),
+    };
     const text = `${JSON.stringify(content, undefined, 2)}\n`;
     try {
       await writeFileAtomically(directory.disk, directory.path, FILE, Buffer.from(text));
@@ -101,20 +123,24 @@ export function createAreaMemory({ directory, logger }: AreaMemoryOptions): Area
         const content = await readMemory(directory);
         for (const [id, value] of textsOf(content)) addresses.set(id, value);
         for (const [id, value] of textsOf(content[DIAL_ONLY_KEY])) dialOnly.set(id, value);
+        for (const [id, value] of textsOf(content[GATEWAYS_KEY])) gateways.set(id, value);
       } catch (error) {
         logger.warn('the members of network areas are not remembered', { file: FILE, error });
       }
     },
     recall: (areaId) => addresses.get(areaId) ?? [],
     wasDialOnly: (areaId, name) => dialOnly.get(areaId)?.includes(name) === true,
+    gatewaysOf: (areaId) =>
+      (gateways.get(areaId) ?? []).flatMap((address) => parseEndpoint(address, 0) ?? []),
     observe(areaId, others) {
       put(addresses, areaId, rememberedAddresses(addresses.get(areaId) ?? [], others));
       const hidden = others.filter((member) => !canBeDialled(member));
-      const names = remembered(dialOnly.get(areaId) ?? [], hidden, ({ name }) => name);
+      const names = remembered(dialOnly.get(areaId) ?? [], hidden, ({ name }) => [name]);
       put(dialOnly, areaId, names);
+      put(gateways, areaId, remembered(gateways.get(areaId) ?? [], others, gatewayAddresses));
     },
     forget(areaId) {
-      for (const texts of [addresses, dialOnly]) put(texts, areaId, []);
+      for (const texts of [addresses, dialOnly, gateways]) put(texts, areaId, []);
     },
     settled: () => writing,
   };

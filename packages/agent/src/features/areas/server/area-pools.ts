@@ -53,8 +53,8 @@ export interface AreaPoolsOptions {
   readonly lan: Serf;
   readonly memory: AreaMemory;
   /**
-   * Sets up reverse connections, so that both datacenters reach each other even if only one of them
-   * can dial. Called once the pool runs.
+   * Sets up gateways and reverse connections, so that both datacenters reach each other even if
+   * servers cannot be dialled. Called once the pool runs.
    *
    * @returns a function that closes them; it is called when the pool has stopped.
    */

@@ -7,6 +7,7 @@ import { areaJoin, areaMembers } from '../endpoints.js';
 import { type Area, areaTable } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
+import { gatewayFinder } from './ways/gateway-finder.js';
 import { leaveWays } from './ways/leave-ways.js';
 import { takeWays } from './ways/take-ways.js';
 
@@ -28,7 +29,12 @@ export function areaServer(server: ServerParts): AreaHalf {
     memory,
     openWays: (area, pool) => {
       const options = { ...server, area, pool, memory };
-      return context.config.isDialOnly ? leaveWays(options) : takeWays(options);
+      const stopFinding = server.connections.gateways.use(gatewayFinder(area, pool, memory));
+      const closeWays = context.config.isDialOnly ? leaveWays(options) : takeWays(options);
+      return () => {
+        closeWays();
+        stopFinding();
+      };
     },
   });
   let stopWatching = (): void => undefined;

@@ -17,6 +17,7 @@ import type { Cause } from '../causes.js';
 import { statusCondition } from '../endpoints.js';
 import { causesOfServer, explainDatacenter, type Verdict } from '../explain-datacenter.js';
 import { explainNode } from '../explain-node.js';
+import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
 import type { ServerFinding } from '../findings.js';
@@ -78,6 +79,11 @@ export class Explainer {
     const looked = await this.#prober.lookAt(datacenter, doors);
     const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
     const verdict = explainDatacenter(findings);
+    const { context, holder } = this.#server;
+    if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
+      const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter)];
+      return { ...verdict, causes };
+    }
     if (findings.servers.length > 0 || findings.joins.length > 0) return verdict;
     const evidence = ['a network area with it exists, and no server there was ever reached'];
     return { ...verdict, causes: [{ cause: 'not-joined', subject: datacenter, evidence }] };

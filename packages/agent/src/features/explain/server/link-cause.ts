@@ -12,6 +12,10 @@ import type { LinkFailure } from '../findings.js';
 const SIGNS: readonly (readonly [CauseName, RegExp])[] = [
   ['relay-denied', /passes on no calls/],
   ['dial-only', /only be reached by connections that it opens/],
+  ['behind-gateway', /\bGATEWAY_SERVER_DOWN\b/],
+  ['gateway-wrong', /\bGATEWAY_(?:UNKNOWN_SERVER|NO_SERVERS)\b/],
+  ['gateway-wrong', /through the gateway \S+ tls: .*(?:wrong version|packet length)/],
+  ['gateway-down', /through the gateway \S+ (?:dial tcp|tls: closed by peer)/],
   ['gossip-key', /\b(?:not-encrypted|decrypt-failed|encrypted-without-key)\b/],
   ['own-certificate-expired', /alert certificate expired|ALERT_CERTIFICATE_EXPIRED/i],
   ['certificate-refused', /alert (?:unknown ca|bad certificate|certificate|decrypt)|TLSV1_ALERT/i],

@@ -8,7 +8,14 @@ import { answerWithin } from '../../../cluster/answer-within.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import { askServer } from '../../../request/ask-server.js';
 import { statusCondition } from '../endpoints.js';
-import type { DatacenterFindings, JoinFinding, LinkFailure, ServerFinding } from '../findings.js';
+import { isOfAddress } from '../explain-gateways.js';
+import type {
+  DatacenterFindings,
+  GatewayFinding,
+  JoinFinding,
+  LinkFailure,
+  ServerFinding,
+} from '../findings.js';
 import { linkFailure } from './link-cause.js';
 import { touch } from './touch.js';
 
@@ -45,11 +52,6 @@ async function certificateFailure(
   } catch {
     return { cause: 'certificate-refused', detail };
   }
-}
-
-/** Whether a failure can be caused by a wrong or unreachable address. */
-function isOfAddress(failure: LinkFailure | undefined): boolean {
-  return failure !== undefined && ['refused', 'no-answer', 'no-route'].includes(failure.cause);
 }
 
 /** A gossip pool through which a datacenter can be joined; undefined: it does not run yet. */
@@ -91,10 +93,32 @@ export class Prober {
     const joins = others.length === 0 ? await this.#tryJoins(datacenter, doors) : [];
     // List the servers again: a successful join has added them.
     const servers = others.length === 0 ? this.#serversOf(datacenter) : known;
-    const findings = await Promise.all(servers.map((one) => this.look(one)));
+    const [findings, gateways] = await Promise.all([
+      Promise.all(servers.map((one) => this.look(one))),
+      this.#tryGateways(servers),
+    ]);
     const isLost = findings.length > 0 && findings.every(({ failure }) => isOfAddress(failure));
     const inside = isLost ? await this.#otherAddress(servers, doors) : undefined;
-    return { datacenter, joins, servers: [...findings, ...(inside ?? [])] };
+    return { datacenter, joins, gateways, servers: [...findings, ...(inside ?? [])] };
+  }
+
+  /** Dials every server through each of its gateways, since one that works hides the others. */
+  #tryGateways(servers: readonly RouterServer[]): Promise<readonly GatewayFinding[]> {
+    const { connections } = this.#parts;
+    const tries = new Map<string, Promise<LinkFailure | undefined>[]>();
+    for (const server of servers) {
+      for (const gateway of connections.gateways.of(server.name).slice(0, TRIED_COUNT_MAX)) {
+        const peer = { ...this.#peerOf(server), gateways: [gateway] };
+        const tried = connections
+          .open(peer, 'rpc', { dialTimeoutMs: DIAL_TIMEOUT_MS })
+          .then(({ stream }) => void stream.destroy(), linkFailure);
+        const address = formatEndpoint(gateway);
+        tries.set(address, [...(tries.get(address) ?? []), tried]);
+      }
+    }
+    return Promise.all(
+      Array.from(tries, async ([address, all]) => ({ address, outcomes: await Promise.all(all) })),
+    );
   }
 
   /**

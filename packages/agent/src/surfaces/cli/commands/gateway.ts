@@ -1,76 +1,97 @@
 import { Gateway, ownDatacenterOf } from '@konsul/mesh';
+import type { Place } from '@konsul/mesh/core';
+import { formatEndpoint } from '@konsul/runtime';
 import { valueFlags } from '@konsul/runtime/command-line';
+import { GATEWAY_PORT, parseGateways } from '../../../config/wan-gateway.js';
 import { AgentError } from '../../../errors.js';
+import { MESH_GATEWAY } from '../../../features/gateways/registered-gateways.js';
 import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
-import type { CliCommand } from '../command.js';
+import type { CliCommand, CommandContext } from '../command.js';
 import { meshFlags, meshWorldOf, placeOf, runUntilSignal } from './connect/mesh-program.js';
-
-const DEFAULT_PORT = 8443;
 
 /** `gateway`: the task for which Consul starts Envoy (`connect envoy -gateway=mesh`). */
 export const gateway: CliCommand = {
   usage: '[options]',
-  help: 'Runs the single port by which a datacenter is entered: for calls to its services, and for traffic between servers. It passes TLS on by its server name, and has no key. Variables of a deployment count, too: DATACENTER, WAN_ADDRESS and TLS_ENABLED.',
+  help: 'Runs the single port by which a datacenter is entered: for calls to its services, and for traffic to servers that have wan_gateway set. It passes TLS on by its server name, and has no key. Variables of a deployment count, too: DATACENTER, WAN_ADDRESS and TLS_ENABLED.',
   flags: [
     ...clientFlags,
     ...meshFlags,
     ...valueFlags({
       address: 'Where it listens. Default: port 8443 on all addresses.',
-      domain: 'Domain of the servers, if their agents do not use consul.',
-      name: 'Name in the catalogue. Default: mesh-gateway.',
       'wan-address':
-        'HOST:PORT at which other datacenters reach it. Default: the address of the agent.',
+        'HOST:PORT at which other datacenters reach it. Default: WAN_ADDRESS, or the address of the agent.',
     }),
   ],
   async run(context) {
     const { client, flags, host, positionals, say } = context;
     refuseMore(positionals, 0);
-    const { env } = host;
-    if (/^(0|f|false|no)$/i.test(env['TLS_ENABLED'] ?? '')) {
-      throw new AgentError(
-        'INVALID_USAGE',
-        'TLS_ENABLED=false is not possible: the gateway finds its targets by the names in TLS',
-      );
-    }
+    checkTlsVariable(host.env['TLS_ENABLED']?.trim() ?? '');
+    const listen = placeOf('address', withPort(flags.text('address') ?? ''), '::');
+    const wan = wanAddressOf(context);
     const world = meshWorldOf(context);
     const datacenter = await ownDatacenterOf(world);
-    const expected = env['DATACENTER'] ?? datacenter;
+    const expected = host.env['DATACENTER']?.trim() || datacenter;
     if (expected.toLowerCase() !== datacenter.toLowerCase()) {
       const text = `DATACENTER is ${expected}, but the agent belongs to ${datacenter}`;
       throw new AgentError('INVALID_USAGE', text);
     }
-    const listen = placeOf('address', flags.text('address') ?? String(DEFAULT_PORT), '::');
-    const wanText = flags.text('wan-address') ?? env['WAN_ADDRESS'];
-    const wan = wanText === undefined ? undefined : placeOf('wan-address', withPort(wanText), '');
-    const domain = flags.text('domain');
-    const running = new Gateway({ world, listen, datacenter, ...(domain && { domain }) });
+    const running = new Gateway({ world, listen, datacenter });
     const port = await running.start();
-    const name = flags.text('name') ?? 'mesh-gateway';
-    const id = `${name}-${port}`;
-    const isAnywhere = listen.host === '::' || listen.host === '0.0.0.0';
-    const own = listen.host.includes(':') ? `[${listen.host}]` : listen.host;
-    const checked = isAnywhere ? '127.0.0.1' : own;
-    const body = JSON.stringify({
-      ...{ ID: id, Name: name, Kind: 'mesh-gateway', Port: port },
-      ...(wan && { TaggedAddresses: { wan: { Address: wan.host, Port: wan.port } } }),
-      ...(isAnywhere ? {} : { Address: listen.host }),
-      Check: { TCP: `${checked}:${port}`, Interval: '10s', Status: 'passing' },
-    });
+    const registration = registrationOf({ ...listen, port }, wan);
+    const body = JSON.stringify(registration);
     const call = client.send({ method: 'PUT', path: 'agent/service/register', body });
     await attempt('Failed registering the gateway', call).catch((error: unknown) => {
       running.stop();
       throw error;
     });
-    const place = wan === undefined ? "the agent's address" : `${wan.host}:${wan.port}`;
+    const place = wan === undefined ? "the agent's address" : formatEndpoint(wan);
     say(`Gateway of ${datacenter} on port ${port}; other datacenters reach it at ${place}`);
-    return await runUntilSignal(context, world, running, async () => {
-      const path = `agent/service/deregister/${encodeURIComponent(id)}`;
+    let drained: Promise<void> | undefined;
+    const drain = (): Promise<void> => {
+      drained ??= running.drain();
+      return drained;
+    };
+    return await runUntilSignal(context, world, { drain, stop: () => running.stop() }, async () => {
+      // Close the port first: the deregistration makes servers dial again, and they must not come back.
+      void drain();
+      const path = `agent/service/deregister/${encodeURIComponent(registration.ID)}`;
       await client.send({ method: 'PUT', path }).catch(() => undefined);
     });
   },
 };
 
+function checkTlsVariable(value: string): void {
+  if (/^(|1|t|true|y|yes|on)$/i.test(value)) return;
+  const text = `TLS_ENABLED must be true, got "${value}": the gateway finds its targets by the names in TLS`;
+  throw new AgentError('INVALID_USAGE', text);
+}
+
+/** Completes `HOST` and an empty text with the usual port. */
 function withPort(address: string): string {
-  return /:\d+$|^\d+$/.test(address) ? address : `${address}:${DEFAULT_PORT}`;
+  return /:\d+$|^\d+$/.test(address) ? address : `${address}:${GATEWAY_PORT}`;
+}
+
+function wanAddressOf({ flags, host }: CommandContext): Place | undefined {
+  const flagged = flags.text('wan-address');
+  const text = flagged ?? host.env['WAN_ADDRESS'] ?? '';
+  const addresses = parseGateways(text);
+  if (addresses.length <= 1 && !addresses.includes(undefined)) return addresses[0];
+  const source = flagged === undefined ? 'WAN_ADDRESS' : '-wan-address';
+  const wanted = 'must be one address that other datacenters reach, such as 203.0.113.7:8443';
+  throw new AgentError('INVALID_USAGE', `${source} ${wanted}, got "${text}"`);
+}
+
+/** The gateway as a service. The ID differs for each address, so several can share an agent. */
+function registrationOf(listen: Place, wan: Place | undefined): { readonly ID: string } {
+  const { host, port } = listen;
+  const isAnywhere = host === '::' || host === '0.0.0.0';
+  const checked = formatEndpoint({ host: isAnywhere ? '127.0.0.1' : host, port });
+  return {
+    ID: [MESH_GATEWAY, ...(isAnywhere ? [] : [host]), port].join('-'),
+    ...{ Name: MESH_GATEWAY, Kind: MESH_GATEWAY, Port: port },
+    ...(wan && { TaggedAddresses: { wan: { Address: wan.host, Port: wan.port } } }),
+    ...(isAnywhere ? {} : { Address: host }),
+    ...{ Check: { Name: 'Gateway listening', TCP: checked, Interval: '10s', Status: 'passing' } },
+  };
 }

@@ -57,7 +57,7 @@ export function leaveWays(options: WayOptions): () => void {
     try {
       if (member === undefined) throw new Error('it is no member any more');
       const { host, port } = member.endpoint;
-      const peer = { host, port, datacenter: peerDatacenter, useTls };
+      const peer = { host, port, name, datacenter: peerDatacenter, useTls };
       const options = { area: key, dialTimeoutMs: DIAL_TIMEOUT_MS };
       const connection = await connections.open(peer, RETURN_WAY_PROTOCOL, options);
       const { stream } = connection;

@@ -1,0 +1,53 @@
+import { GATEWAY_PORT } from '../../config/wan-gateway.js';
+import type { Cause, CauseName } from './causes.js';
+import type { DatacenterFindings, GatewayFinding, LinkFailure, ServerFinding } from './findings.js';
+
+/** Whether a cause lies in a gateway, and not in the server behind it. */
+export function isOfGateway(cause: string | undefined): cause is 'gateway-down' | 'gateway-wrong' {
+  return cause === 'gateway-down' || cause === 'gateway-wrong';
+}
+
+/** Whether a failure can come from an address that leads nowhere. */
+export function isOfAddress(failure: LinkFailure | undefined): boolean {
+  return failure !== undefined && ['refused', 'no-answer', 'no-route'].includes(failure.cause);
+}
+
+/**
+ * Decides for failures on the way through gateways whether a gateway or a server is to blame. A
+ * gateway is to blame if it passes connections on to none of the servers. A pure function.
+ *
+ * @returns the causes of the gateways, and the findings without the failures that they explain.
+ */
+export function blameGateways(findings: DatacenterFindings): {
+  readonly causes: readonly Cause[];
+  readonly findings: DatacenterFindings;
+} {
+  const { datacenter, gateways = [] } = findings;
+  const causes = gateways.flatMap((gateway) => causeOfGateway(datacenter, gateway) ?? []);
+  const isClosed = gateways.length > 0 && causes.length === gateways.length;
+  const servers = findings.servers.flatMap((server): readonly ServerFinding[] => {
+    const { failure } = server;
+    if (failure === undefined) return [server];
+    const named = (cause: CauseName): readonly ServerFinding[] => [
+      { ...server, failure: { ...failure, cause } },
+    ];
+    if (isOfGateway(failure.cause)) return isClosed ? [] : named('behind-gateway');
+    return gateways.length > 0 && isOfAddress(failure) ? named('gateway-unset') : [server];
+  });
+  const joins = findings.joins.map((join) =>
+    isOfAddress(join) && join.address.endsWith(`:${GATEWAY_PORT}`)
+      ? { ...join, cause: 'gateway-down' as const }
+      : join,
+  );
+  return { causes, findings: { ...findings, servers, joins } };
+}
+
+function causeOfGateway(
+  datacenter: string,
+  { address, outcomes }: GatewayFinding,
+): Cause | undefined {
+  const [first] = outcomes;
+  if (first === undefined || !outcomes.every((one) => isOfGateway(one?.cause))) return undefined;
+  const subject = `the gateway ${address} of ${datacenter}`;
+  return { cause: first.cause, subject, evidence: [first.detail] };
+}

@@ -1,0 +1,119 @@
+import type { Socket } from 'node:net';
+import { shuffle } from '@konsul/runtime/core';
+import { nodeLabelOf, type Place, parseWantedServer } from '../core/index.js';
+import { dial } from './dial.js';
+import type { MeshWorld } from './mesh-world.js';
+
+/**
+ * Servers are found by gossip and not in the catalogue, so that a datacenter without a leader can be
+ * entered. Only servers with `wan_gateway` have this tag: a gateway exposes no other server.
+ */
+const SERVERS_PATH = `/v1/agent/members?filter=${encodeURIComponent('"wan_gateway" in Tags')}`;
+/** A list of this age is read again when it is used. */
+const FRESH_MS = 1000;
+const READ_MS_MAX = 2000;
+/** Callers name their datacenter without proof. Further names count as `unknown` in metrics. */
+const SOURCE_COUNT_MAX = 100;
+const ALIVE = 1;
+const LEFT = 3;
+
+/** Numbers of TLS alerts, by which the caller learns the reason of a refusal. Source: RFC 8446, 6. */
+const ACCESS_DENIED = 49;
+const INTERNAL_ERROR = 80;
+const UNRECOGNIZED_NAME = 112;
+
+interface Member {
+  readonly Name: string;
+  readonly Addr: string;
+  readonly Status: number;
+  readonly Tags: Readonly<Record<string, string>>;
+}
+
+interface KnownServer extends Place {
+  readonly node: string;
+  readonly isAlive: boolean;
+}
+
+/** A connection to a server, with the caller's datacenter; or the reason why there is none. */
+export type ServerPassage =
+  | { readonly target: Socket; readonly source: string }
+  | { readonly reason: string; readonly alert: Uint8Array };
+
+/** The part of a gateway that connects servers of other datacenters with those of its own. */
+export class ServerDoor {
+  readonly #world: MeshWorld;
+  readonly #datacenter: string;
+  readonly #sources = new Set<string>();
+  #servers: readonly KnownServer[] = [];
+  #readAtMs = -Infinity;
+  #reading: Promise<void> | undefined;
+
+  constructor(world: MeshWorld, datacenter: string) {
+    this.#world = world;
+    this.#datacenter = datacenter.toLowerCase();
+  }
+
+  /** Connects to the server that the name in a TLS hello asks for. Never rejects. */
+  async open(serverName: string): Promise<ServerPassage> {
+    const wanted = parseWantedServer(serverName);
+    if (wanted === undefined || !['', this.#datacenter].includes(wanted.datacenter))
+      return refusal(UNRECOGNIZED_NAME, `no server of ${this.#datacenter}: "${serverName}"`);
+    const isWanted = ({ node }: KnownServer): boolean => wanted.node === '' || node === wanted.node;
+    const reading = this.#refresh();
+    if (!this.#servers.some(isWanted)) await reading;
+    if (this.#servers.length === 0) {
+      const text = "no server has wan_gateway set, or the gateway's token lacks node:read for them";
+      return refusal(ACCESS_DENIED, text);
+    }
+    // Gossip can be wrong, so a server that has failed is tried, too.
+    const servers = shuffle(this.#world.rng, this.#servers.filter(isWanted)).sort(
+      (a, b) => Number(b.isAlive) - Number(a.isAlive),
+    );
+    let failure = refusal(UNRECOGNIZED_NAME, `no server "${wanted.node}" has wan_gateway set`);
+    for (const server of servers) {
+      try {
+        const target = await dial(server, this.#world.clock);
+        return { target, source: this.#labelOf(wanted.source) };
+      } catch (error) {
+        failure = refusal(INTERNAL_ERROR, `server "${server.node}" is not reached: ${error}`);
+      }
+    }
+    return failure;
+  }
+
+  #labelOf(source: string): string {
+    if (source !== '' && this.#sources.size < SOURCE_COUNT_MAX) this.#sources.add(source);
+    return this.#sources.has(source) ? source : 'unknown';
+  }
+
+  /** Reads an old list again. If the agent does not answer, the old one stays in use. */
+  async #refresh(): Promise<void> {
+    const { clock, logger } = this.#world;
+    if (clock.nowMs() - this.#readAtMs < FRESH_MS) return;
+    this.#reading ??= this.#read()
+      .catch((error: unknown) => logger.warn('the list of servers may be outdated', { error }))
+      .finally(() => {
+        this.#readAtMs = clock.nowMs();
+        this.#reading = undefined;
+      });
+    await this.#reading;
+  }
+
+  async #read(): Promise<void> {
+    const signal = AbortSignal.timeout(READ_MS_MAX);
+    const { status, text } = await this.#world.api.send({ path: SERVERS_PATH, signal });
+    if (status !== 200) throw new Error(`the agent answers ${status}: ${text.slice(0, 200)}`);
+    const servers = (JSON.parse(text) as readonly Member[])
+      .filter(({ Status }) => Status !== LEFT)
+      .map(({ Name, Addr, Status, Tags }) => ({
+        ...{ host: Addr, port: Number(Tags['port']) },
+        ...{ node: nodeLabelOf(Name), isAlive: Status === ALIVE },
+      }));
+    // An agent that has just started again knows no other member yet.
+    if (servers.length > 0 || this.#servers.length === 0) this.#servers = servers;
+  }
+}
+
+function refusal(alert: number, reason: string): ServerPassage {
+  return { reason, alert: Uint8Array.of(21, 3, 3, 0, 2, 2, alert) };
+}

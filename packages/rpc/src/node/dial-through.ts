@@ -1,0 +1,87 @@
+import { type Cancel, type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { isRpcError, RpcError } from '../errors.js';
+import { gatewayFailure, isGatewayRefusal } from './dial-error.js';
+import { type DialledConnection, type DialOptions, dial } from './dialer.js';
+
+/** Silence after which the next gateway is tried beside the first. */
+const NEXT_GATEWAY_MS = 500;
+
+/**
+ * The server name in the TLS hello by which a gateway finds a server: `NODE.server.DC.from.OWN-DC`.
+ * Certificates do not contain it. Without a known datacenter it is empty, and the gateway chooses
+ * any server.
+ */
+export function gatewayServerName({ peer, identity }: DialOptions): string {
+  const { name = '', datacenter } = peer;
+  if (datacenter === undefined) return '';
+  const node = name.endsWith(`.${datacenter}`) ? name.slice(0, -datacenter.length - 1) : name;
+  return `${encodeURIComponent(node)}.server.${datacenter}.from.${identity.datacenter}`;
+}
+
+/**
+ * Opens a connection to a peer behind gateways. They are tried in the given order: the next one at
+ * once after a failure, and beside a silent one after 500 ms. The first answer of the peer counts.
+ *
+ * @param onOutcome - learns whether a gateway has passed the connection on.
+ */
+export function dialThrough(
+  gateways: readonly Endpoint[],
+  options: DialOptions,
+  onOutcome: (gateway: Endpoint, hasPassed: boolean) => void,
+): Promise<DialledConnection> {
+  const { peer, clock, timeoutMs, signal, tls } = options;
+  const name = peer.name ?? formatEndpoint(peer);
+  if (tls === undefined || peer.useTls === false) {
+    const text = `failed to connect to "${name}": it is behind a gateway, which passes TLS only (TLS_REQUIRED)`;
+    return Promise.reject(new RpcError('DIAL_FAILED', text));
+  }
+  const untilMs = clock.nowMs() + timeoutMs;
+  const serverName = gatewayServerName(options);
+  const left = [...gateways];
+  return new Promise((resolve, reject) => {
+    const attempts = new AbortController();
+    const endAll = (): void => attempts.abort();
+    const failures: (readonly [Endpoint, unknown])[] = [];
+    let cancelNext: Cancel = () => undefined;
+    const settle = (tell: () => void): void => {
+      cancelNext();
+      signal?.removeEventListener('abort', endAll);
+      tell();
+      endAll();
+    };
+    const attempt = async (): Promise<void> => {
+      cancelNext();
+      const gateway = left.shift();
+      if (gateway === undefined) return;
+      cancelNext = clock.schedule(clock.nowMs() + NEXT_GATEWAY_MS, () => {
+        onOutcome(gateway, false);
+        void attempt();
+      });
+      try {
+        const dialled = await dial({
+          ...{ ...options, serverName, signal: attempts.signal },
+          peer: { ...peer, host: gateway.host, port: gateway.port },
+          timeoutMs: Math.max(1, untilMs - clock.nowMs()),
+        });
+        onOutcome(gateway, true);
+        if (attempts.signal.aborted) dialled.stream.destroy();
+        else settle(() => resolve(dialled));
+      } catch (error) {
+        if (attempts.signal.aborted) return settle(() => reject(error));
+        onOutcome(gateway, false);
+        failures.push([gateway, error]);
+        if (failures.length < gateways.length) return await attempt();
+        const [through, reason] = failures.find(([, one]) => hasAnswered(one)) ?? [gateway, error];
+        settle(() => reject(gatewayFailure(name, through, reason)));
+      }
+    };
+    signal?.addEventListener('abort', endAll, { once: true });
+    if (signal?.aborted === true) endAll();
+    void attempt();
+  });
+}
+
+/** The failure of a gateway that has answered tells more than that another one is down. */
+function hasAnswered(error: unknown): boolean {
+  return isRpcError(error, 'HANDSHAKE_FAILED') || isGatewayRefusal(error);
+}

@@ -1,0 +1,84 @@
+import { type Clock, type Endpoint, formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
+import { shuffle } from '@konsul/runtime/core';
+import { dialBack } from './dial-back.js';
+import { dialThrough } from './dial-through.js';
+import { type DialledConnection, type DialOptions, dial, type Peer } from './dialer.js';
+import { KeptWays } from './return-ways.js';
+
+/** Returns the gateways in front of the peer of a name; none if it is dialled directly. */
+export type GatewayFinder = (name: string) => readonly Endpoint[];
+
+/** The gateways through which a pool reaches peers that it cannot dial at their addresses. */
+export interface Gateways {
+  /**
+   * Adds a function that the pool asks before it dials a {@link Peer} with a name.
+   *
+   * @returns a function that removes it.
+   */
+  use(find: GatewayFinder): () => void;
+  /** The gateways in front of a peer; none if it is dialled directly. */
+  of(name: string): readonly Endpoint[];
+}
+
+/** How long a gateway that has failed is tried after the others. */
+const AVOID_MS = 10_000;
+
+/**
+ * Chooses how a pool reaches a peer: at its address, through a gateway, or by a connection that the
+ * peer has left.
+ */
+export class PeerPaths implements Gateways {
+  readonly ways: KeptWays;
+  readonly #clock: Clock;
+  readonly #rng: Rng;
+  readonly #finders = new Set<GatewayFinder>();
+  /** The time of the last failure, by the address of a gateway. */
+  readonly #failedAtMs = new Map<string, number>();
+
+  constructor(clock: Clock, rng: Rng, metrics: Metrics) {
+    this.#clock = clock;
+    this.#rng = rng;
+    this.ways = new KeptWays(clock, metrics);
+  }
+
+  use(find: GatewayFinder): () => void {
+    this.#finders.add(find);
+    return () => void this.#finders.delete(find);
+  }
+
+  of(name: string): readonly Endpoint[] {
+    for (const find of this.#finders) {
+      const gateways = find(name);
+      if (gateways.length > 0) return gateways;
+    }
+    return [];
+  }
+
+  /** The peer with its gateways, if it has any. It keeps its name only where the path needs it. */
+  addressed(peer: Peer): Peer {
+    if (peer.gateways !== undefined && peer.gateways.length > 0) return peer;
+    const gateways = peer.name === undefined ? [] : this.of(peer.name);
+    return gateways.length > 0 ? { ...peer, gateways } : this.ways.addressed(peer);
+  }
+
+  /** Opens a connection to a peer that {@link addressed} has returned. */
+  dial(options: DialOptions): Promise<DialledConnection> {
+    const { name, gateways = [] } = options.peer;
+    if (gateways.length === 0)
+      return name === undefined ? dial(options) : dialBack(this.ways, name, options);
+    return dialThrough(this.#inOrder(gateways), options, (gateway, hasPassed) => {
+      if (hasPassed) this.#failedAtMs.delete(formatEndpoint(gateway));
+      else this.#failedAtMs.set(formatEndpoint(gateway), this.#clock.nowMs());
+    });
+  }
+
+  /** A random order spreads the load. Gateways that have just failed come last. */
+  #inOrder(gateways: readonly Endpoint[]): readonly Endpoint[] {
+    const nowMs = this.#clock.nowMs();
+    for (const [address, atMs] of this.#failedAtMs)
+      if (nowMs - atMs >= AVOID_MS) this.#failedAtMs.delete(address);
+    const rank = (gateway: Endpoint): number =>
+      Number(this.#failedAtMs.has(formatEndpoint(gateway)));
+    return shuffle(this.#rng, gateways).sort((a, b) => rank(a) - rank(b));
+  }
+}
