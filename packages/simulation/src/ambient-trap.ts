@@ -25,7 +25,10 @@ interface Ambience {
  */
 let setCount = 0;
 let ambience: Ambience | undefined;
-/** One trap is enough for all worlds whose promises run at the same time. */
+/**
+ * Whether the trap is set for promise callbacks. One trap is enough for all worlds whose promises
+ * run at the same time.
+ */
 let isSetForPromises = false;
 
 /**

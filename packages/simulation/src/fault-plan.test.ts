@@ -188,7 +188,7 @@ describe('shrinking a plan', () => {
       world.addNode('b', () => undefined);
       world.addNode('a', ({ clock }) => {
         startCount += 1;
-        // The damage of the second start shows two seconds later.
+        // The injected bug: data is lost two seconds after the node's second start.
         if (startCount === 2) clock.schedule(clock.nowMs() + 2000, () => (isLost = true));
       });
       applyFaultPlan(world, part);

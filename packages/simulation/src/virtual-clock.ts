@@ -134,7 +134,7 @@ export class VirtualClock implements Clock {
    * @throws SimulationError `OPTION_INVALID` when a callback is due before `atMs`.
    */
   moveTo(atMs: number): void {
-    // NaN would pass the comparisons below.
+    // Refuse NaN explicitly, since it would pass the comparisons below.
     requireOption('a finite number of ms', ['the time to run to', atMs], Number.isFinite(atMs));
     if (atMs <= this.#nowMs) return;
     const nextMs = this.nextEventMs();

@@ -119,7 +119,8 @@ class Rehearsal {
       const gone = this.#gone.get(name);
       if (gone === undefined) continue;
       if (isOfProcess(fault) && gone.startsWith('killed')) return `${name} was ${gone}`;
-      // The restart at the end of the fault would bring back a member that left.
+      // Refuse a crash of a member that has left: the restart at the end of the fault would bring
+      // it back.
       if (fault.type === 'crash') return `${name} ${gone}`;
     }
     return undefined;

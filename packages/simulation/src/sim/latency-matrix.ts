@@ -60,7 +60,7 @@ export function parseLatencyMatrix(text: string, options: MatrixOptions): Latenc
 function hasNoNames(rows: readonly Row[]): boolean {
   const head = rows[0]?.cells ?? [];
   if (head.every(isNumber)) return true;
-  // Places numbered from 0 or 1 on, not latencies.
+  // A first line of consecutive numbers from 0 or 1 on numbers the places; it holds no latencies.
   if (['0,1,2', '1,2,3'].includes(head.slice(1, 4).join())) return false;
   return rows.every(({ cells }, row) =>
     cells.every((cell, column) => (row === column ? isEmpty(cell) : isNumber(cell))),

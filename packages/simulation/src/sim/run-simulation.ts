@@ -146,7 +146,7 @@ class Run {
   }
 
   #join(name: string, address: string): void {
-    // A kill before the member had joined has no effect.
+    // Forget an earlier kill: a kill before the member had joined has no effect.
     this.#killed.delete(name);
     const seeds = [...this.#seeds];
     if (this.#seeds.length < SEED_COUNT) this.#seeds.push({ host: address, port: PORT });

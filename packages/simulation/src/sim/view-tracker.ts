@@ -102,7 +102,7 @@ export class ViewTracker {
     for (const [id, view] of this.#views.entries()) {
       if (view?.isRunning !== true) continue;
       runningCount += 1;
-      // A member that left gets no more news, so its view may be outdated.
+      // Leave out members that have left: they get no more updates, so their views may be outdated.
       if (!this.#truth.seen.has(id)) continue;
       const { size } = view.seen;
       presentCount += 1;

@@ -21,9 +21,9 @@ export function accusationOf(
 }
 
 /**
- * Answers a ping, or a request to ping another member. If we hold the asking member for suspect or dead, the
- * answer carries this accusation, so that the member can refute it at once. The member may have missed the
- * accusation when it was gossiped, and later nobody contacts a dead member.
+ * Answers a ping, or a request to ping another member. If we consider the asking member suspect or
+ * dead, the answer carries this accusation, so that the member can refute it at once. The member
+ * may have missed the accusation when it was gossiped, and later nobody contacts a dead member.
  *
  * Source: extension; Lifeguard's Buddy System (IV-C) in the other direction.
  */
@@ -48,7 +48,7 @@ function accusedAt(context: SwimContext, to: Endpoint): MemberRecord | undefined
   if (table.countOf('suspect') + table.countOf('dead') === 0) return undefined;
   const record = table.at(to);
   if (record?.state !== 'suspect' && record?.state !== 'dead') return undefined;
-  // A ping of an old release has no source name. Its answer goes to the sender's address.
+  // Match by address alone if the ping has no source name, as in old releases.
   const isNamed = to.name !== undefined && to.name !== '';
   return isNamed && to.name !== record.name ? undefined : record;
 }

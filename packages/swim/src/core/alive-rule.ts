@@ -187,8 +187,9 @@ export function noteAccusedNamesake(context: SwimContext, node: NodeStateRecord)
   const { local, nowMs } = context;
   if (node.name !== local?.name || isSamePlace(local, node)) return;
   const endpoint = { host: formatAddress(node.address), port: node.port };
-  // Once the former member is dead, this exchange gives us the name, so a join has nothing to report. Only if
-  // it died just now does the name stay blocked for a moment.
+  // If the peer already considers our former entry dead, this exchange frees the name for us, so a
+  // join need not report a conflict. The name stays blocked for a moment only if that entry died
+  // just now.
   const heardAtMs = node.state === 'dead' ? Number.NEGATIVE_INFINITY : nowMs;
   context.nameHolder = { endpoint, heardAtMs };
 }
@@ -225,7 +226,7 @@ function updateLocal(
   message: AliveMessage,
   source: AliveSource,
 ): void {
-  // The sender has our name at our own address, so the name is ours.
+  // A peer knows our name at our own address, so no other member holds the name any more.
   if (source.isOwn !== true) context.nameHolder = undefined;
   if (message.incarnation < record.incarnation) return;
   if (source.isOwn === true) {
@@ -260,9 +261,9 @@ function accept(
 }
 
 /**
- * Answers a member that announces an incarnation below that of an accusation. After a restart it may not know
- * that others hold it for dead. We send it the accusation so that it can refute it; otherwise it would stay
- * dead. Extension: memberlist does not answer (memberlist#311).
+ * Answers a member that announces an incarnation below that of an accusation. After a restart it
+ * may not know that others consider it dead. We send it the accusation so that it can refute it;
+ * otherwise it would stay dead. Extension: memberlist does not answer (memberlist#311).
  */
 function answerStale(context: SwimContext, record: MemberRecord): void {
   if (!context.config.isRecoveryEager) return;

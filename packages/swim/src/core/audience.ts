@@ -32,7 +32,8 @@ export class Audience {
 
   /** Records that we sent the update to this receiver. */
   tell(receiver: object): void {
-    // `[receiver]` takes less memory than an empty array that grows.
+    // Create the array with its first element: that takes less memory than an empty array that
+    // grows.
     if (this.#told === undefined) this.#told = [receiver];
     else if (this.#told.length < RECORDED_COUNT_MAX) this.#told.push(receiver);
   }
