@@ -56,7 +56,10 @@ export interface JoinResult {
    * It never happens if two running members use the same name. Undefined: the other members see us.
    */
   readonly nameHeldBy?: Endpoint;
-  /** Live members that had no place in our table; see `memberCountMax`. Undefined: none. */
+  /**
+   * The number of live members that our full table refused; see `memberCountMax`. Undefined for
+   * none.
+   */
   readonly turnedAwayCount?: number;
 }
 

@@ -18,7 +18,7 @@ export interface Broadcast {
   readonly name?: string;
   /** The member that told us the update; it gets no copy. */
   readonly heardFrom?: object | undefined;
-  /** Largest number of sendings. Updates with more sendings left go first. */
+  /** The largest number of transmissions. Updates with more transmissions left are sent first. */
   readonly sendCountMax?: number | undefined;
   /**
    * Called once when the update was sent often enough, was replaced or was pruned. The call comes from
@@ -56,8 +56,8 @@ class Queued {
   readonly onFinished: (() => void) | undefined;
   readonly sendCountMax: number | undefined;
   /**
-   * Number of sendings so far. An update with a `sendCountMax` starts higher, so that it comes behind
-   * updates with more sendings left.
+   * The number of transmissions so far. An update with a `sendCountMax` starts at a higher count,
+   * so that it is sent after updates with more transmissions left.
    */
   transmitCount: number;
   /** The update is finished at this count, even if the general limit is higher. */
@@ -87,7 +87,10 @@ class Queued {
  */
 export class BroadcastQueue {
   readonly #options: BroadcastQueueOptions;
-  /** Updates by number of sendings. Each tier is sorted by length, then by age. */
+  /**
+   * The updates, in tiers by their number of transmissions. Each tier is sorted by length, then by
+   * age.
+   */
   readonly #tiers: Queued[][] = [];
   readonly #named = new Map<string, Queued>();
   #orderNext = 0;
@@ -143,9 +146,9 @@ export class BroadcastQueue {
   }
 
   /**
-   * Handles the updates that all given receivers have. If we sent an update to some of them, it is sent to
-   * all again, until it was sent often enough. If all of them told it to us, it is finished. All updates
-   * start over together, so that they can share packets.
+   * Handles the updates that all given receivers already have. If we sent an update to some of
+   * them, it is sent to all again, until it was sent often enough. If we received it from all of
+   * them, it is finished. All updates start over together, so that they can share packets.
    */
   startOver(receivers: readonly object[]): void {
     const finished: Queued[] = [];

@@ -8,11 +8,14 @@ import type { SwimTimer } from './timer.js';
  * probably missed some members.
  */
 const BURST_RATIO = 1 / 8;
-/** Two changes belong to one burst if at most this many delays lie between them. */
+/**
+ * Two membership changes belong to one burst if at most this many times `catchUpDelayMs` lies
+ * between them.
+ */
 const BURST_GAP_DELAY_COUNT = 2;
 /**
- * The exchange waits for the end of a burst, when most missed updates can be caught up, but no
- * longer than this many delays.
+ * The extra state exchange waits for the end of a burst, when it can fetch the most missed updates,
+ * but no longer than this many times `catchUpDelayMs`.
  */
 const PATIENCE_DELAY_COUNT = 8;
 /** Extra exchanges that may follow each other. Each regular interval allows one more. */
@@ -40,7 +43,9 @@ export class CatchUp {
     this.#pushPull = pushPull;
   }
 
-  /** Starts with no changes: adding our own entry does not count. */
+  /**
+   * Starts with a change count of 0: adding our own entry to the table does not count as a change.
+   */
   start(): void {
     const { config, nowMs } = this.#context;
     this.#context.changeCount = 0;
@@ -91,7 +96,10 @@ export class CatchUp {
     this.#pushPull.exchangeWithAny();
   }
 
-  /** One to two delays at random, so that members that saw the same changes do not all exchange at once. */
+  /**
+   * A random time of one to two `catchUpDelayMs`, so that members that saw the same changes do not
+   * all exchange state at once.
+   */
   #jitteredDelayMs(): number {
     const { config, rng } = this.#context;
     return config.catchUpDelayMs * (1 + randomRatio(rng));

@@ -75,9 +75,9 @@ export interface SwimConfig {
   /**
    * Speeds up the recovery of a member that could not receive for a while. Default true. Extension.
    *
-   * - An ack to a member that we suspect or hold for dead carries this accusation.
+   * - An ack to a member that we consider suspect or dead carries this accusation.
    * - While our health score is above 0, a ping is repeated every `probeIntervalMs`.
-   * - A member that is accused again of what it has refuted repeats its refutation.
+   * - A member that gets an accusation that it has already refuted repeats its refutation.
    */
   readonly isRecoveryEager: boolean;
   /**

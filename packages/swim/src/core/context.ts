@@ -18,7 +18,7 @@ import type { SwimTimer } from './timer.js';
 export interface NewsOrigin {
   /** The peer that told us; it gets no copy. */
   readonly from?: Endpoint | undefined;
-  /** Largest number of sendings; 0 if all other members get the update from elsewhere. */
+  /** The largest number of transmissions; 0 if all other members get the update from elsewhere. */
   readonly sendCountMax?: number | undefined;
   /** Called when the update was sent often enough, or was replaced. */
   readonly onSpread?: (() => void) | undefined;
@@ -29,7 +29,10 @@ export interface NewsOrigin {
 /** Another address at which peers have a member with our name. */
 export interface NameHolder {
   readonly endpoint: Endpoint;
-  /** Negative infinity if the member there is dead, because a join need not report it. */
+  /**
+   * When we last heard of that member. Negative infinity if it is dead, because a join need not
+   * report a dead one.
+   */
   readonly heardAtMs: number;
 }
 

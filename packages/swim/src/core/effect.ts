@@ -50,12 +50,13 @@ export type SwimOutcome =
       readonly contactedCount: number;
       readonly failures: readonly JoinFailure[];
       /**
-       * The address of another member with our name, as peers report it. They see us only once they
-       * hold that member for dead.
+       * The address of another member with our name, as peers report it. The peers accept us only
+       * once they consider that member dead.
        */
       readonly nameHeldBy?: Endpoint;
       /**
-       * Live members of the peers that had no place in our table; see `memberCountMax`. Undefined for none.
+       * The number of live members that the peers reported and our full table refused; see
+       * `memberCountMax`. Undefined for none.
        */
       readonly turnedAwayCount?: number;
     }

@@ -21,16 +21,18 @@ export class Gossiper {
   readonly #context: SwimContext;
   #bucket: TokenBucket | undefined;
   #deadline: Deadline<SwimTimer> | undefined;
-  /** One instant of the regular beat; all later ones follow from it. */
+  /** One instant of the regular gossip schedule; all later ones follow from it. */
   #beatMs = 0;
-  /** Whether the scheduled round is an extra one, ahead of the beat. */
+  /** Whether the scheduled round is an extra one, ahead of the regular schedule. */
   #isEager = false;
 
   constructor(context: SwimContext) {
     this.#context = context;
   }
 
-  /** Starts the beat at a random phase, so that members do not send at the same moment. */
+  /**
+   * Starts the regular schedule at a random phase, so that members do not send at the same moment.
+   */
   start(): void {
     const { config, nowMs, rng } = this.#context;
     if (config.gossipIntervalMs === 0) return;
@@ -62,8 +64,8 @@ export class Gossiper {
   }
 
   /**
-   * Whether an extra round is allowed. If more membership updates wait than fit into one packet, new ones
-   * wait for the regular beat, where they share packets.
+   * Whether an extra round is allowed. If more membership updates wait than fit into one packet,
+   * new ones wait for the next regular round, where they share packets.
    */
   #mayHurry(): boolean {
     const { config, areDatagramsBlocked, updates } = this.#context;

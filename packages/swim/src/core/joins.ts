@@ -14,8 +14,8 @@ interface Join {
   readonly startedAtMs: number;
   contactedCount: number;
   /**
-   * The largest number that any peer caused. A sum would count members twice, because the peers
-   * know mostly the same ones.
+   * The number of members that our full table refused: the maximum over all peers. A sum would
+   * count members twice, because the peers know mostly the same ones.
    */
   turnedAwayCount: number;
   activeCount: number;

@@ -10,22 +10,28 @@ import type { SwimTimer } from './timer.js';
 /** Peers that send nacks announce this protocol or a newer one. */
 const NACK_PROTOCOL = 4;
 
-/** One probe of a member, called a look: from the first ping to its success or failure. */
+/** One probe attempt, called a look: from the first ping of a member to success or failure. */
 export interface Look {
   readonly record: MemberRecord;
-  /** The member's incarnation when the look began. A higher one later shows that the member is alive. */
+  /**
+   * The member's incarnation when the attempt began. A higher one later shows that the member is
+   * alive.
+   */
   readonly incarnation: number;
   readonly seqNo: number;
   readonly startedAtMs: number;
-  /** The failed look at the same member just before this one. Late answers to it still count. */
+  /**
+   * The failed probe attempt for the same member just before this one. Late answers to it still
+   * count.
+   */
   readonly previous: Look | undefined;
-  /** The number of this look among those in a row, from 1. */
+  /** The number of this attempt among consecutive ones, from 1. */
   readonly attempt: number;
-  /** When the first look in a row began. */
+  /** When the first of the consecutive attempts began. */
   readonly firstAtMs: number;
   /** From this instant on, a direct ack is late. */
   readonly directEndsAtMs: number;
-  /** The look fails at this instant, if it has not succeeded. */
+  /** The attempt fails at this instant, if it has not succeeded. */
   deadlineMs: number;
   /** The direct ack is late, and other members were asked to ping. */
   isDirectOver: boolean;
@@ -40,10 +46,10 @@ export interface Look {
 }
 
 /**
- * Starts a look. It lasts one probe interval, or several while our health score is above 0. Further looks
- * in a row do not repeat the long wait: all of them together last as long as a single look with our
- * present score, plus one interval for each after the first. So a member that can receive nothing still
- * comes to an end. Extension.
+ * Starts a probe attempt. It lasts one probe interval, or several while our health score is above
+ * 0. Consecutive attempts do not repeat the long wait: together they last as long as a single
+ * attempt with our present score, plus one interval for each attempt after the first. So the probe
+ * ends in good time even if we can receive nothing. Extension.
  */
 export function newLook(
   context: SwimContext,
@@ -77,12 +83,12 @@ export function newLook(
   };
 }
 
-/** A look and the failed ones before it, the latest first. */
+/** A probe attempt and the failed ones before it, the latest first. */
 export function* looksOf(latest: Look | undefined): Generator<Look> {
   for (let look = latest; look !== undefined; look = look.previous) yield look;
 }
 
-/** The ping for a look, for a datagram or a stream. */
+/** The ping of a probe attempt, for a datagram or a stream. */
 export function pingOf(context: SwimContext, { record, seqNo }: Look): PingMessage {
   return { type: 'ping', seqNo, node: record.name, ...context.probeSource };
 }
@@ -123,8 +129,8 @@ export function askHelpers(context: SwimContext, look: Look): void {
 }
 
 /**
- * Prefers members that were not asked in the looks before, because the cause that kept those
- * from helping may continue.
+ * Chooses the members to ask for indirect pings. Prefers members that were not asked in earlier
+ * attempts, because whatever kept those from helping may continue.
  */
 function chooseHelpers(context: SwimContext, look: Look): readonly MemberRecord[] {
   const { table, config, rng, local } = context;

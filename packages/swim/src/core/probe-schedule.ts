@@ -21,8 +21,8 @@ export class ProbeSchedule {
   next(): MemberRecord | undefined {
     const { table } = this.#context;
     for (let looks = 0; looks < table.size; looks += 1) {
-      // Restarting the round costs no turn here. memberlist counts it as one, so a small cluster sometimes
-      // has an interval without a probe.
+      // Restarting at the head of the list does not count as an iteration. memberlist counts it as
+      // one, so there a small cluster sometimes has an interval without a probe.
       if (this.#index >= table.size) this.#restart();
       const record = table.order[this.#index];
       this.#index += 1;

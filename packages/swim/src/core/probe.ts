@@ -14,11 +14,11 @@ const STREAM_PING_PROTOCOL = 3;
 
 /**
  * Probes one member per interval: first directly, then through other members and over a stream. One
- * such probe is called a look. If a look fails, the next round looks at the same member again
- * before it suspects the member.
+ * such probe attempt is called a look. If an attempt fails, the next round probes the same member
+ * again before suspecting it.
  *
  * Source: SWIM 3.1 and 4.3; Lifeguard IV-A for nacks and health, IV-C for the buddy system. The
- * second look is an extension.
+ * second attempt is an extension.
  */
 export class Prober {
   readonly #context: SwimContext;
@@ -26,9 +26,12 @@ export class Prober {
   readonly #schedule: ProbeSchedule;
   /** The current look. */
   #look: Look | undefined;
-  /** A failed look that is to be repeated. Set only while there is no current look. */
+  /** A failed probe attempt that is to be repeated. Set only while no attempt is running. */
   #doubt: Look | undefined;
-  /** The interval ended during a look; the next round follows directly after the look. */
+  /**
+   * Whether the interval ended during a probe attempt; the next round then follows directly after
+   * the attempt.
+   */
   #isRoundDue = false;
 
   constructor(context: SwimContext, streams: Streams) {
@@ -81,8 +84,9 @@ export class Prober {
   }
 
   /**
-   * While our health score is above 0, a look lasts several intervals. Ping again in each of them: so we
-   * learn soon that we can receive again, and which accusations were spread about us. Extension.
+   * While our health score is above 0, a probe attempt lasts several intervals. Ping again in each
+   * of them, to learn soon that we can receive again and which accusations were spread about us.
+   * Extension.
    */
   onAgain(seqNo: number): void {
     const look = this.#look;
@@ -91,7 +95,7 @@ export class Prober {
     pingTarget(this.#context, look);
   }
 
-  /** Schedules the end of the look, or another ping if more than an interval is left. */
+  /** Schedules the end of the probe attempt, or another ping if more than an interval is left. */
   #scheduleNext(look: Look): void {
     const { config, deadlines, nowMs } = this.#context;
     const { seqNo, deadlineMs } = look;
@@ -102,7 +106,7 @@ export class Prober {
         : deadlines.schedule(deadlineMs, { type: 'probe-deadline', seqNo });
   }
 
-  /** Ends the look: decides whether the member is reachable. */
+  /** Ends the probe attempt: decides whether the member is reachable. */
   onDeadline(seqNo: number): void {
     const look = this.#look;
     if (look?.seqNo !== seqNo) return;
@@ -119,7 +123,10 @@ export class Prober {
     else this.#lookAgain(look);
   }
 
-  /** Whether the member may be suspected now: it was looked at often enough, or others suspect it too. */
+  /**
+   * Whether the member may be suspected now: enough probe attempts have failed, or others suspect
+   * it too.
+   */
   #isEnough({ record, attempt }: Look): boolean {
     return attempt >= this.#context.config.probeAttemptCount || record.state !== 'alive';
   }
@@ -154,7 +161,10 @@ export class Prober {
     pingTarget(this.#context, look);
   }
 
-  /** The failed look that is to be repeated, unless the member has announced itself anew or is gone. */
+  /**
+   * The failed probe attempt that is to be repeated, unless the member has announced a new
+   * incarnation or is gone.
+   */
   #takeDoubt(): Look | undefined {
     const doubt = this.#doubt;
     this.#doubt = undefined;
@@ -166,8 +176,9 @@ export class Prober {
   }
 
   /**
-   * If the first packet of a connection is lost, the system sends it again after a second. So if a second
-   * look will follow, the stream may take the time of both.
+   * Pings over a stream. If the first packet of a connection is lost, TCP retransmits it after a
+   * second. So if a second probe attempt will follow, the stream may take the time of both
+   * attempts.
    */
   #tryStream(look: Look): void {
     const { config, nowMs } = this.#context;
@@ -218,8 +229,8 @@ export class Prober {
   }
 
   /**
-   * Suspects the member, unless it has announced itself anew since the look began. The suspicion counts from
-   * the end of the first failed look.
+   * Suspects the member, unless it has announced a new incarnation since the probe attempt began.
+   * The suspicion counts from the end of the first failed attempt.
    */
   #suspect(look: Look): void {
     const { record, incarnation } = look;
@@ -241,8 +252,8 @@ export class Prober {
   }
 
   /**
-   * Marks the member for another look, without suspecting it. Answers to this look still
-   * count until the next one ends.
+   * Plans another probe attempt, without suspecting the member. Answers to this attempt still count
+   * until the next one ends.
    */
   #lookAgain(look: Look): void {
     this.#context.count('probe.again');
@@ -259,7 +270,7 @@ export class Prober {
     if (this.#isRoundDue) this.#begin();
   }
 
-  /** Ends a look and the failed ones before it; later answers are ignored. */
+  /** Ends a probe attempt and the failed ones before it; later answers are ignored. */
   #letGo(latest: Look | undefined): void {
     for (const look of looksOf(latest)) {
       this.#context.awaited.delete(look.seqNo);

@@ -67,8 +67,8 @@ export class PushPull {
       return;
     }
     this.exchangeWithAny();
-    // A dead member may be alive behind a partition that has healed. Each side holds the other for dead, so
-    // without this neither would contact the other (memberlist#222).
+    // A dead member may be alive behind a partition that has healed. Each side considers the other
+    // dead, so without this exchange neither would contact the other (memberlist#222).
     if (this.#context.config.isReconnectEnabled) this.#exchangeWithAny('dead');
   }
 
@@ -155,9 +155,9 @@ export class PushPull {
   }
 
   /**
-   * How often to pass on the news of an answer. The peer's own cluster gets it from other
-   * members, so 0 is enough. But if we know live members that the peer does not know, they may
-   * get the news only from us. Extension.
+   * How often to gossip the updates that we learn from a peer's answer. The peer's own cluster gets
+   * them from other members, so 0 is enough. But if we know live members that the peer does not
+   * know, these may get the updates only from us. Extension.
    */
   #worthOfAnswer({ nodes }: PushPullMessage): number | undefined {
     const { config, table, local } = this.#context;
@@ -217,8 +217,8 @@ export class PushPull {
   }
 
   /**
-   * Merges one record. A member that the peer holds for dead becomes only suspect
-   * here, so that it can refute.
+   * Merges one record. A member that the peer considers dead becomes only suspect here, so that it
+   * can refute the accusation.
    */
   #mergeNode(origin: ExchangeOrigin, node: NodeStateRecord): void {
     const { incarnation, name } = node;

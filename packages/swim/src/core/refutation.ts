@@ -5,8 +5,8 @@ import type { MemberRecord } from './membership-table.js';
 const INCARNATION_MAX = 0xffffffff;
 
 /**
- * The incarnation that refutes a belief with this one. At the end of the range no higher one exists; the best
- * that is left is to repeat the last.
+ * The incarnation that refutes an accusation with the given incarnation. At the end of the range no
+ * higher one exists, so the highest is repeated.
  */
 export function nextIncarnation(incarnation: number): number {
   return Math.min(incarnation + 1, INCARNATION_MAX);

@@ -91,8 +91,8 @@ export class Relays {
   }
 
   /**
-   * The target did not answer. Send a nack even if our timer is late: the asking member
-   * learns that it can receive.
+   * The target did not answer. Send a nack even if our timer is late: it shows the asking member
+   * that its own receiving works.
    */
   onTimeout(localSeqNo: number): void {
     const relay = this.#relays.get(localSeqNo);

@@ -48,10 +48,11 @@ export function applySuspect(
 }
 
 /**
- * Largest number of sendings for a further accusation of a suspected member; undefined for the usual number.
- * A member that misses it only waits longer before it declares the suspect dead, and the first member that
- * has heard all accusers announces the death to all. Two cases need the usual number: an accusation that
- * replaces a queued one, and small clusters, where every member gets every update.
+ * The largest number of transmissions for a further accusation of a suspected member; undefined for
+ * the usual number. A member that misses it only waits longer before it declares the suspect dead,
+ * and the first member that has heard all accusers announces the death to all. Two cases need the
+ * usual number: an accusation that replaces a queued one, and small clusters, where every member
+ * gets every update.
  */
 function confirmationSendCountMax(context: SwimContext, name: string): number | undefined {
   const { config, table, updates } = context;

@@ -3,7 +3,7 @@ import type { SwimContext } from './context.js';
 import type { MemberRecord } from './membership-table.js';
 import { Suspicion, suspicionTimeoutMinMs } from './suspicion.js';
 
-/** The first accuser of a suspicion, and its begin. */
+/** The first accuser of a suspicion, and when it began. */
 export interface SuspicionStart {
   /** The first accuser. */
   readonly from: string;

@@ -65,8 +65,9 @@ async function settle<Result>(
 }
 
 /**
- * Begins the work, and waits for it until a signal is aborted. Rejects with that signal's reason. Each wait has
- * a promise of its own: one for all of them would remember every wait.
+ * Begins the work, and waits for it until a signal is aborted. Rejects with that signal's reason.
+ * Each call has its own abort promise: a shared one would keep the handlers of every call in
+ * memory.
  */
 async function unlessAborted<Value>(
   signals: readonly AbortSignal[],

@@ -17,8 +17,8 @@ export function compoundBytes(parts: readonly Uint8Array[]): number {
   const partBytesMax = partCount === 1 ? Number.POSITIVE_INFINITY : PART_BYTES_MAX;
   let totalBytes = partCount === 1 ? 0 : HEADER_BYTES + LENGTH_BYTES * partCount;
   for (const { length } of parts) {
-    // An empty part stops members of old releases, and the length of a longer one
-    // does not fit into its field.
+    // An empty part crashes members of old releases, and the length of a part above the limit does
+    // not fit into its field.
     if (length < 1 || length > partBytesMax) {
       invariant(false, `a part of this packet has 1 to ${partBytesMax} bytes, not ${length}`);
     }

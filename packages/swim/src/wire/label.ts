@@ -15,7 +15,7 @@ export function labelPrefix(label: Uint8Array): Uint8Array {
     : Uint8Array.of(MESSAGE_TYPE.label, label.length, ...label);
 }
 
-/** The expected begin of a packet or stream. */
+/** The expected label at the start of a packet or stream. */
 export interface LabelExpectation {
   /** The label that a peer must have; empty for none. */
   readonly label: Uint8Array;
@@ -29,9 +29,9 @@ export type LabelCheck =
   | Extract<RejectReason, 'truncated' | 'malformed' | 'label-mismatch'>;
 
 /**
- * Checks the label at the begin of `bytes`, which must not be empty.
+ * Checks the label at the start of `bytes`, which must not be empty.
  *
- * @remarks The label prevents that two clusters are joined by mistake. It is not a secret.
+ * @remarks The label prevents two clusters from being joined by mistake. It is not a secret.
  */
 export function checkLabel(bytes: Uint8Array, expectation: LabelExpectation): LabelCheck {
   const { label, isStripped } = expectation;
