@@ -8,7 +8,8 @@ export default defineConfig({
   test: {
     projects: ['packages/*', 'test-support', 'tools', 'examples', 'interop', 'experiments', 'ui'],
     passWithNoTests: true,
-    // Two cores are the reference machine. Tests that mostly wait have more: `tools/package-tests.ts`.
+    // The reference machine has two cores. Tests that mostly wait get more workers:
+    // `tools/package-tests.ts`.
     maxWorkers: 2,
     sequence: { sequencer: ProgramsFirst },
     coverage: {

@@ -1,6 +1,8 @@
 interface Visit {
   readonly order: number;
-  /** The earliest open file that can be reached from this one. */
+  /**
+   * Tarjan's lowlink: the lowest `order` of a file on the stack that can be reached from this one.
+   */
   lowest: number;
   isOpen: boolean;
 }

@@ -37,8 +37,8 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
       // the other.
       ...(options.mostlyWait && { maxWorkers: WAITING_WORKERS, sequence: { groupOrder: 1 } }),
       setupFiles: [fileURLToPath(new URL('./property-seed.ts', import.meta.url))],
-      // No test may need this much time. The limit only ends a test that hangs, even on a very busy
-      // machine.
+      // No test should come near this limit, even on a very busy machine. It only ends a test that
+      // hangs.
       testTimeout: 300_000,
       hookTimeout: 300_000,
     },

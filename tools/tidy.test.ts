@@ -59,7 +59,8 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'cluster',
   ],
   machine: ['store', 'request', 'features', 'config', 'outgoing'],
-  // The server half of a feature lies in its own folder: a change to a feature needs none here.
+  // `cluster` may not import `features`: a feature's server code lies in the feature's folder, so
+  // changing a feature needs no change in `cluster`.
   cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
   watch: ['config', 'machine', 'outgoing'],

@@ -1,6 +1,6 @@
 // Checks all types: the whole tree in two runs, the benches, and the pure code without ambient
-// types. The native compiler takes a tenth of the time; building, and tests of the documents, need
-// the API of the other one.
+// types. Uses the native TypeScript compiler, which takes a tenth of the time. The JavaScript
+// compiler is kept because the build and the tests of the documents need its API.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

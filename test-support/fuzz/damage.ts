@@ -8,7 +8,8 @@ const TELLING_HIGH = [0xcb, 0xcf, 0xd3, 0xd9, 0xda, 0xdb, 0xdc, 0xdd, 0xde, 0xdf
 const TELLING_BYTES: readonly number[] = [...TELLING, ...TELLING_HIGH];
 
 /**
- * False values that have misled other decoders: huge counts and numbers, deep nesting, odd keys.
+ * Malformed values that have misled other decoders: huge counts and numbers, deep nesting, odd
+ * keys.
  */
 const LIES: readonly Uint8Array[] = [
   [0xdb, 0xff, 0xff, 0xff, 0xff],

@@ -4,14 +4,14 @@ import { ApiError, type AskOptions, ask } from './api';
 /** The shortest time between two answers, however much happens in the cluster. */
 const PACE_MS = 1000;
 const RETRY_MS = 2000;
-/** A refusal does not change soon. */
+/** Retry a denied request rarely: permissions seldom change. */
 const DENIED_RETRY_MS = 30_000;
 
-/** The latest answer to a read, and what became of the last attempt. */
+/** The latest answer to a read, and the outcome of the last attempt. */
 export interface Live<T> {
   /** Undefined before the first answer, and if there is no such object. */
   readonly value: T | undefined;
-  /** Why the last attempt failed; undefined: it did not. */
+  /** The error of the last attempt; undefined if it succeeded. */
   readonly error: Error | undefined;
   /** When the value was last known to be current, in milliseconds since 1970. */
   readonly asOfMs: number;
@@ -23,10 +23,11 @@ export function isDenied(error: unknown): boolean {
 }
 
 /**
- * Follows the answer to a read by requests that wait for a change, one at a time.
+ * Keeps the answer to a read up to date with blocking queries, one at a time.
  *
  * @param path - undefined: nothing is read.
- * @param wait - the longest wait. Short ones keep values fresh that do not end a wait.
+ * @param wait - the longest wait of a query. Use a short one for values whose changes do not wake a
+ * blocking query.
  */
 export function useLive<T>(path: string | undefined, wait = '55s'): Live<T> {
   const [live, setLive] = useState<Live<T>>({ value: undefined, error: undefined, asOfMs: 0 });
@@ -52,7 +53,8 @@ async function follow<T>({ path, wait, signal, show }: Following<T>): Promise<vo
   while (!signal.aborted) {
     await visible(signal);
     const beganAtMs = performance.now();
-    // Browsers open six connections to an agent for all tabs together: a hidden tab gives its own back.
+    // A browser allows six connections per agent for all tabs together, so a hidden tab aborts its
+    // request.
     const hidden = new AbortController();
     const onHide = (): void => {
       if (document.hidden) hidden.abort();
@@ -79,7 +81,7 @@ async function follow<T>({ path, wait, signal, show }: Following<T>): Promise<vo
   }
 }
 
-/** Asks for something that may not exist; a request can also wait until it does. */
+/** Requests something that may not exist; a blocking query can also wait until it exists. */
 async function askOrMiss(
   path: string,
   options: AskOptions,
@@ -92,13 +94,13 @@ async function askOrMiss(
   }
 }
 
-/** The parameter that makes the next request wait for another answer than this one. */
+/** The query parameter that makes the next request block until the answer differs from this one. */
 export function positionAfter(before: string, headers: Pick<Headers, 'get'>): string {
   const hash = headers.get('X-Consul-Contenthash');
   if (hash !== null) return `hash=${hash}&`;
   const index = headers.get('X-Consul-Index');
   if (index === null) return '';
-  // After a restore the index is lower: begin anew.
+  // After a snapshot restore the index is lower than before: start again without an index.
   const known = Number(/^index=(\d+)&$/.exec(before)?.[1] ?? 0);
   return Number(index) < known ? '' : `index=${index}&`;
 }

@@ -10,7 +10,7 @@ export interface Pair {
   readonly Session?: string;
 }
 
-/** The text of a value; undefined: it is no text, and editing would damage it. */
+/** A value as text; undefined if it is binary, which editing would damage. */
 export function textOf({ Value }: Pick<Pair, 'Value'>): string | undefined {
   const bytes = Uint8Array.from(atob(Value ?? ''), (character) => character.charCodeAt(0));
   try {
@@ -24,18 +24,21 @@ export function pathOfKey(name: string): string {
   return `kv/${encodeURIComponent(name)}`;
 }
 
-/** A text field turns all line ends into `\n`: gives the text those of the original again. */
+/**
+ * Restores the original's line endings in an edited text, since a text field turns all of them into
+ * `\n`.
+ */
 export function withLineEndsOf(original: string, text: string): string {
   const hasWindowsEnds = original.includes('\r\n') && !/(^|[^\r])\n/.test(original);
   return hasWindowsEnds ? text.replaceAll(/\r?\n/g, '\r\n') : text;
 }
 
 /**
- * Writes a value only over the entry that was read.
+ * Writes a value only if the entry is unchanged since it was read (check-and-set).
  *
- * @param read - undefined: only if there is no such key.
+ * @param read - undefined: write only if there is no such key.
  * @param flags - the number that is stored with the value. Default: the present one.
- * @returns whether it was written; false: somebody else was faster.
+ * @returns whether it was written; false if somebody else changed the key first.
  */
 export async function saveOver(
   name: string,
@@ -55,7 +58,7 @@ export async function removeRead(name: string, { ModifyIndex }: Pair): Promise<b
   return (await (await ask(path, { method: 'DELETE' })).json()) === true;
 }
 
-/** Makes a key what it was before, if nobody has changed it since `present` was read. */
+/** Restores a key's earlier state, if nobody has changed it since `present` was read. */
 export async function bringBack(
   name: string,
   before: Pair | undefined,

@@ -1,9 +1,9 @@
 /** Another datacenter, as the API describes it. */
 export interface Reached {
   readonly Datacenter: string;
-  /** The datacenters that calls go through, with this one last. Empty: there is no way. */
+  /** The datacenters that calls go through, with this one last. Empty if there is no route. */
   readonly Route: readonly string[];
-  /** In nanoseconds; -1 if there is no way. */
+  /** In nanoseconds; -1 if there is no route. */
   readonly RTT: number;
   readonly Failures: readonly Failure[];
 }
@@ -41,11 +41,11 @@ const STEP_X = 320;
 const STEP_Y = 92;
 
 /**
- * Places the own datacenter at the left and every other one as many columns further as calls to it
- * have hops. Lost ones stand in the first column, since a link to them is missing.
+ * Places our own datacenter at the left, and every other one a column further right for each hop of
+ * its route. Unreachable ones stand in the column next to ours, since a link to them is missing.
  */
 export function layOut(own: string, reached: readonly Reached[]): MapLayout {
-  // The first column is that of the own datacenter.
+  // The first column is that of our own datacenter.
   const columns: Reached[][] = [[]];
   for (const one of [...reached].sort((a, b) => (a.Datacenter < b.Datacenter ? -1 : 1))) {
     const column = Math.max(1, one.Route.length);
@@ -78,7 +78,7 @@ export function layOut(own: string, reached: readonly Reached[]): MapLayout {
   return { width, height, places: [...places.values()], links };
 }
 
-/** The time that a call to the datacenter and its answer take on the way. */
+/** The network round-trip time of a call to the datacenter. */
 export function roundTripOf({ RTT }: Pick<Reached, 'RTT'>): string {
   if (RTT < 0) return 'no way';
   const ms = RTT / 1e6;

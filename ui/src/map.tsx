@@ -96,7 +96,7 @@ function lostFirst(left: Reached, right: Reached): number {
   return rank(left) - rank(right) || (left.Datacenter < right.Datacenter ? -1 : 1);
 }
 
-/** The way in words, which also say what the picture shows. */
+/** Describes the route to a datacenter in words, as a text alternative to the picture. */
 function WayTo({ datacenter }: { readonly datacenter: Reached }): JSX.Element {
   const { Datacenter, Route, Failures } = datacenter;
   const relays = Route.slice(0, -1);

@@ -79,7 +79,7 @@ export function Rows<T>({ label, columns, items, keyOf }: RowsProps<T>): JSX.Ele
   );
 }
 
-/** The room of rows that are out of sight. */
+/** A spacer with the height of the rows that are out of sight. */
 function Gap({ rowCount }: { readonly rowCount: number }): JSX.Element | null {
   if (rowCount <= 0) return null;
   return <tr style={{ height: `${rowCount * ROW_HEIGHT}px` }} />;

@@ -13,7 +13,7 @@ export interface CountedService {
   readonly InstancesCritical: number;
 }
 
-/** All services, those in trouble first. */
+/** All services, the failing ones first. */
 export function Services(): JSX.Element {
   const live = useLive<readonly CountedService[]>('internal/ui/services?stale');
   const [sought, setSought] = useState('');

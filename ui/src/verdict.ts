@@ -10,7 +10,7 @@ export interface Verdict {
 
 export interface Step {
   readonly text: string;
-  /** A command that does it. */
+  /** A command that carries out the step. */
   readonly command?: string;
 }
 

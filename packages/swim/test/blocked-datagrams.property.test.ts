@@ -48,7 +48,8 @@ test('a member whose datagrams cannot leave sends at most one ping besides answe
           if (first?.type === 'ping') pingCount += 1;
           else expect(first?.type).toBe('ack');
         }
-        // The ping of the probe that was due when the block began, and the one after its end.
+        // At most two pings: that of the probe that was due when the datagrams were blocked, and
+        // the first after unblocking.
         expect(pingCount).toBeLessThanOrEqual(2);
       }
       // Whatever happened before: once datagrams leave, the member goes on probing.

@@ -101,7 +101,7 @@ describe('when its datagrams leave again, a member', () => {
       bench.run(100);
       pingCount += answerPings(bench).length;
     }
-    // Ten seconds bring one probe per second, and the overdue one.
+    // Expect one probe per second for ten seconds, plus the overdue one.
     expect(pingCount).toBeLessThanOrEqual(11);
     expect(pingCount).toBeGreaterThanOrEqual(9);
   });

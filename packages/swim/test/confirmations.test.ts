@@ -11,7 +11,7 @@ interface Sending {
   readonly retransmitMultiplier?: number;
 }
 
-/** The number of sendings of each accusation of the same member. */
+/** The number of transmissions of each accusation of the same member. */
 function sendCounts(
   memberCount: number,
   { apartMs, firstApartMs = apartMs, retransmitMultiplier = 4 }: Sending,

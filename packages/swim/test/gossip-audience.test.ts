@@ -147,7 +147,7 @@ describe("gossip of the delegate's messages", () => {
     const bench = new CoreBench(quiet, { broadcastQueues: [queue] });
     bench.hear('m1', alive('m1'));
     bench.hear('m1', dead('m1', 1, 'm1'));
-    // A member that left is remembered for longer than it gets gossip.
+    // A member that has left stays in the table for some time after we stop gossiping to it.
     bench.run(60_000);
     bench.takeSent();
     bench.give({ type: 'broadcast', payload });
@@ -259,7 +259,8 @@ describe('the extra exchange', () => {
     };
     expect(churn(7_500)).toBe(0);
     expect(churn(4_000)).toBeGreaterThan(0);
-    // Four in a row, one more per regular interval, and the regular exchanges themselves.
+    // At most four extra exchanges in a row, one more per regular interval, and the regular
+    // exchanges themselves.
     expect(churn(300_000)).toBeLessThanOrEqual(4 + 10 + 11);
   });
 

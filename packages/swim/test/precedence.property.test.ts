@@ -91,9 +91,9 @@ describe('the state that members store about another member', () => {
         const last = fates.at(-1) ?? 'none';
         const truth = { incarnation: fates.length, rank: last === 'none' ? 0 : (RANKS[last] ?? 0) };
         expect(believed(all)).toEqual(truth);
-        // An accusation that arrives before the accused announcement is lost if the member is still unknown;
-        // otherwise it may apply to a later incarnation. When the news is repeated, as gossip and exchanges
-        // do, all members reach the same belief.
+        // An accusation may arrive before the `alive` message of its incarnation. It is then lost
+        // if the member is still unknown; otherwise it may apply to a later incarnation. When the
+        // updates are repeated, as gossip and exchanges do, all members reach the same state.
         expect(believed([...shuffled, ...shuffled])).toEqual(truth);
       }),
       { numRuns: 300 },

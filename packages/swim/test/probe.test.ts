@@ -2,7 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { BroadcastQueue, type SwimConfig, type SwimDelegate } from '../src/index.js';
 import { alive, CoreBench, dead, hostOf, suspect } from './support/core-bench.js';
 
-/** One failed look suffices for a suspicion here. Further looks are tested in second-look.test.ts. */
+/**
+ * One failed probe attempt suffices for a suspicion here. Further attempts are tested in
+ * second-look.test.ts.
+ */
 const tuning = { pushPullIntervalMs: 0, gossipIntervalMs: 0, probeAttemptCount: 1 } as const;
 
 /** A bench with these members, just after the first ping to `m1`. */
@@ -161,7 +164,8 @@ describe('a probe', () => {
       [false, 500],
       [true, 2_000],
     ] as const) {
-      // Three silent helpers raise the score to 3, so the next look takes four intervals.
+      // Three members that send no nack raise our health score to 3, so the next probe takes four
+      // intervals.
       const names = ['m1', 'm2', 'm3', 'm4'];
       const { bench, startedAtMs } = probing(names, {
         isProbeTimeoutScaled,

@@ -159,7 +159,7 @@ describe('a probe by a member with a poor health score', () => {
   }
 
   test('is repeated when the direct ack is an interval late, and is judged at its usual time', () => {
-    // The round that became due meanwhile follows the verdict.
+    // The probe round that became due meanwhile starts right after the member is suspected.
     expect(probeTimes({})).toEqual([0, 1_500, 2_000, 2_000]);
     expect(probeTimes({ isRecoveryEager: false })).toEqual([0, 2_000, 2_000]);
   });

@@ -27,7 +27,7 @@ describe('after any answers at any time', () => {
             .at(-probeAttemptCount);
           if (firstMs === undefined) throw new Error('too few looks');
           expect(accusedAtMs - firstMs).toBeGreaterThanOrEqual(1_000 * probeAttemptCount - 1);
-          // An answer to one of these looks in time would have ended the doubt.
+          // A timely answer to one of these probe attempts would have prevented the suspicion.
           const inTime = watcher.answersInTime(firstMs, accusedAtMs);
           expect(inTime).toEqual([]);
         },

@@ -86,7 +86,8 @@ describe('a member that does not answer a probe', () => {
     const watcher = new Watcher(namesTo(4));
     watcher.runTo(700);
     watcher.bench.hear('m2', suspect('m1', 1, 'm2'));
-    // Two further accusers are wanted, and we are one of them: the timeout shrinks from 24 s to 11.4 s.
+    // The suspicion expects two confirmations, and we give one of them: its timeout shrinks from 24
+    // s to 11.4 s.
     expect(watcher.untilState('dead')).toBe(700 + 11_381);
     expect(watcher.pings.map(({ atMs }) => atMs)).not.toContain(1_000);
   });
@@ -111,7 +112,7 @@ describe('a member that does not answer a probe', () => {
     watcher.bench.hear('m1', ack(watcher.seqNo(1)));
     const closed = watcher.bench.effects.filter(({ type }) => type === 'close-stream');
     expect(closed).toMatchObject([{ streamId: 2 }, { streamId: 1 }]);
-    // A late answer that no look waits for has no effect.
+    // A late answer that no probe attempt waits for has no effect.
     const { healthScore } = watcher.bench.core;
     watcher.bench.hear('m1', ack(watcher.seqNo(0)));
     expect(watcher.bench.core.healthScore).toBe(healthScore);
@@ -145,7 +146,7 @@ describe('the suspicion of a member that missed two probes', () => {
       const twice = new Watcher(['m1'], {}, { healthScore });
       const lookMs = (healthScore + 1) * 1_000;
       expect(once.untilState('suspect')).toBe(lookMs);
-      // The failed look raises our health score, up to its maximum.
+      // The failed probe attempt raises our health score, up to its maximum.
       const moreMs = healthScore === 7 ? 0 : 1_000;
       expect(twice.untilState('suspect')).toBe(lookMs + moreMs + 1_000);
     }

@@ -83,7 +83,7 @@ function readBody(reader: MsgpackReader, type: number): PacketMessage | undefine
   }
 }
 
-/** Types that are valid only on streams, or only at the begin of a packet. */
+/** Types that are valid only on streams, or only at the start of a packet. */
 function isStreamOnly(type: number): boolean {
   return (
     type === MESSAGE_TYPE.pushPull ||

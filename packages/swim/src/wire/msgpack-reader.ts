@@ -283,7 +283,8 @@ export class MsgpackReader {
     else if (head === wide) count = this.#lengthField(2);
     else if (head === wide + 1) count = this.#lengthField(4);
     else return this.fail('malformed');
-    // Each element takes at least one byte, so a larger count is false, or the rest has not arrived yet.
+    // Each element takes at least one byte. If the count exceeds the remaining bytes, it is wrong
+    // or the rest has not arrived yet.
     const bytesMin = fixed === 0x80 ? count * 2 : count;
     return bytesMin > this.#end - this.#offset ? this.fail('truncated') : count;
   }

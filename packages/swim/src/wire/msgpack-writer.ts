@@ -24,10 +24,13 @@ export interface MsgpackWriterOptions {
 export class MsgpackWriter {
   readonly #isNew: boolean;
   #bytes: Buffer = Buffer.allocUnsafeSlow(SLAB_BYTES);
-  /** The begin of the current message, and the position of its next byte. */
+  /** The start of the current message, and the position of its next byte. */
   #start = 0;
   #end = 0;
-  /** The last value of `writeRecurring`, and its bytes after it came twice. */
+  /**
+   * The last value passed to `writeRecurring`, and its encoded bytes once it was passed twice in a
+   * row.
+   */
   #recurring: object | undefined;
   #recurringBytes: Uint8Array | undefined;
 

@@ -36,7 +36,8 @@ const INDIRECT_PING: MsgpackFields<'SeqNo' | 'Target' | 'Port' | 'Node' | 'Nack'
 const ACK: MsgpackFields<'SeqNo' | 'Payload'> = new MsgpackFields(['SeqNo', 'Payload']);
 const NACK: MsgpackFields<'SeqNo'> = new MsgpackFields(['SeqNo']);
 
-// The heads by number of source fields; see sourceFieldCount.
+// The pre-encoded first bytes of each message, indexed by the number of source fields; see
+// sourceFieldCount.
 const PING_HEADS = [2, 3, 4, 5].map((count) => messageHead(MESSAGE_TYPE.ping, count, KEY.Node));
 const INDIRECT_PING_HEADS = [5, 6, 7, 8].map((count) =>
   messageHead(MESSAGE_TYPE.indirectPing, count, KEY.Nack),

@@ -64,7 +64,7 @@ const reads: readonly (() => unknown)[] = [
   },
 ];
 
-/** Reads every value in every way. Each read must go forward or end. */
+/** Reads every value with every read method. Each read must advance or end the reading. */
 export const msgpackTarget: FuzzTarget = {
   name: 'swim-msgpack',
   weight: 1,

@@ -24,7 +24,7 @@ describe('a simulated cluster', () => {
     cluster.node('n2').kill();
     const suspectedMs = await cluster.until(() => cluster.allBelieve('n2', 'suspect'), 5_000);
     expect(suspectedMs).toBeLessThan(4_000);
-    // In a cluster of three no further accuser is wanted, so the suspicion lasts its minimum of 4 s.
+    // In a cluster of three a suspicion expects no confirmations, so it lasts its minimum of 4 s.
     const deadMs = await cluster.until(() => cluster.allBelieve('n2', 'dead'), 6_000);
     expect(deadMs).toBeGreaterThan(3_000);
     expect(deadMs).toBeLessThan(5_000);
@@ -104,7 +104,7 @@ describe('a simulated cluster', () => {
     await cluster.grow(10);
     const liar = cluster.node('n1');
     const { incarnation } = liar.core.member('n5') ?? { incarnation: 0 };
-    // n1 cannot receive from n5 and the members that ask n5, so it suspects n5.
+    // Nothing from n5 reaches n1 or the members that ping n5 for it, so n1 suspects n5.
     const undo = cluster.network.block(
       [cluster.node('n5').host],
       [...cluster.nodes.values()].map(({ host }) => host),

@@ -57,12 +57,12 @@ interface Verdicts {
   readonly suspicionCount: number;
   /**
    * Number of live members that were declared dead. If a refutation comes late, all members
-   * hold the same one for dead.
+   * consider the same one dead.
    */
   readonly deadCount: number;
 }
 
-/** Runs half a minute of network trouble in which no member dies. */
+/** Runs half a minute of network faults in which no member dies. */
 async function falseVerdicts(
   seed: number,
   probeAttemptCount: number,
@@ -87,7 +87,7 @@ async function falseVerdicts(
   return { suspicionCount: suspicions.length, deadCount: new Set(dead).size };
 }
 
-/** Time until a member without power is suspected, and until it is declared dead. */
+/** Time until a member that lost power is suspected, and until it is declared dead. */
 async function silence(
   seed: number,
   probeAttemptCount: number,
@@ -111,9 +111,9 @@ async function silence(
 }
 
 /**
- * Each member is looked at within two rounds through the table, as suspected members are probed
- * too. Looks at one member take nine intervals at most. A suspicion without further accusers lasts
- * 24 s in clusters of up to ten.
+ * The longest time until a silent member is declared dead. Each member is probed within two passes
+ * through the table, as suspected members are probed too. The probe attempts for one member take
+ * nine intervals at most. A suspicion without further accusers lasts 24 s in clusters of up to ten.
  */
 function longestBurialMs(memberCount: number): number {
   return 2 * (memberCount - 1) * 9_000 + 24_000;

@@ -14,9 +14,9 @@ export function namesTo(last: number): readonly string[] {
   return Array.from({ length: last }, (_, index) => `m${index + 1}`);
 }
 
-/** The answer of m1 to one look. */
+/** The answer of m1 to one probe attempt. */
 export interface LookAnswer {
-  /** Time since the first ping of the look. */
+  /** Time since the first ping of the probe attempt. */
   readonly afterMs: number;
   /** The sender of the answer: m1 itself, or a member that was asked to help. */
   readonly from: string;
@@ -45,7 +45,7 @@ export class Watcher {
     names: readonly string[],
     tuning: Partial<SwimConfig> = {},
     ways: {
-      /** The answers by look. A look without an answer here stays unanswered. */
+      /** The answers, one per probe attempt. An attempt without an answer here stays unanswered. */
       readonly answers?: readonly (LookAnswer | undefined)[];
       readonly areNacksSent?: boolean;
       /** The health score of m0 before its first probe. */
@@ -68,14 +68,17 @@ export class Watcher {
     return this.pings[ping]?.seqNo ?? -1;
   }
 
-  /** The begin of each look at m1. With a higher health score, one look may have several pings. */
+  /**
+   * The start of each probe attempt for m1. With a higher health score, one attempt may have
+   * several pings.
+   */
   get lookStartsMs(): readonly number[] {
     const starts = new Map<number, number>();
     for (const { seqNo, atMs } of this.pings) if (!starts.has(seqNo)) starts.set(seqNo, atMs);
     return [...starts.values()];
   }
 
-  /** Answers before `endMs` to pings since `fromMs`. */
+  /** The answers that arrived before `endMs` to pings that were sent since `fromMs`. */
   answersInTime(fromMs: number, endMs: number): readonly Pinged[] {
     const isOf = ({ seqNo, atMs }: Pinged): boolean =>
       atMs < endMs && this.pings.some((ping) => ping.seqNo === seqNo && ping.atMs >= fromMs);
