@@ -45,6 +45,13 @@ test("the id of the cluster is kept, even if the node's name changes", async () 
   await third.release();
 });
 
+test.each(['lost+found', '.snapshot', '.zfs'])('a new volume with %s is empty', async (name) => {
+  await mkdir(join(path, name), { recursive: true });
+  const directory = await open();
+  expect(directory.warnings).toEqual([]);
+  await directory.release();
+});
+
 test('a second agent is refused, with the process id of the first', async () => {
   const first = await open();
   await expect(open()).rejects.toThrow(`held by process ${process.pid}`);

@@ -7,6 +7,11 @@ import { CERTIFICATE_DIRECTORY } from './security-file.js';
 /** Version of the directory's layout. A directory of a later version is refused, never guessed at. */
 const FORMAT_VERSION = 1;
 const IDENTITY_FILE = 'konsul.json';
+/** A directory with only these entries counts as empty. The last three are made by file systems. */
+const NAMES_WHEN_EMPTY = [
+  ...['agent.lock', `${IDENTITY_FILE}.new`, CERTIFICATE_DIRECTORY],
+  ...['lost+found', '.snapshot', '.zfs'],
+];
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** The identity of the node that a data directory belongs to. */
@@ -136,9 +141,7 @@ async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
 async function readIdentity(disk: Disk, path: string): Promise<Identity | undefined> {
   const names = await disk.list(path);
   if (!names.includes(IDENTITY_FILE)) {
-    const strangers = names.filter(
-      (name) => !['agent.lock', `${IDENTITY_FILE}.new`, CERTIFICATE_DIRECTORY].includes(name),
-    );
+    const strangers = names.filter((name) => !NAMES_WHEN_EMPTY.includes(name));
     if (strangers.length === 0) return undefined;
     throw refused(
       path,
