@@ -15,6 +15,10 @@ else
   command -v dig >/dev/null || missing+=(dnsutils)
   command -v zsh >/dev/null || missing+=(zsh)
   command -v chromium >/dev/null || missing+=(chromium)
+  command -v buildah >/dev/null || missing+=(buildah)
+  command -v systemd-analyze >/dev/null || missing+=(systemd)
+  command -v ip >/dev/null || missing+=(iproute2)
+  /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 fi
 if [ "${#missing[@]}" -gt 0 ]; then
   if ! command -v apt-get >/dev/null || [ "$(id -u)" -ne 0 ]; then
@@ -35,4 +39,5 @@ node interop/serf-command.mjs
 node interop/dig.mjs
 node interop/consul-clients.mjs
 node interop/web-interface.mjs
+bash interop/deploy.sh
 npx --no-install vitest run --project tools tools/command-blocks

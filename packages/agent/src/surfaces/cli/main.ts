@@ -12,8 +12,11 @@ import { runProgram } from './run-program.js';
 import { writeSecret } from './write-secret.js';
 
 /** Runs the command line of this process. @returns the exit code. */
-export function main(argv: readonly string[]): Promise<number> {
-  return runCli(argv, machineHost(commandProcess()));
+export async function main(argv: readonly string[]): Promise<number> {
+  const host = machineHost(commandProcess());
+  if (argv[0] !== 'entrypoint') return await runCli(argv, host);
+  const { runEntrypoint } = await import('./container/entrypoint.js');
+  return await runEntrypoint(argv.slice(1), host);
 }
 
 function machineHost(around: CommandProcess): CliHost {

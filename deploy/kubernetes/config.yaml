@@ -1,0 +1,24 @@
+# The settings of all pods. Change `datacenter` and `wan-address` before the first start.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: konsul
+  namespace: konsul-system
+data:
+  datacenter: us-east
+  # Other datacenters reach the load balancer of the gateways at this address.
+  wan-address: mesh-gateway.us-east.example.com:8443
+  server.hcl: |
+    server           = true
+    bootstrap_expect = 3
+    data_dir         = "/consul/data"
+    security_file    = "/consul/security/konsul-server-security.json"
+    retry_join       = ["konsul-server"]
+    client_addr      = "0.0.0.0"
+    ui_config { enabled = true }
+    auto_reload_config = true
+  client.hcl: |
+    data_dir      = "/consul/data"
+    security_file = "/consul/security/konsul-client-security.json"
+    retry_join    = ["konsul-server"]
+    auto_reload_config = true

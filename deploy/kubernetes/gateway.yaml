@@ -1,0 +1,102 @@
+# The single port by which other datacenters enter this one. It needs Kubernetes 1.29 or newer.
+apiVersion: v1
+kind: Service
+metadata:
+  name: konsul-mesh-gateway
+  namespace: konsul-system
+spec:
+  type: LoadBalancer
+  selector: { app: konsul-mesh-gateway }
+  ports:
+    - { name: wan, port: 8443, targetPort: wan }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: konsul-mesh-gateway
+  namespace: konsul-system
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: konsul-mesh-gateway } }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: konsul-mesh-gateway
+  namespace: konsul-system
+spec:
+  replicas: 3
+  selector: { matchLabels: { app: konsul-mesh-gateway } }
+  template:
+    metadata:
+      labels: { app: konsul-mesh-gateway }
+    spec:
+      automountServiceAccountToken: false
+      # Kubernetes would set variables such as KONSUL_PORT for the services of the namespace.
+      enableServiceLinks: false
+      # An agent takes at most 50 s to leave and to stop.
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 100
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      # A gateway registers at a client agent on 127.0.0.1. As a sidecar, that agent starts before
+      # the gateway and stops after it.
+      initContainers:
+        - name: client
+          image: konsul:0.1.0
+          restartPolicy: Always
+          args: [agent, "-datacenter=$(DATACENTER)", "-advertise=$(POD_IP)"]
+          env:
+            - name: DATACENTER
+              valueFrom: { configMapKeyRef: { name: konsul, key: datacenter } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+          # This read needs no token, and succeeds only through a leader.
+          startupProbe:
+            exec: { command: [/usr/bin/konsul, catalog, nodes] }
+            periodSeconds: 2
+            timeoutSeconds: 10
+            failureThreshold: 150
+          resources:
+            requests: { cpu: 50m, memory: 128Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /consul/data }
+            - { name: config, mountPath: /consul/config, readOnly: true }
+            - { name: security, mountPath: /consul/security, readOnly: true }
+      containers:
+        - name: gateway
+          image: konsul:0.1.0
+          args: [gateway]
+          env:
+            - name: DATACENTER
+              valueFrom: { configMapKeyRef: { name: konsul, key: datacenter } }
+            - name: WAN_ADDRESS
+              valueFrom: { configMapKeyRef: { name: konsul, key: wan-address } }
+            - name: KONSUL_HTTP_TOKEN
+              valueFrom: { secretKeyRef: { name: konsul-gateway-token, key: token } }
+          ports:
+            - { name: wan, containerPort: 8443 }
+          readinessProbe:
+            tcpSocket: { port: wan }
+            periodSeconds: 3
+          resources:
+            requests: { cpu: 100m, memory: 128Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+      volumes:
+        - { name: data, emptyDir: {} }
+        - name: config
+          configMap: { name: konsul, items: [{ key: client.hcl, path: client.hcl }] }
+        - name: security
+          # The mode is 0440.
+          secret: { secretName: konsul-client-security, defaultMode: 288 }

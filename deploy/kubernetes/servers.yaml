@@ -1,0 +1,104 @@
+# Three servers, each with a volume. Agents find them by the name konsul-server.
+apiVersion: v1
+kind: Service
+metadata:
+  name: konsul-server
+  namespace: konsul-system
+spec:
+  clusterIP: None
+  # Servers become ready only after they have found each other by this name.
+  publishNotReadyAddresses: true
+  selector: { app: konsul-server }
+  ports:
+    - { name: rpc, port: 8300 }
+    - { name: lan-tcp, port: 8301 }
+    - { name: lan-udp, port: 8301, protocol: UDP }
+    - { name: http, port: 8500 }
+    - { name: https, port: 8501 }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: konsul-server
+  namespace: konsul-system
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: konsul-server } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: konsul-server
+  namespace: konsul-system
+spec:
+  serviceName: konsul-server
+  # The same number as bootstrap_expect in config.yaml.
+  replicas: 3
+  # Start all servers at once: none is ready without the others.
+  podManagementPolicy: Parallel
+  # A server that came back may need 10 s to earn its vote. The next one must not restart before.
+  minReadySeconds: 20
+  selector: { matchLabels: { app: konsul-server } }
+  template:
+    metadata:
+      labels: { app: konsul-server }
+    spec:
+      automountServiceAccountToken: false
+      # Kubernetes would set variables such as KONSUL_PORT for the services of the namespace.
+      enableServiceLinks: false
+      # An agent takes at most 50 s to leave and to stop.
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 100
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      # Spread the servers over machines as far as there are any, so that small clusters work, too.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector: { matchLabels: { app: konsul-server } }
+      containers:
+        - name: server
+          image: konsul:0.1.0
+          args: [agent, "-datacenter=$(DATACENTER)", "-advertise=$(POD_IP)"]
+          env:
+            - name: DATACENTER
+              valueFrom: { configMapKeyRef: { name: konsul, key: datacenter } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+          ports:
+            - { name: rpc, containerPort: 8300 }
+            - { name: http, containerPort: 8500 }
+            - { name: https, containerPort: 8501 }
+          # This read needs no token, and succeeds only through a leader.
+          readinessProbe:
+            httpGet: { path: /v1/health/node/readiness, port: http }
+            periodSeconds: 3
+            timeoutSeconds: 3
+          resources:
+            requests: { cpu: 250m, memory: 256Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /consul/data }
+            - { name: config, mountPath: /consul/config, readOnly: true }
+            - { name: security, mountPath: /consul/security, readOnly: true }
+      volumes:
+        - name: config
+          configMap: { name: konsul, items: [{ key: server.hcl, path: server.hcl }] }
+        - name: security
+          # The mode is 0440.
+          secret: { secretName: konsul-server-security, defaultMode: 288 }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 10Gi } }

@@ -1,0 +1,20 @@
+// Checks the systemd unit with systemd's own tools, and its configuration with `konsul validate`.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { EXECUTABLE, ROOT, run } from './containers.mjs';
+
+/** The highest exposure that is accepted, of 100. A unit without any protection has about 90. */
+const EXPOSURE_MAX = 20;
+
+export async function checkUnit(work) {
+  const folder = `${ROOT}deploy/systemd`;
+  const unit = `${work}/konsul.service`;
+  // systemd-analyze wants the programs of a unit to exist.
+  const text = readFileSync(`${folder}/konsul.service`, 'utf8');
+  writeFileSync(unit, text.replaceAll('/usr/bin/konsul', EXECUTABLE));
+  // An unknown key only gives a line of output, and exit code 0.
+  const { stdout, stderr } = await run(['systemd-analyze', 'verify', unit]);
+  assert.equal(stdout + stderr, '');
+  await run(['systemd-analyze', 'security', '--offline=true', `--threshold=${EXPOSURE_MAX}`, unit]);
+  assert.equal((await run([EXECUTABLE, 'validate', folder])).stderr, '');
+}

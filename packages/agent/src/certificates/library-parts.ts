@@ -1,0 +1,33 @@
+import { createRequire } from 'node:module';
+
+const LIBRARY = '@peculiar/x509';
+
+/** The modules of the library for certificates. Each comes after the modules that it needs. */
+const PARTS = [
+  'pvtsutils',
+  'tsyringe',
+  '@peculiar/asn1-schema',
+  '@peculiar/asn1-x509',
+  '@peculiar/asn1-cms',
+  '@peculiar/asn1-rsa',
+  '@peculiar/asn1-pkcs9',
+  '@peculiar/asn1-ecc',
+  '@peculiar/asn1-csr',
+  '@peculiar/asn1-x509-post-quantum',
+];
+
+/**
+ * Returns a function for each part of the library for certificates, which loads that part. The list
+ * is empty if the library is loaded already.
+ *
+ * The single executable has no files to load. `tools/executable/bundle.mjs` replaces this module
+ * there, and reads `PARTS` for that.
+ */
+export function unloadedParts(): readonly (() => unknown)[] {
+  const own = createRequire(import.meta.url);
+  const path = own.resolve(LIBRARY);
+  if (own.cache[path] !== undefined) return [];
+  const library = createRequire(path);
+  // @peculiar/x509 needs the reflect-metadata polyfill when it is imported.
+  return [() => own('reflect-metadata'), ...PARTS.map((part) => () => library(part))];
+}

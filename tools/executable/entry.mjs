@@ -1,0 +1,21 @@
+// The program inside the single executable. It does the work of both files in packages/agent/bin.
+import { main } from '../../packages/agent/src/surfaces/cli/main.js';
+
+// The demo starts each agent by `fork` with this path. Here that runs the executable itself, with
+// the path as its first argument.
+const isDemoAgent = process.argv[2]?.endsWith('demo-agent.mjs') && process.send !== undefined;
+if (isDemoAgent) {
+  process.on('disconnect', () => process.exit(1));
+  if (!process.connected) process.exit(1);
+}
+
+main(process.argv.slice(isDemoAgent ? 3 : 2)).then(
+  (exitCode) => {
+    if (isDemoAgent) process.exit(exitCode);
+    process.exitCode = exitCode;
+  },
+  (error) => {
+    process.stderr.write(`${error instanceof Error ? error.stack : String(error)}\n`);
+    process.exit(1);
+  },
+);
