@@ -192,8 +192,8 @@ export class Server {
   }
 
   /**
-   * All gossip pools that the agent cannot live without: if one fails, the agent stops. Pools of
-   * areas are not among them, since areas are created and deleted at any time.
+   * The gossip pools that are essential: if one fails, the agent stops. Pools of areas are not
+   * among them, since areas are created and deleted at any time.
    */
   get pools(): readonly Serf[] {
     return this.#pools.all;

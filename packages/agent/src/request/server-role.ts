@@ -32,7 +32,10 @@ export interface ServerRole {
   readonly restoredIndex?: number;
   /** Facts for commands; absent: none are known. */
   readonly facts?: ServerFacts;
-  /** Calls back when another server leads, or is ready to. @returns a function that ends it. */
+  /**
+   * Calls back when the leader changes, or becomes ready.
+   * @returns a function that removes the listener.
+   */
   onLeaderChanged(listener: () => void): () => void;
   createWatchSet(): WaitableWatchSet;
   /** Puts a command through the log. Rejects with a RequestError. */

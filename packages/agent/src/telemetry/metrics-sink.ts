@@ -184,7 +184,7 @@ export class MetricsSink implements Metrics {
   /** The last finished interval, or the running one if none has finished. */
   latest(): IntervalSummary {
     const running = this.#current();
-    // The running interval is always the last one.
+    // The running interval is the last in the list, so the last finished one is the second to last.
     return this.#summary(this.#intervals.at(-2) ?? running);
   }
 

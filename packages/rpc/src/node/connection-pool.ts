@@ -73,21 +73,21 @@ export interface ConnectionPool {
   /** Dials a separate connection, which belongs to the caller. */
   open(peer: Peer, protocol: ProtocolName, options?: ConnectionOptions): Promise<DialledConnection>;
   /**
-   * Replaces the kept connections to a silent peer: a device on the way may have forgotten them
-   * while the peer is well. Dials a new connection first, and uses it for further calls if the peer
-   * answers there. If the peer stays silent on the old connection, all old ones are closed, and their
-   * open calls fail with `CONNECTION_CLOSED`. Never rejects.
+   * Replaces the pooled connections to a silent peer: a NAT or firewall may have dropped them while
+   * the peer is healthy. Dials a new connection first, and uses it for further calls if the peer
+   * answers there. If the peer stays silent on the old connection, all old ones are closed, and
+   * their open calls fail with `CONNECTION_CLOSED`. Never rejects.
    *
    * @returns whether the peer has answered on the new connection.
    */
   renew(peer: Peer): Promise<boolean>;
   /**
-   * Calls back when {@link renew} has found that the connections to a peer were forgotten.
+   * Calls back when {@link renew} finds that the network has dropped a peer's connections.
    *
    * @returns a function that removes the listener.
    */
   onRenewed(listener: (peer: Peer) => void): () => void;
-  /** Connections that peers have left with this process because they cannot be dialled. */
+  /** Idle connections that dial-only peers have opened to us, so that we can call those peers. */
   readonly returnWays: ReturnWays;
   /** The gateways in front of peers. */
   readonly gateways: Gateways;
@@ -298,7 +298,7 @@ class Pool implements ConnectionPool {
     if (old !== undefined && isHeard !== undefined) {
       old.retire();
       await this.#pause(RENEWAL_GRACE_MS);
-      // A peer that was only busy answers on both connections.
+      // If the old connection has answered too, the peer was only busy: close nothing.
       if (isHeard()) return true;
       old.destroy();
     }

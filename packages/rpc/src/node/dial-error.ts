@@ -5,8 +5,9 @@ import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
 export type DialPhase = 'connect' | 'tls' | 'hello';
 
 /**
- * The error of a failed dial, in the wording that operators know from Consul. Only a peer that is
- * reached over a connection of its own has a name here: its address tells operators nothing.
+ * The error of a failed dial, in the wording that operators know from Consul. It names the peer
+ * only if the peer is reached over a connection that it opened itself, because its address then
+ * tells operators nothing.
  */
 export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcError {
   if (phase === 'connect')

@@ -250,7 +250,8 @@ class Dial {
       return `peer is in datacenter "${ack.datacenter}", not in "${expected.join('" or "')}"`;
     if (!(this.#socket instanceof TLSSocket)) return undefined;
     const isOwnHandshake = this.#socket !== this.#raw;
-    // A listener may accept peers without a certificate. A peer that we reach must have one.
+    // On a connection that the peer opened, our listener may have accepted it without a
+    // certificate. A peer that we call must have one.
     if (!isOwnHandshake && isStranger(this.#socket))
       return 'a certificate of our authorities is required';
     // Our own handshake has checked the certificate against the wanted datacenter, if one was named.

@@ -44,8 +44,9 @@ export interface ClientTags {
 export const POOL_TAG = 'pool';
 
 /**
- * Tags of servers in pools between datacenters, which Consul does not have: a server that cannot be
- * dialled from other datacenters says so, and all others say that they can be reached by it.
+ * Tags of servers in pools between datacenters; Consul does not have them. `dial` marks a server
+ * that accepts no connections from other datacenters. `ways` marks a server that can call such a
+ * dial-only server over the connections that it opens.
  */
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
 const TAKES_WAYS_TAGS = { ways: '1' } as const;
@@ -88,7 +89,10 @@ export function isDialOnly(tags: Readonly<Record<string, string>>): boolean {
   return tags['dial'] === DIAL_ONLY_TAGS.dial;
 }
 
-/** Whether a server can call others by connections that they open. Older releases cannot. */
+/**
+ * Whether a server can call dial-only servers over the connections that they open. Older releases
+ * cannot.
+ */
 export function takesWays(tags: Readonly<Record<string, string>>): boolean {
   return tags['ways'] === TAKES_WAYS_TAGS.ways;
 }

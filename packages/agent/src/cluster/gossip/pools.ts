@@ -177,8 +177,9 @@ function createWidePool(
 /** The servers of a pool that the router gets, and how they are called. */
 export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
   /**
-   * A datacenter whose servers are left out: the own one in pools that several datacenters share. Its
-   * servers are called through the LAN pool, and their addresses here may work only elsewhere.
+   * A datacenter whose servers are left out: the local one, in pools that several datacenters
+   * share. Its servers are called through the LAN pool, and their addresses in the shared pool may
+   * only work from outside.
    */
   readonly except?: string;
 }
