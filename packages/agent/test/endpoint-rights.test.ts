@@ -5,8 +5,10 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { defaultSettings } from '../src/config/defaults.js';
+import { kvApply } from '../src/features/kv/endpoints.js';
 import { globalValue } from '../src/features/kv/global-keys.js';
 import { allEndpoints } from '../src/features/registry.js';
+import { requestedWrite } from '../src/features/rollouts/requested-writes.js';
 import type { Endpoint } from '../src/request/endpoint.js';
 import { requestEnvelopeCodec } from '../src/request/envelope-codec.js';
 import { RequestError } from '../src/request/request-error.js';
@@ -245,6 +247,16 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'PreparedQuery.Instances': instances({ service: { ...query.service, service: 'web' } }),
   'PreparedQuery.List': less('query:read')(),
   'Reach.List': operatorRead,
+  // Rights on a rollout's items can replace those of an operator: see `rollouts/rights.test.ts`.
+  'Rollout.Get': operatorRead,
+  'Rollout.List': anybody,
+  'Rollout.Overview': operatorRead,
+  'Rollout.PrefixApply': operatorWrite,
+  'Rollout.PrefixList': anybody,
+  'Rollout.Report': open,
+  'Rollout.Start': refused('key:write')({ writes: [requestedWrite(kvApply, key)] }),
+  'Rollout.Steer': operatorWrite,
+  'Rollout.Survey': open,
   'Session.Apply': refused('session:write')(session),
   'Session.Get': less('session:read')({ name: ID }),
   'Session.List': less('session:read')(),

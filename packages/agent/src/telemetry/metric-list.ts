@@ -85,6 +85,8 @@ const machine: readonly MetricDescription[] = [
 
 const federation: readonly MetricDescription[] = [
   ...metrics('counter', '', [
+    ['rollouts.done', 'Rollouts that the primary finished after their last wave.'],
+    ['rollouts.halted', 'Rollouts that the primary took back by itself.'],
     [
       'cross_dc.queries_total',
       'Requests to other datacenters. Those for the instances of a service name it.',
@@ -112,6 +114,7 @@ const federation: readonly MetricDescription[] = [
       'federation.wan_gossip_health',
       'The part of the servers in pools with other datacenters that gossip holds for alive, from 0 to 1.',
     ],
+    ['rollouts.active', 'Rollouts of global data that are open or paused.'],
     ['federation.connected_datacenters', 'Datacenters of the federation that answer.'],
     [
       'reach.hops',

@@ -118,6 +118,8 @@ function samples(): Readonly<Record<string, Sample>> {
     'DELETE /v1/query/:id': { path: `/v1/query/${ids['query']}` },
     'GET /v1/query/:id/execute': { path: '/v1/query/q/execute' },
     'GET /v1/query/:id/explain': { path: '/v1/query/q/explain' },
+    'PUT /v1/rollout': { body: { Changes: [{ Key: 'global/x' }] } },
+    'PUT /v1/rollout-prefix/*': { body: {} },
     'PUT /v1/session/create': { body: { Node: 'n1', NodeChecks: [] } },
     'PUT /v1/session/destroy/*': { path: `/v1/session/destroy/${ids['session']}` },
     'GET /v1/session/info/*': { path: `/v1/session/info/${ids['session']}` },

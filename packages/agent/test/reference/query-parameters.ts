@@ -18,6 +18,7 @@ export const clusterParameters: Readonly<Record<string, string>> = {
 
 /** All other parameters. */
 export const ownParameters: Readonly<Record<string, string>> = {
+  'dry-run': 'Only check the request, and report which datacenters each wave would reach.',
   overwrite: 'Also replace values that were written since.',
   plan: 'Only report what would happen to each item.',
   pem: 'Return the certificates as a PEM file.',

@@ -38,6 +38,10 @@ const NOTES = `## Rules that do not fit into the table
 - In a federation, some requests need the right in the primary datacenter: writing data that all datacenters share,
   \`/v1/snapshot\`, \`/v1/operator/federation\` except for reading, and seeing the secrets of tokens that are valid in
   all datacenters.
+- Starting a rollout needs the rights that writing each of its changes would need. The same rights, or
+  \`operator:write\`, allow pausing, continuing and aborting it; aborting one that is done needs the rights on its
+  changes. Callers see a rollout if they have \`operator:read\` or may read all its items, and its values only if they
+  may read the items.
 - DNS uses the agent's token \`dns\`, or \`default\` if that is not set. For DNS, objects that the token may not see do
   not exist.
 `;

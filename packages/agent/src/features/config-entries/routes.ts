@@ -3,15 +3,13 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import { indexParameter } from '../../kit/http/index-parameter.js';
-import { anything, decodeError, type JsonReader } from '../../kit/http/json-decode.js';
 import type { Route } from '../../kit/http/route.js';
 import { filterOf } from '../catalog/list-query.js';
 import type { RouteContext } from '../route-context.js';
 import type { Condition } from './commands.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
+import { entryBody } from './entry-body.js';
 import { kindNamed, NO_EFFECT } from './kinds.js';
-import { readEntry as entryFrom } from './read-entry.js';
-import type { EntryDefinition, JsonObject } from './table.js';
 import { configEntrySchema, entryView } from './view.js';
 
 /** The routes of config entries. */
@@ -90,17 +88,3 @@ function conditionOf(request: ApiRequest): Condition {
     expectedIndex: indexParameter(request, 'cas', 'error parsing cas value'),
   };
 }
-
-/** Reads an entry whose fields have Consul's names or the lowercase names of configuration files. */
-const entryBody: JsonReader<EntryDefinition> = {
-  zero: { kind: '', name: '', content: {} },
-  read(value, field) {
-    const given = anything.read(value, field);
-    if (typeof given !== 'object' || given === null || Array.isArray(given)) {
-      throw decodeError('a config entry must be an object');
-    }
-    const entry = entryFrom(given as JsonObject);
-    if (entry !== undefined) return entry;
-    throw decodeError('payload does not contain a Kind/kind key at the top level');
-  },
-};

@@ -3,6 +3,7 @@ import { globalRoots } from '../authority/global-roots.js';
 import { globalEntries } from '../config-entries/global-entries.js';
 import { globalKeys } from '../kv/global-keys.js';
 import { globalQueries } from '../queries/global-queries.js';
+import { globalRolloutPrefixes, globalRollouts } from '../rollouts/global-rollouts.js';
 import type { GlobalKind } from './global-kind.js';
 
 /** Every kind of global data, one line each. */
@@ -14,4 +15,6 @@ export const globalKinds: readonly GlobalKind[] = [
   globalTokens as GlobalKind,
   globalEntries as GlobalKind,
   globalRoots as GlobalKind,
+  globalRollouts as GlobalKind,
+  globalRolloutPrefixes as GlobalKind,
 ];

@@ -8,6 +8,7 @@ import {
 } from '../../request/access-rule.js';
 import { type State, treeOf } from '../../store/state.js';
 import { globalTokenKey, tokenTable } from '../acl/table.js';
+import { recordDemands } from '../rollouts/rights.js';
 import { GlobalItems, stateReader } from './global-items.js';
 import { globalKinds } from './kinds.js';
 import type { FederationWriteCall } from './messages.js';
@@ -35,6 +36,8 @@ function demandsOf(operation: WriteOperation, state: State, may: AclVerdict): re
     const { prefix } = operation;
     return kindOf(globalKinds, prefix)?.treeDemands?.(prefix) ?? [managing];
   }
+  const ofRollout = recordDemands(operation, { state, may }, (one) => demandsOf(one, state, may));
+  if (ofRollout !== undefined) return ofRollout;
   const { key } = operation;
   const held = new GlobalItems(globalKinds, stateReader(state)).get(key)?.value;
   if (operation.type === 'set') {

@@ -2,7 +2,9 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import {
   anything,
+  converted,
   ignored,
+  type JsonReader,
   list,
   mapOf,
   onlyDefault,
@@ -46,6 +48,17 @@ export function serviceName(given: string): string {
   throw new HttpError(400, `namespaces are not supported, got ${JSON.stringify(given)}`);
 }
 
+/** Reads an intention without an id. {@link checkedIntention} validates it. */
+export const intentionBody: JsonReader<IntentionDefinition> = converted(body, (given) => ({
+  source: serviceName(given.SourceName),
+  destination: serviceName(given.DestinationName),
+  id: '',
+  action: given.Action.toLowerCase(),
+  permissions: given.Permissions.map((one) => canonical(intentionPermission, one)),
+  ...plainOf(intentionFields, given),
+  meta: given.Meta,
+}));
+
 /**
  * Reads the intention in the body of a request.
  *
@@ -57,22 +70,13 @@ export async function readDefinition(
   id: string,
   endsOf: (named: Ends) => Ends,
 ): Promise<IntentionDefinition> {
-  const given = await request.json(body);
-  const named = {
-    source: serviceName(given.SourceName),
-    destination: serviceName(given.DestinationName),
-  };
-  return checked({
-    ...endsOf(named),
-    id,
-    action: given.Action.toLowerCase(),
-    permissions: given.Permissions.map((one) => canonical(intentionPermission, one)),
-    ...plainOf(intentionFields, given),
-    meta: given.Meta,
-  });
+  const given = await request.json(intentionBody);
+  const { source, destination } = given;
+  return checkedIntention({ ...given, ...endsOf({ source, destination }), id });
 }
 
-function checked(definition: IntentionDefinition): IntentionDefinition {
+/** Returns a valid intention as it is. @throws HttpError 400 for an invalid one. */
+export function checkedIntention(definition: IntentionDefinition): IntentionDefinition {
   const { source, destination, action, permissions } = definition;
   for (const name of [source, destination]) {
     if (name !== '*' && name.includes('*')) {

@@ -22,7 +22,7 @@ import { noRecord, type TxnOperation } from './messages.js';
 const UINT64_MAX = 2n ** 64n - 1n;
 
 /** An unsigned 64-bit number. Numbers too large for JavaScript arrive as text. */
-const flags: JsonReader<bigint> = {
+export const flags: JsonReader<bigint> = {
   zero: 0n,
   read(value, field) {
     const digits = String(value);
@@ -36,12 +36,13 @@ const flags: JsonReader<bigint> = {
  * A log index. Numbers too large for JavaScript are cut: no log has such an index, so they match
  * nothing anyway.
  */
-const index: JsonReader<number> = {
+export const index: JsonReader<number> = {
   zero: 0,
   read: (value, field) => Math.min(Number(flags.read(value, field)), Number.MAX_SAFE_INTEGER),
 };
 
-const bytes: JsonReader<Uint8Array> = {
+/** Reads bytes in base64. */
+export const bytes: JsonReader<Uint8Array> = {
   zero: new Uint8Array(0),
   read(value, field) {
     const encoded = text.read(value, field).replace(/[\r\n]/g, '');

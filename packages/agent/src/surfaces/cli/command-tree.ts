@@ -1,6 +1,7 @@
 import type { CommandTree } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
+import { rolloutCommands } from './commands/rollout/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
 
 type AgentCommands = CommandTree<CommandContext>;
@@ -307,6 +308,7 @@ export const commandTree: AgentCommands = {
     synopsis: 'Makes an agent read its configuration again',
     load: async () => (await import('./commands/reload.js')).reload,
   },
+  rollout: { synopsis: 'Changes global data in waves, with a way back', children: rolloutCommands },
   rtt: {
     synopsis: 'Estimates the round-trip time between two nodes',
     load: async () => (await import('./commands/rtt.js')).rtt,

@@ -3,8 +3,9 @@ import { AgentError } from '../../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
+import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { kvPath, readKey, requireKey } from './pair.js';
+import { kvPath, readKey, requireKey, rolloutNote } from './pair.js';
 
 /** `kv delete`. Source: Consul's command of that name. */
 export const kvDelete: CliCommand = {
@@ -34,8 +35,11 @@ export const kvDelete: CliCommand = {
       throw new AgentError('INVALID_USAGE', detail);
     }
     const query = { recurse: isRecursive ? (true as const) : undefined, cas: index };
-    const call = client.json({ method: 'DELETE', path: kvPath(key), query });
-    const isDone = new JsonView(await attempt(`Error! Did not delete key ${key}`, call)).isTrue();
+    const call = client.send({ method: 'DELETE', path: kvPath(key), query });
+    const response = await attempt(`Error! Did not delete key ${key}`, call);
+    const isDone = new JsonView(readJson(response)).isTrue();
+    const note = rolloutNote(response);
+    if (note !== undefined) complain(note);
     if (isCas && !isDone) {
       complain(`Error! Did not delete key ${key}: CAS failed`);
       return 1;

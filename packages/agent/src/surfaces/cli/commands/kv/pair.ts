@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { AgentError } from '../../../../errors.js';
 import { refuseMore } from '../../attempt.js';
+import type { ApiAnswer } from '../../http-client.js';
 import type { JsonView } from '../../json-view.js';
 
 /** One entry of the store. */
@@ -46,6 +47,13 @@ export function readKey(positionals: readonly string[], countMax = 1): string {
 /** Refuses a missing key. */
 export function requireKey(key: string): void {
   if (key === '') throw new AgentError('INVALID_USAGE', 'Error! Missing KEY argument');
+}
+
+/** The note that a write was turned into a rollout; undefined: it took effect at once. */
+export function rolloutNote({ headers }: ApiAnswer): string | undefined {
+  const id = headers['x-konsul-rollout'];
+  if (id === undefined) return undefined;
+  return `The change goes out in waves; see "konsul rollout show ${String(id)}".`;
 }
 
 const GLOBAL_PREFIX = 'global/';

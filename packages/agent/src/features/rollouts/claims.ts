@@ -1,0 +1,65 @@
+import type { WriteOperation } from '@konsul/replicator/core';
+import type { ByteString } from '../../store/byte-string.js';
+import { isMalformed } from '../../store/codec.js';
+import type { TableReader } from '../federation/global-items.js';
+import { describeItem } from './item-types.js';
+import { isActive, type Rollout, type RolloutChange, type RolloutRecord } from './model.js';
+import { ROLLOUT_KEYS, rolloutRecordCodec, rolloutTable } from './table.js';
+
+/** The item or items that an operation writes. */
+export type Target = { readonly key: ByteString } | { readonly prefix: ByteString };
+
+/** A change of an active rollout. Nobody else may write its item until the rollout ends. */
+export interface Claim {
+  readonly rollout: Rollout;
+  readonly change: RolloutChange;
+}
+
+/** The changes of each rollout by key, so that a write costs one lookup for each active rollout. */
+const changesByKey = new WeakMap<Rollout, ReadonlyMap<ByteString, RolloutChange>>();
+
+/** The rollouts that are open or paused. */
+export function activeRollouts(reader: TableReader): readonly Rollout[] {
+  return Array.from(reader.entries(rolloutTable, ''), ({ value }) => value).filter(isActive);
+}
+
+/** The first claim of these rollouts on an item that a write would change. */
+export function claimOn(rollouts: readonly Rollout[], target: Target): Claim | undefined {
+  for (const rollout of rollouts) {
+    const change =
+      'prefix' in target
+        ? rollout.changes.find(({ key }) => key.startsWith(target.prefix))
+        : changeOf(rollout, target.key);
+    if (change !== undefined) return { rollout, change };
+  }
+  return undefined;
+}
+
+function changeOf(rollout: Rollout, key: ByteString): RolloutChange | undefined {
+  const known = changesByKey.get(rollout) ?? new Map(rollout.changes.map((one) => [one.key, one]));
+  changesByKey.set(rollout, known);
+  return known.get(key);
+}
+
+/** The refusal of a write to a claimed item. */
+export function claimText({ rollout: { id }, change }: Claim): string {
+  return `rollout "${id}" is changing ${describeItem(change)}: wait for its end, or run "konsul rollout abort ${id}"`;
+}
+
+/** The operations that change something, without those that only check a condition. */
+export function targetsOf(operations: readonly WriteOperation[]): readonly Target[] {
+  return operations.filter(({ type }) => type !== 'check');
+}
+
+/** Whether an operation writes or deletes the record of a rollout. */
+export function isOnRollout(operation: WriteOperation): boolean {
+  const isWrite = operation.type === 'set' || operation.type === 'delete';
+  return isWrite && operation.key.startsWith(ROLLOUT_KEYS);
+}
+
+/** The rollout that an operation writes; undefined: it writes something else. */
+export function rolloutIn(operation: WriteOperation): RolloutRecord | undefined {
+  if (operation.type !== 'set' || !isOnRollout(operation)) return undefined;
+  const record = rolloutRecordCodec.decode(operation.value);
+  return isMalformed(record) ? undefined : record;
+}

@@ -1,0 +1,33 @@
+/** Maximum number of changes in a rollout: a datacenter applies all of them in one log entry. */
+export const CHANGES_MAX = 256;
+
+/** Maximum size of the old and new values of a rollout, which travel in one record. */
+export const ROLLOUT_BYTES_MAX = 4_194_304;
+
+/** Maximum number of rollouts that are open or paused at the same time. */
+export const ACTIVE_MAX = 64;
+
+/** Maximum number of ended rollouts that the federation keeps. */
+export const ENDED_MAX = 20;
+
+/** Maximum size of the values that finished rollouts keep for a later `abort`. */
+export const ENDED_BYTES_MAX = 16_777_216;
+
+export const WAVES_MAX = 32;
+
+/** Maximum number of names and patterns in all waves together. */
+export const PATTERNS_MAX = 512;
+
+export const HOLD_MS_DEFAULT = 60_000;
+
+/** Seven days. */
+export const HOLD_MS_MAX = 604_800_000;
+
+/** Maximum number of critical checks that a datacenter notes when a wave reaches it. */
+export const BASELINE_CHECKS_MAX = 10_000;
+
+/** Time without contact after which a datacenter, or the primary, takes a rollout back. */
+export const SILENCE_MS = 10_000;
+
+/** Time for which a check may be critical while it is new or has reported nothing. */
+export const NEW_CHECK_MS = 10_000;

@@ -1,0 +1,86 @@
+import type { WriteOperation } from '@konsul/replicator/core';
+import type { ByteString } from '../../store/byte-string.js';
+import type { StateTransaction } from '../../store/state-transaction.js';
+import { transactionReader } from '../federation/global-items.js';
+import { lockTable } from '../kv/table.js';
+import { activeRollouts, claimOn, claimText, rolloutIn, targetsOf } from './claims.js';
+import { describeItem, quoteKey } from './item-types.js';
+import { ACTIVE_MAX } from './limits.js';
+import { isActive, type Rollout, type RolloutRecord } from './model.js';
+import { allPrefixes, inWavesText, PREFIXES_MAX, prefixesOf } from './prefixes.js';
+import { PREFIX_KEYS, prefixTable, rolloutKey, rolloutTable } from './table.js';
+
+/**
+ * Why the primary's log refuses a write because of rollouts; undefined: it does not.
+ *
+ * All writes to the items of an active rollout are refused. Otherwise a client that reads the new
+ * value in the first wave and writes it back would publish it in all datacenters.
+ */
+export function objectionToWrite(
+  transaction: StateTransaction,
+  operations: readonly WriteOperation[],
+): string | undefined {
+  const reader = transactionReader(transaction);
+  const active = activeRollouts(reader);
+  const prefixes = allPrefixes(reader);
+  const finished = new Set<ByteString>();
+  const reverted = new Set<ByteString>();
+  for (const operation of operations) {
+    const objection = objectionToPrefix(transaction, operation);
+    if (objection !== undefined) return objection;
+    const record = rolloutIn(operation);
+    if (record === undefined) continue;
+    const held = transaction.table(rolloutTable).get(rolloutKey(record.id));
+    if (held === undefined || !isActive(held)) {
+      const refusal = isActive(record) ? objectionToStart(transaction, active, record) : undefined;
+      if (refusal !== undefined) return refusal;
+    } else if (record.state === 'done') for (const { key } of held.changes) finished.add(key);
+    if (held?.state === 'done' && record.state === 'reverted') {
+      for (const { key } of held.changes) reverted.add(key);
+    }
+  }
+  for (const target of targetsOf(operations)) {
+    if ('key' in target && finished.has(target.key)) continue;
+    const claim = claimOn(active, target);
+    if (claim !== undefined) return claimText(claim);
+    if ('key' in target && reverted.has(target.key)) continue;
+    // The primary's leader turns plain writes into rollouts before they get here. Writes with locks
+    // come directly, as do writes that were already on their way when the prefix was set.
+    const prefix = prefixesOf(prefixes, target).find((one) => one !== undefined);
+    if (prefix !== undefined) {
+      return `${inWavesText(prefix)}, so they cannot be locked or written at once`;
+    }
+  }
+  return undefined;
+}
+
+function objectionToStart(
+  transaction: StateTransaction,
+  active: readonly Rollout[],
+  { changes }: RolloutRecord,
+): string | undefined {
+  for (const change of changes) {
+    const claim = claimOn(active, change);
+    if (claim !== undefined) return claimText(claim);
+    // Releasing a lock writes its key, which the rollout would refuse.
+    if (transaction.table(lockTable).get(change.key) !== undefined) {
+      return `${describeItem(change)} is locked by a session, and cannot change in waves`;
+    }
+  }
+  if (active.length < ACTIVE_MAX) return undefined;
+  return `${ACTIVE_MAX} rollouts are under way, which is the maximum: wait for one to end`;
+}
+
+function objectionToPrefix(
+  transaction: StateTransaction,
+  operation: WriteOperation,
+): string | undefined {
+  if (operation.type !== 'set' || !operation.key.startsWith(PREFIX_KEYS)) return undefined;
+  const [lock] = transaction.table(lockTable).scan(operation.key.slice(PREFIX_KEYS.length));
+  if (lock !== undefined) {
+    return `key ${quoteKey(lock.key)} is locked by a session, and keys that change in waves have no locks`;
+  }
+  const prefixes = transaction.table(prefixTable);
+  const isFull = prefixes.count() >= PREFIXES_MAX && prefixes.get(operation.key) === undefined;
+  return isFull ? `there are ${PREFIXES_MAX} rollout prefixes, which is the maximum` : undefined;
+}

@@ -1,0 +1,30 @@
+import { isSameValue, isSameVersion } from '@konsul/replicator/core';
+import type { GlobalItems } from '../federation/global-items.js';
+import { describeItem } from './item-types.js';
+import type { RolloutChange } from './model.js';
+
+/**
+ * The federation's item, compared with a change:
+ *
+ * - `base`: the item still has the version that the change replaces.
+ * - `written`: the item has the new value. The final write of a large rollout arrives in parts.
+ * - `other`: somebody else wrote the item, or this datacenter does not have the base version yet.
+ */
+export type Progress = 'base' | 'written' | 'other';
+
+/** Compares a change with the item that the federation holds, as far as this datacenter knows. */
+export function progressOf(items: GlobalItems, change: RolloutChange): Progress {
+  const { key, base, isDeletion, value } = change;
+  const head = items.head(key);
+  if (head === undefined || head.isDeleted) {
+    if (base === undefined) return 'base';
+    return isDeletion ? 'written' : 'other';
+  }
+  if (base !== undefined && isSameVersion(head.version, base)) return 'base';
+  return !isDeletion && isSameValue(items.get(key)?.value, value) ? 'written' : 'other';
+}
+
+/** The reason to take a rollout back after somebody else wrote one of its items. */
+export function rivalText(change: RolloutChange): string {
+  return `${describeItem(change)} was written by somebody else`;
+}

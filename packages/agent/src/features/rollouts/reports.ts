@@ -1,0 +1,32 @@
+import type { RolloutName } from './model.js';
+
+/** A datacenter's report about a rollout that has reached it. */
+export interface StandingReport extends RolloutName {
+  /** Why the datacenter took the rollout back; empty: it shows the new values. */
+  readonly reason: string;
+  /** For how long the datacenter's present leader has watched the new values. */
+  readonly watchedForMs: number;
+  /** A critical check that does not count yet, because it is new or silent; empty: there is none. */
+  readonly suspect: string;
+  /** For how long the oldest such check has been critical. */
+  readonly suspectForMs: number;
+}
+
+/**
+ * Whether the primary can watch a datacenter:
+ *
+ * - `ready`: it can.
+ * - `older`: some of its servers run a release without rollouts.
+ * - `behind`: it answers, but lacks recent global data.
+ * - `silent`: it does not answer.
+ */
+export type Readiness = 'ready' | 'older' | 'behind' | 'silent';
+
+/** The answer of a datacenter to the primary's question about rollouts, or the lack of one. */
+export interface DatacenterReport {
+  readonly datacenter: string;
+  readonly readiness: Readiness;
+  /** Why the datacenter is not ready; empty: it is. */
+  readonly obstacle: string;
+  readonly standings: readonly StandingReport[];
+}

@@ -1,0 +1,41 @@
+import type { Cancel, Clock } from '@konsul/runtime';
+
+/** Minimum time between two calls, so that a busy catalogue cannot keep the leader looking. */
+const GAP_MS = 10;
+
+/** Calls a function at a deadline, or soon after a change. */
+export class Alarm {
+  readonly #clock: Pick<Clock, 'nowMs' | 'schedule'>;
+  readonly #ring: () => void;
+  #atMs = Number.POSITIVE_INFINITY;
+  #rangAtMs = Number.NEGATIVE_INFINITY;
+  #cancel: Cancel | undefined;
+
+  constructor(clock: Pick<Clock, 'nowMs' | 'schedule'>, ring: () => void) {
+    this.#clock = clock;
+    this.#ring = ring;
+  }
+
+  /** Calls the function in a later turn of the event loop. */
+  soon(): void {
+    this.at(Math.max(this.#clock.nowMs(), this.#rangAtMs + GAP_MS));
+  }
+
+  /** Calls the function at this time, unless an earlier call is planned. */
+  at(atMs: number | undefined): void {
+    if (atMs === undefined || atMs >= this.#atMs) return;
+    this.#cancel?.();
+    this.#atMs = atMs;
+    this.#cancel = this.#clock.schedule(atMs, () => {
+      this.#atMs = Number.POSITIVE_INFINITY;
+      this.#rangAtMs = this.#clock.nowMs();
+      this.#ring();
+    });
+  }
+
+  /** Cancels the planned call, and ignores all later requests. */
+  stop(): void {
+    this.#cancel?.();
+    this.#atMs = Number.NEGATIVE_INFINITY;
+  }
+}

@@ -1,0 +1,98 @@
+import type { WriteOperation } from '@konsul/replicator';
+import { RequestError } from '../../../request/request-error.js';
+import type { State } from '../../../store/state.js';
+import { refusalText } from '../../federation/server/refusal-texts.js';
+import { rolloutSteer } from '../endpoints.js';
+import type { SteerAction, SteerRequest } from '../messages.js';
+import { isActive, type RolloutRecord, withoutValues } from '../model.js';
+import { findRollout, revertOperations, takenBack, updateOperation } from '../records.js';
+import { rolloutKey } from '../table.js';
+import type { RolloutParts } from './rollout-parts.js';
+
+/** Time that a secondary gets to copy a record that has just changed in the primary. */
+const RETRY_INTERVAL_MS = 100;
+const CONFLICTS_MAX = 30;
+const REASON = 'an operator aborted it';
+
+/** A rollout after an operator's command, and the write that is needed for it. */
+interface Step {
+  readonly next: RolloutRecord;
+  readonly operations: readonly WriteOperation[];
+}
+
+/** Pauses, continues or aborts a rollout, from any datacenter. */
+export async function steer(
+  parts: RolloutParts,
+  request: SteerRequest,
+  token: string,
+): Promise<RolloutRecord> {
+  const { holder, context, gateway } = parts;
+  const rollout = requireRollout(holder.state, request.id);
+  const step = stepOf(holder.state, rollout, request.action, Math.round(context.clock.wallMs()));
+  if (step.operations.length === 0 || (await write(parts, step, token))) {
+    return withoutValues(step.next);
+  }
+  if (request.conflictCount >= CONFLICTS_MAX) {
+    const text = `this datacenter's copy of rollout "${rollout.id}" is outdated; try again in the primary datacenter`;
+    throw new RequestError('INVALID', text);
+  }
+  const { clock } = context;
+  await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + RETRY_INTERVAL_MS, resolve));
+  // Send a new request, so that the rights are checked again: the rollout may be done by now, and
+  // aborting it then needs the rights to write its items.
+  const again = { ...request, conflictCount: request.conflictCount + 1 };
+  return await gateway().serve(rolloutSteer, again, { token });
+}
+
+/** @throws RequestError NOT_FOUND */
+export function requireRollout(state: State, id: string): RolloutRecord {
+  const rollout = findRollout(state, id);
+  if (rollout !== undefined) return rollout;
+  throw new RequestError('NOT_FOUND', `there is no rollout ${JSON.stringify(id)}`);
+}
+
+function stepOf(state: State, rollout: RolloutRecord, action: SteerAction, wallMs: number): Step {
+  const { id, state: present } = rollout;
+  const stepTo = (next: RolloutRecord, others: readonly WriteOperation[] = []): Step => ({
+    next,
+    operations: [...others, updateOperation(state, next)],
+  });
+  if (action !== 'abort') {
+    if (!isActive(rollout)) throw new RequestError('INVALID', `rollout "${id}" is ${present}`);
+    // Write even if the state seems right already: a secondary's copy may be outdated.
+    return stepTo({ ...rollout, state: action === 'pause' ? 'paused' : 'open' });
+  }
+  const end = { reason: REASON, endedAtMs: wallMs };
+  if (isActive(rollout)) return stepTo(takenBack(rollout, { ...end, state: 'aborted' }));
+  if (present !== 'done') return { next: rollout, operations: [] };
+  const reverting = revertOperations(state, rollout);
+  if (typeof reverting === 'string') {
+    throw new RequestError('INVALID', `rollout "${id}" cannot be taken back: ${reverting}`);
+  }
+  return stepTo(takenBack(rollout, { ...end, state: 'reverted' }), reverting);
+}
+
+/** @returns false if the record or one of the items has changed in the primary. */
+async function write(
+  { federation }: RolloutParts,
+  { next, operations }: Step,
+  token: string,
+): Promise<boolean> {
+  try {
+    return (await federation.write(operations, token)).isDone;
+  } catch (error) {
+    if (isActive(next) || !isUnreadable(error)) throw error;
+    // A primary with servers of an older release stores no new record, but deletes the old one.
+    const key = rolloutKey(next.id);
+    const deleting = operations.map((one): WriteOperation => {
+      const isRecord = one.type === 'set' && one.key === key && one.expected !== 'absent';
+      return isRecord ? { type: 'delete', key, expected: one.expected } : one;
+    });
+    return (await federation.write(deleting, token)).isDone;
+  }
+}
+
+function isUnreadable(error: unknown): boolean {
+  if (!(error instanceof RequestError)) return false;
+  return [refusalText('unfit'), 'log format'].some((text) => error.detail.includes(text));
+}

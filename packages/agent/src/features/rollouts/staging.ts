@@ -1,0 +1,134 @@
+import type { ByteString } from '../../store/byte-string.js';
+import type { StateTransaction } from '../../store/state-transaction.js';
+import type { AnyTable } from '../../store/table.js';
+import { GlobalItems, transactionReader } from '../federation/global-items.js';
+import type { AppliedChange, GlobalKind } from '../federation/global-kind.js';
+import { clearBelow, objectionTo } from '../federation/replace-items.js';
+import { type Staging, stageItem, unstageItem } from '../federation/staged-items.js';
+import { currentRole, stagedTable } from '../federation/table.js';
+import { noteBaseline } from './baseline.js';
+import { activeRollouts, claimOn } from './claims.js';
+import { describeItem } from './item-types.js';
+import { isSameRollout, type Rollout, type RolloutName } from './model.js';
+import { progressOf, rivalText } from './progress.js';
+import { PREFIX_KEYS, prefixTable, ROLLOUT_KEYS, rolloutTable, standingTable } from './table.js';
+import { hasReached } from './waves.js';
+
+/** The datacenter whose log is applied, and the kinds of global data. */
+export type Place = Pick<AppliedChange, 'datacenter' | 'kinds'>;
+
+/** Updates the staged values after a log entry has changed the federation's data. */
+export function afterChange(transaction: StateTransaction, change: AppliedChange): void {
+  const tables = [rolloutTable, standingTable, prefixTable] as readonly AnyTable[];
+  if (tables.every((table) => transaction.table(table).count() === 0)) return;
+  const { action, before, keys, cleared, kinds, datacenter } = change;
+  const { record } = currentRole(transaction);
+  const hasLeft = record === undefined || (before.record ?? record).id !== record.id;
+  if (hasLeft) {
+    for (const prefix of [ROLLOUT_KEYS, PREFIX_KEYS]) clearBelow(transaction, kinds, prefix);
+  }
+  const active = activeRollouts(transactionReader(transaction));
+  const isRestored = action.type === 'restore';
+  // A rollout in a backup may have ended long ago, so its values must not appear again.
+  for (const rollout of isRestored ? active : []) {
+    if (hasReached(rollout, datacenter)) takeBack(transaction, rollout, 'a backup was restored');
+  }
+  const isConcerned = (key: ByteString): boolean =>
+    key.startsWith(ROLLOUT_KEYS) || claimOn(active, { key }) !== undefined;
+  if (hasLeft || isRestored || cleared.length > 0 || keys.some(isConcerned)) {
+    stageRollouts(transaction, change);
+  }
+}
+
+/** Notes that this datacenter takes a rollout back. Call {@link stageRollouts} afterwards. */
+export function takeBack(
+  transaction: StateTransaction,
+  { id, startedAtMs }: RolloutName,
+  reason: string,
+): void {
+  const standings = transaction.table(standingTable);
+  const known = standings.get(id);
+  if (known?.startedAtMs === startedAtMs && known.reason !== '') return;
+  const baseline = { criticalChecks: [], healthyServices: [] };
+  standings.put({ id, startedAtMs, atIndex: transaction.index, ...baseline, reason });
+}
+
+/**
+ * Makes this datacenter's tables show the values of exactly those rollouts that have reached it and
+ * that it has not taken back. All changes of a rollout appear and disappear in one log entry.
+ */
+export function stageRollouts(transaction: StateTransaction, place: Place): void {
+  const active = activeRollouts(transactionReader(transaction));
+  const reached = active.filter((rollout) => hasReached(rollout, place.datacenter));
+  const standings = transaction.table(standingTable);
+  for (const { value: standing } of standings.entries()) {
+    // Keep a refusal while its rollout is active: a new primary may open the same wave again.
+    const relevant = standing.reason === '' ? reached : active;
+    if (!relevant.some((rollout) => isSameRollout(rollout, standing)))
+      standings.delete(standing.id);
+  }
+  const wanted = new Map<ByteString, Staging>();
+  for (const rollout of reached) {
+    for (const one of stagingsOf(transaction, place.kinds, { rollout, wanted })) {
+      wanted.set(one.key, one);
+    }
+  }
+  for (const { value: staged } of transaction.table(stagedTable).entries()) {
+    const isWanted = wanted.get(staged.key)?.owner === staged.owner;
+    // A new standing with an old staged item means that a later rollout has reused the id.
+    const isOutdated = standings.get(staged.owner)?.atIndex === transaction.index;
+    if (!isWanted || isOutdated) unstageItem(transaction, place.kinds, staged);
+  }
+  for (const staging of wanted.values()) stageItem(transaction, place.kinds, staging);
+}
+
+/** The values that a rollout shows here: all that the federation does not hold yet, or none. */
+function stagingsOf(
+  transaction: StateTransaction,
+  kinds: readonly GlobalKind[],
+  { rollout, wanted }: { rollout: Rollout; wanted: ReadonlyMap<ByteString, Staging> },
+): readonly Staging[] {
+  const standing = transaction.table(standingTable).get(rollout.id);
+  if (standing !== undefined && standing.reason !== '') return [];
+  const items = new GlobalItems(kinds, transactionReader(transaction));
+  const progress = rollout.changes.map((change) => progressOf(items, change));
+  const rival = rollout.changes[progress.indexOf('other')];
+  // A datacenter that is still copying may get the rollout before the items that it replaces.
+  if (rival !== undefined && standing === undefined) return [];
+  const reason =
+    (rival && rivalText(rival)) ??
+    overlapOf(rollout, wanted) ??
+    (standing === undefined
+      ? (unreadableOf(rollout, kinds) ?? noteBaseline(transaction, rollout))
+      : undefined);
+  if (reason !== undefined) {
+    takeBack(transaction, rollout, reason);
+    return [];
+  }
+  return rollout.changes
+    .filter((_, at) => progress[at] === 'base')
+    .map(({ key, isDeletion, value }) => ({
+      key,
+      value: isDeletion ? undefined : value,
+      owner: rollout.id,
+    }));
+}
+
+/** Two primaries on both sides of a network cut can each accept a rollout of the same item. */
+function overlapOf(
+  { changes }: Rollout,
+  wanted: ReadonlyMap<ByteString, Staging>,
+): string | undefined {
+  const change = changes.find(({ key }) => wanted.has(key));
+  return (
+    change && `rollout "${wanted.get(change.key)?.owner}" changes ${describeItem(change)}, too`
+  );
+}
+
+function unreadableOf({ changes }: Rollout, kinds: readonly GlobalKind[]): string | undefined {
+  for (const change of changes) {
+    const objection = change.isDeletion ? undefined : objectionTo(kinds, change.key, change.value);
+    if (objection !== undefined) return `${describeItem(change)} cannot be stored: ${objection}`;
+  }
+  return undefined;
+}

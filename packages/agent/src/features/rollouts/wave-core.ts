@@ -1,0 +1,244 @@
+import type { ProtocolCore } from '@konsul/runtime/core';
+import { SILENCE_MS } from './limits.js';
+import { isSameRollout, type Rollout, type Unwatched } from './model.js';
+import type { DatacenterReport, StandingReport } from './reports.js';
+import { waveOf } from './waves.js';
+
+/** Time between two questions to a datacenter, and between two attempts to write a decision. */
+const ASK_INTERVAL_MS = 250;
+
+/**
+ * Time without a good answer after which a wave opens without watching a datacenter. It is longer
+ * than an election, so that one lost request does not decide.
+ */
+const UNWATCHABLE_MS = 3000;
+
+/** An active rollout, as the primary's state shows it. */
+export interface ActiveRollout {
+  readonly rollout: Rollout;
+  /** Names an item of the rollout that somebody else has written; undefined: there is none. */
+  readonly rival: string | undefined;
+}
+
+export type WaveInput =
+  /** The primary's state. The driver sends it after every other input, and at each deadline. */
+  | {
+      readonly type: 'look';
+      readonly members: readonly string[];
+      readonly active: readonly ActiveRollout[];
+    }
+  /** The result of an `ask` effect. */
+  | { readonly type: 'report'; readonly report: DatacenterReport }
+  /** The write of a decision has succeeded or failed. */
+  | { readonly type: 'written'; readonly id: string };
+
+/** The next step of a rollout. */
+export type Decision =
+  | {
+      readonly type: 'open-wave';
+      readonly watched: readonly string[];
+      readonly unwatched: readonly Unwatched[];
+    }
+  | { readonly type: 'halt'; readonly reason: string }
+  | { readonly type: 'finish' };
+
+export type WaveEffect =
+  | { readonly type: 'ask'; readonly datacenter: string }
+  | { readonly type: 'write'; readonly rollout: Rollout; readonly decision: Decision };
+
+/** The primary's knowledge about one datacenter. */
+interface Contact {
+  /** The time of the latest question, and whether its answer is still missing. */
+  askedAtMs: number;
+  isWaiting: boolean;
+  /** The latest result, with the time of its question. */
+  last: { readonly report: DatacenterReport; readonly askedAtMs: number } | undefined;
+  /** The last time at which the datacenter was ready, or the time of the first question. */
+  readyAtMs: number;
+}
+
+/** The timers of one version of a rollout's record. */
+interface Hold {
+  readonly modifyIndex: number;
+  readonly sinceMs: number;
+  /** The time at which all watched datacenters showed the values; undefined: not yet. */
+  beganAtMs: number | undefined;
+  isWriting: boolean;
+  writeAtMs: number;
+  /** The last time at which each datacenter reported that it shows the values. */
+  readonly heardAtMs: Map<string, number>;
+}
+
+/**
+ * Decides when the next wave opens, and when a rollout is halted or finished. It runs on the leader
+ * of the primary. All timers are in memory, so another leader or primary begins each hold anew.
+ */
+export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
+  readonly #contacts: Map<string, Contact> = new Map();
+  #holds: ReadonlyMap<string, Hold> = new Map();
+  #deadlineMs: number | undefined;
+
+  step(input: WaveInput, nowMs: number): readonly WaveEffect[] {
+    if (input.type === 'look') return this.#look(input.members, input.active, nowMs);
+    if (input.type === 'report') this.#noteReport(input.report, nowMs);
+    else {
+      const hold = this.#holds.get(input.id);
+      if (hold !== undefined) hold.isWriting = false;
+    }
+    return [];
+  }
+
+  nextDeadlineMs(): number | undefined {
+    return this.#deadlineMs;
+  }
+
+  #noteReport(report: DatacenterReport, nowMs: number): void {
+    const contact = this.#contacts.get(report.datacenter);
+    if (contact === undefined) return;
+    contact.isWaiting = false;
+    contact.last = { report, askedAtMs: contact.askedAtMs };
+    if (report.readiness === 'ready') contact.readyAtMs = nowMs;
+  }
+
+  #look(
+    members: readonly string[],
+    active: readonly ActiveRollout[],
+    nowMs: number,
+  ): readonly WaveEffect[] {
+    const asked = active.length === 0 ? [] : members;
+    for (const [name, { isWaiting }] of this.#contacts) {
+      if (!isWaiting && !asked.includes(name)) this.#contacts.delete(name);
+    }
+    const effects: WaveEffect[] = [];
+    const holds = new Map<string, Hold>();
+    for (const { rollout, rival } of active) {
+      const hold = this.#holdOf(rollout, nowMs);
+      holds.set(rollout.id, hold);
+      const decision: Decision | undefined =
+        rival === undefined ? this.#decide({ rollout, hold, members }, nowMs) : halt(rival);
+      if (decision === undefined || hold.isWriting || nowMs < hold.writeAtMs) continue;
+      hold.isWriting = true;
+      hold.writeAtMs = nowMs + ASK_INTERVAL_MS;
+      effects.push({ type: 'write', rollout, decision });
+    }
+    this.#holds = holds;
+    this.#deadlineMs = asked.length === 0 ? undefined : nowMs + ASK_INTERVAL_MS;
+    for (const datacenter of asked) {
+      if (this.#isDue(datacenter, nowMs)) effects.push({ type: 'ask', datacenter });
+    }
+    return effects;
+  }
+
+  /** Whether to ask a datacenter now. If not, moves the deadline to the time of its next question. */
+  #isDue(datacenter: string, nowMs: number): boolean {
+    const known = this.#contacts.get(datacenter);
+    if (known?.isWaiting === true) return false;
+    const dueAtMs = known === undefined ? nowMs : known.askedAtMs + ASK_INTERVAL_MS;
+    if (dueAtMs > nowMs) {
+      this.#deadlineMs = Math.min(this.#deadlineMs ?? dueAtMs, dueAtMs);
+      return false;
+    }
+    const contact = { last: undefined, readyAtMs: nowMs, ...known };
+    this.#contacts.set(datacenter, { ...contact, askedAtMs: nowMs, isWaiting: true });
+    return true;
+  }
+
+  #holdOf({ id, modifyIndex }: Rollout, nowMs: number): Hold {
+    const known = this.#holds.get(id);
+    if (known?.modifyIndex === modifyIndex) return known;
+    const timers = { sinceMs: nowMs, beganAtMs: undefined, writeAtMs: nowMs };
+    return { modifyIndex, ...timers, isWriting: false, heardAtMs: new Map() };
+  }
+
+  #decide(view: RolloutView, nowMs: number): Decision | undefined {
+    const { rollout, members } = view;
+    // Unwatched datacenters count here, too: they may have returned and seen the damage.
+    for (const name of members) {
+      const reason = this.#standingOf(name, rollout)?.reason ?? '';
+      if (reason !== '') return halt(`${name}: ${reason}`);
+    }
+    const listed = rollout.waves.flatMap((wave) => wave.watched);
+    const watched = listed.filter((name) => members.includes(name));
+    if (watched.length === 0 && rollout.openWaveCount > 0) {
+      return halt(`all watched datacenters were removed from the federation: ${listed.join(', ')}`);
+    }
+    const silence = this.#silenceOf(view, watched, nowMs);
+    if (silence !== undefined) return halt(silence);
+    if (rollout.state !== 'open' || !this.#isHoldOver(view, watched, nowMs)) return undefined;
+    if (rollout.openWaveCount >= rollout.waves.length) return { type: 'finish' };
+    return this.#nextWave(view, nowMs);
+  }
+
+  #standingOf(datacenter: string, rollout: Rollout): StandingReport | undefined {
+    const standings = this.#contacts.get(datacenter)?.last?.report.standings;
+    return standings?.find((standing) => isSameRollout(standing, rollout));
+  }
+
+  /** Names a watched datacenter that has not confirmed the values for too long. */
+  #silenceOf(
+    { rollout, hold }: RolloutView,
+    watched: readonly string[],
+    nowMs: number,
+  ): string | undefined {
+    for (const name of watched) {
+      const last = this.#contacts.get(name)?.last;
+      if (last !== undefined && this.#standingOf(name, rollout) !== undefined) {
+        hold.heardAtMs.set(name, last.askedAtMs);
+      }
+      if (nowMs - (hold.heardAtMs.get(name) ?? hold.sinceMs) < SILENCE_MS) continue;
+      const obstacle = last?.report.obstacle || 'the rollout has not arrived there';
+      return `${name}: no report for ${SILENCE_MS / 1000} s: ${obstacle}`;
+    }
+    return undefined;
+  }
+
+  /** Whether every watched datacenter has reported that it was healthy for the whole hold time. */
+  #isHoldOver({ rollout, hold }: RolloutView, watched: readonly string[], nowMs: number): boolean {
+    // A wave without watched datacenters adds nothing to observe.
+    const newest = rollout.waves[rollout.openWaveCount - 1]?.watched ?? [];
+    const holdMs = newest.length === 0 ? 0 : rollout.holdMs;
+    const standings = watched.map((name) => this.#standingOf(name, rollout));
+    if (standings.includes(undefined)) return false;
+    hold.beganAtMs ??= nowMs;
+    const endMs = hold.beganAtMs + holdMs;
+    return watched.every((name, at) => {
+      const { watchedForMs = 0, suspectForMs = 0, suspect = '' } = standings[at] ?? {};
+      // A report is at least as new as its question. It proves health up to the moment when its
+      // oldest suspect became critical, and from the moment when the present leader began to watch.
+      const healthyUntilMs = (this.#contacts.get(name)?.last?.askedAtMs ?? 0) - suspectForMs;
+      const isProven = suspect === '' ? healthyUntilMs >= endMs : healthyUntilMs > endMs;
+      return isProven && watchedForMs - suspectForMs >= holdMs;
+    });
+  }
+
+  /** Undefined: it is not clear yet which datacenters of the next wave can be watched. */
+  #nextWave({ rollout, members }: RolloutView, nowMs: number): Decision | undefined {
+    const next = rollout.openWaveCount + 1;
+    const watched: string[] = [];
+    const unwatched: Unwatched[] = [];
+    for (const datacenter of members.filter((name) => waveOf(rollout.waves, name) === next)) {
+      const contact = this.#contacts.get(datacenter);
+      if (contact?.last === undefined) return undefined;
+      const { readiness, obstacle } = contact.last.report;
+      if (readiness === 'ready') watched.push(datacenter);
+      else if (readiness === 'older' || nowMs - contact.readyAtMs >= UNWATCHABLE_MS) {
+        unwatched.push({ datacenter, reason: obstacle });
+      } else return undefined;
+    }
+    if (next > 1 || watched.length > 0) return { type: 'open-wave', watched, unwatched };
+    const reasons = unwatched.map(({ datacenter, reason }) => `${datacenter}: ${reason}`);
+    return halt(
+      `no datacenter of the first wave can be watched: ${reasons.join('; ') || 'it names no member'}`,
+    );
+  }
+}
+
+interface RolloutView {
+  readonly rollout: Rollout;
+  readonly hold: Hold;
+  readonly members: readonly string[];
+}
+
+function halt(reason: string): Decision {
+  return { type: 'halt', reason };
+}

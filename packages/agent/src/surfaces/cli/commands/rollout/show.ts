@@ -1,0 +1,53 @@
+import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
+import { refuseMore, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import { formatFlag, rolloutPath, wantsJson } from './arguments.js';
+import { follow } from './follow.js';
+import { changesText, datacentersText, headText, rolloutRow } from './render.js';
+
+const COLUMNS = ['ID', 'State', 'Wave', 'Changes', 'Notes'];
+
+/** `rollout list`. */
+export const rolloutList: CliCommand = {
+  usage: '[options]',
+  help: 'Lists rollouts, the newest first: how far they are, or why they were taken back.',
+  flags: [...serverFlags, ...formatFlag],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const isJson = wantsJson(flags);
+    const rollouts = await view('Error listing rollouts', client, { path: 'rollouts' });
+    const rows = rollouts.items().map(rolloutRow);
+    if (isJson) say(JSON.stringify(rollouts.raw(), undefined, 2));
+    else say(rows.length === 0 ? 'There are no rollouts.' : formatTable([COLUMNS, ...rows]));
+    return 0;
+  },
+};
+
+/** `rollout show`. */
+export const rolloutShow: CliCommand = {
+  usage: '[options] ID',
+  help: 'Shows a rollout with its old and new values, and asks each datacenter about it.',
+  flags: [
+    ...serverFlags,
+    ...formatFlag,
+    ...booleanFlags({
+      wait: 'Wait for the end of the rollout first; exit with 1 unless it is done.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, positionals, say, complain } = context;
+    const path = rolloutPath(positionals);
+    const isJson = wantsJson(flags);
+    const tell = isJson ? complain : say;
+    const code = flags.isOn('wait') ? await follow(context, positionals[0] ?? '', tell) : 0;
+    const words = 'Error reading the rollout';
+    const rollout = await view(words, client, { path });
+    const datacenters = await view(words, client, { path: `${path}/datacenters` });
+    if (isJson) {
+      say(JSON.stringify({ ...rollout.fields(), Datacenters: datacenters.raw() }, undefined, 2));
+    } else
+      say([headText(rollout), changesText(rollout), datacentersText(datacenters)].join('\n\n'));
+    return code;
+  },
+};
