@@ -29,6 +29,15 @@ if [ "${#missing[@]}" -gt 0 ]; then
   fi
 fi
 
+# Unpack Prometheus instead of installing it, because its package would start a service.
+if [ "${1:-}" != --tools ] && ! command -v promtool >/dev/null && command -v apt-get >/dev/null; then
+  unpacked=$PWD/node_modules/.cache/prometheus
+  mkdir -p "$unpacked"
+  download() { (cd "$unpacked" && apt-get -qq download prometheus && dpkg -x prometheus_*.deb .) 2>/dev/null; }
+  [ -x "$unpacked/usr/bin/promtool" ] || download || { apt-get -qq update && download; } || true
+  PATH=$PATH:$unpacked/usr/bin
+fi
+
 if [ "${1:-}" = --tools ]; then
   node interop/consul-template.mjs
   exec node interop/patroni.mjs
@@ -40,4 +49,5 @@ node interop/dig.mjs
 node interop/consul-clients.mjs
 node interop/web-interface.mjs
 bash interop/deploy.sh
+node interop/monitoring.mjs
 npx --no-install vitest run --project tools tools/command-blocks

@@ -1,0 +1,103 @@
+# Alerts for Konsul. `promtool test rules alerts.test.yml` tests them.
+groups:
+  - name: konsul-datacenter
+    rules:
+      - alert: KonsulAgentDown
+        expr: up{job="konsul"} == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The agent at {{ $labels.instance }} does not answer Prometheus."
+          description: "Run `konsul explain` on that machine. With access control, check the token of Prometheus."
+
+      - alert: KonsulNoLeader
+        expr: max by (dc) (konsul_server_has_leader) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.dc }} has no leader, so nothing can be written there."
+          description: "Run `konsul cluster status`, and start the servers that are down."
+
+      - alert: KonsulServerUnhealthy
+        expr: min by (dc) (konsul_autopilot_healthy) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "A server of {{ $labels.dc }} is down or trails the leader."
+          description: "Run `konsul operator autopilot state`."
+
+      - alert: KonsulNoFailureTolerance
+        expr: >-
+          min by (dc) (konsul_autopilot_failure_tolerance) == 0 and max by (dc) (konsul_raft_peers) >= 3
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.dc }} stops taking writes if one more server fails."
+          description: "Run `konsul operator autopilot state`, and repair or replace the unhealthy servers."
+
+      - alert: KonsulLeaderChangesOften
+        expr: sum by (dc) (increase(konsul_raft_state_leader_total[15m])) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "The leader of {{ $labels.dc }} has changed more than three times in 15 minutes."
+          description: "Look for slow disks, busy processors and lost packets on the servers."
+
+      - alert: KonsulSlowCommits
+        expr: >-
+          histogram_quantile(0.99, sum by (dc, le) (rate(konsul_raft_commit_time_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than one in a hundred writes in {{ $labels.dc }} takes over half a second."
+          description: 'Compare the disk times of the servers on the dashboard "Konsul: datacenter".'
+
+      - alert: KonsulBackupFailed
+        expr: sum by (dc, node) (increase(konsul_backup_failures_total[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A backup of {{ $labels.node }} in {{ $labels.dc }} has failed."
+          description: "Read the output of the check of the service konsul-backup."
+
+      - alert: KonsulCertificateExpires
+        expr: >-
+          min by (dc, node, file) (konsul_agent_tls_cert_expiry_seconds) < 7 * 86400
+          or min by (dc) (konsul_mesh_active_signing_ca_expiry_seconds) < 7 * 86400
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A certificate in {{ $labels.dc }} expires within a week."
+          description: "Renew the file that the label `file` names. Without this label it is the authority of the services; read the checks of the leader."
+
+  - name: konsul-federation
+    rules:
+      - alert: KonsulReplicationLag
+        expr: max by (source_dc, target_dc) (konsul_federation_replication_lag_seconds) > 60
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Global data in {{ $labels.target_dc }} is more than 60 seconds behind {{ $labels.source_dc }}."
+          description: "Run `konsul datacenter list`, and `konsul explain` with the name of the datacenter."
+
+      - alert: KonsulDatacenterDisconnected
+        expr: max by (dc, datacenter) (konsul_reach_hops) == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "No server of {{ $labels.dc }} has reached {{ $labels.datacenter }} for five minutes."
+          description: "Run `konsul explain` with the name of the datacenter."
+
+      - alert: KonsulWanGossipFailures
+        expr: max by (dc) (konsul_federation_wan_gossip_health) < 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Gossip in {{ $labels.dc }} reports failed servers in the pools between datacenters."
+          description: "Run `konsul members -wan` or `konsul operator area members`. Remove servers that are gone for good with `konsul force-leave`."
+
+      - alert: KonsulGatewayDown
+        expr: up{job="konsul-gateway"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} is down."
+          description: "Start `konsul gateway` there. Calls from other datacenters fail unless another gateway runs."
