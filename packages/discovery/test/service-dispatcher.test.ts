@@ -98,6 +98,8 @@ test('discover takes the host names of fetch, and a token with a line break', as
   expect(service.choose()).toMatchObject({ port: 1001 });
   service.stop();
   expect(agent.asked.at(-1)).toBe('/v1/health/service/web dc2');
+  (await discover('cache.service.global', options)).stop();
+  expect(agent.asked).toContain('/v1/health/service/cache *');
 });
 
 test('a program that is no agent is named as such', async () => {

@@ -40,7 +40,8 @@ export class Balancer<Instance> {
     const loads = new Map<string, Load>();
     for (const instance of instances) {
       const place = placeOf(instance);
-      places.set(place, [...(places.get(place) ?? []), instance]);
+      if (!places.has(place)) places.set(place, []);
+      places.get(place)?.push(instance);
       const key = keyOf(instance);
       loads.set(key, this.#loads.get(key) ?? { openCallCount: 0, avoidUntilMs: 0 });
     }
@@ -76,11 +77,20 @@ export class Balancer<Instance> {
 
   /** Reports the end of a call. A call fails if the instance did not take it, or did not answer. */
   onEnded(instance: Instance, hasFailed: boolean, nowMs: number): void {
+    this.onReleased(instance);
+    this.onOutcome(instance, hasFailed, nowMs);
+  }
+
+  /** The first half of `onEnded`: the call does not occupy the instance any more. */
+  onReleased(instance: Instance): void {
     const load = this.#loadOf(instance);
-    if (load !== undefined) {
-      load.openCallCount = Math.max(0, load.openCallCount - 1);
-      load.avoidUntilMs = hasFailed ? nowMs + AVOID_MS : 0;
-    }
+    if (load !== undefined) load.openCallCount = Math.max(0, load.openCallCount - 1);
+  }
+
+  /** The second half of `onEnded`, for a connection that is known to work long before it ends. */
+  onOutcome(instance: Instance, hasFailed: boolean, nowMs: number): void {
+    const load = this.#loadOf(instance);
+    if (load !== undefined) load.avoidUntilMs = hasFailed ? nowMs + AVOID_MS : 0;
     const breaker = this.#breakerOf(this.#keys.placeOf(instance));
     if (hasFailed) breaker.onFailure(nowMs);
     else breaker.onSuccess(nowMs);

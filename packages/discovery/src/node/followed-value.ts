@@ -1,4 +1,4 @@
-import type { Cancel, Clock, Logger } from '@konsul/runtime';
+import { type Cancel, type Clock, type Logger, systemClock } from '@konsul/runtime';
 import { type Rng, randomBetween } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
@@ -20,7 +20,9 @@ export interface FollowedPath {
    * True if the index is no counter, but names a content: a smaller one then says nothing about replaced servers.
    */
   readonly isIndexUnordered?: boolean;
-  /** Gets the text of each new answer; undefined if the path is not found (404). */
+  /** The longest pause between two reads that fail. Default 30 s. */
+  readonly retryMsMax?: number;
+  /** Gets the text of each new answer, and of the first one after a failure; undefined if the path is not found (404). */
   readonly onValue: (text: string | undefined) => void;
 }
 
@@ -36,7 +38,8 @@ const SILENCE_MS_MAX = 70_000;
 export class FollowedValue {
   readonly #world: FollowWorld;
   readonly #followed: FollowedPath;
-  readonly #ending = new AbortController();
+  #isStopped = false;
+  #reading: AbortController | undefined;
   #index = 0;
   #hash = '';
   #cancelPause: Cancel = () => undefined;
@@ -53,8 +56,7 @@ export class FollowedValue {
    */
   async start(): Promise<void> {
     try {
-      const late = AbortSignal.timeout(FIRST_ANSWER_MS_MAX);
-      await this.#read(AbortSignal.any([late, this.#ending.signal]));
+      await this.#readWithin(FIRST_ANSWER_MS_MAX);
     } catch (cause) {
       if (cause instanceof DiscoveryError) throw cause;
       const reason = cause instanceof Error ? cause.message : String(cause);
@@ -75,26 +77,47 @@ export class FollowedValue {
 
   /** Ends the reads. */
   stop(): void {
-    this.#ending.abort();
+    this.#isStopped = true;
+    this.#reading?.abort();
     this.#cancelPause();
   }
 
   async #follow(): Promise<void> {
     const { rng, logger } = this.#world;
+    const { path, retryMsMax = RETRY_MS_MAX } = this.#followed;
     let delayMs = RETRY_MS_MIN;
-    while (!this.#ending.signal.aborted) {
+    while (!this.#isStopped) {
       try {
-        const silent = AbortSignal.timeout(SILENCE_MS_MAX);
-        await this.#read(AbortSignal.any([silent, this.#ending.signal]));
+        await this.#readWithin(SILENCE_MS_MAX);
         delayMs = RETRY_MS_MIN;
         // Without an index or a hash the agent answers at once: do not ask without a pause.
         if (!this.#canWait) await this.#pause(delayMs);
       } catch (error) {
-        if (this.#ending.signal.aborted) return;
-        logger.warn('an answer of the agent may be outdated', { path: this.#followed.path, error });
+        if (this.#isStopped) return;
+        const level = delayMs === RETRY_MS_MIN ? 'warn' : 'debug';
+        logger[level]('an answer of the agent may be outdated', { path, error });
+        // An agent that has started anew may give another answer under the same index.
+        this.#index = 0;
+        this.#hash = '';
         await this.#pause(randomBetween(rng, delayMs / 2, delayMs));
-        delayMs = Math.min(2 * delayMs, RETRY_MS_MAX);
+        delayMs = Math.min(2 * delayMs, retryMsMax);
       }
+    }
+  }
+
+  /** Has its own timer: in Node 20, `AbortSignal.any` loses a timeout to the garbage collector. */
+  async #readWithin(limitMs: number): Promise<void> {
+    if (this.#isStopped) throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
+    const reading = new AbortController();
+    this.#reading = reading;
+    const onLate = (): void => reading.abort(new Error(`no answer within ${limitMs / 1000} s`));
+    const cancelLate = systemClock.schedule(systemClock.nowMs() + limitMs, onLate);
+    try {
+      await this.#read(reading.signal);
+    } catch (error) {
+      throw reading.signal.aborted ? reading.signal.reason : error;
+    } finally {
+      cancelLate();
     }
   }
 
