@@ -11,6 +11,8 @@ const SUFFIX = '-sidecar-proxy';
 const PORT_MIN = 21_000;
 const PORT_MAX = 21_255;
 const LISTENING_INTERVAL_MS = 10_000;
+/** The name of the default check that tests the port of a sidecar proxy. */
+export const SIDECAR_LISTENING = 'Connect Sidecar Listening';
 
 type Services = ReadonlyMap<string, ServiceDefinition>;
 
@@ -102,7 +104,7 @@ function defaultChecks({ address, port, proxy }: ServiceDefinition): readonly Ch
   const parentId = proxy?.destinationServiceId ?? '';
   return [
     {
-      name: 'Connect Sidecar Listening',
+      name: SIDECAR_LISTENING,
       tcp: `${host.includes(':') ? `[${host}]` : host}:${port}`,
       intervalMs: LISTENING_INTERVAL_MS,
     },

@@ -3,6 +3,7 @@ import type { CheckRegistration } from '../../config/definitions.js';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import { tableKey } from '../../store/byte-string.js';
+import { SIDECAR_LISTENING } from '../sidecar.js';
 import { type AliasSource, LocalAliasCheck, RemoteAliasCheck } from './alias-check.js';
 import { headOf } from './check-output.js';
 import { createProbe } from './create-probe.js';
@@ -60,6 +61,7 @@ function createPeriodicCheck(
   return new PeriodicCheck({
     probe,
     intervalMs: registration.intervalMs ?? 0,
+    isEager: registration.name === SIDECAR_LISTENING,
     timeoutMs:
       positive(registration.timeoutMs) ??
       (isScript ? DEFAULT_SCRIPT_TIMEOUT_MS : DEFAULT_TIMEOUT_MS),

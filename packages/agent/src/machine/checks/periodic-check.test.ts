@@ -62,6 +62,18 @@ function createScripted(
 }
 
 describe('the runs of a check', () => {
+  test('of an eager check come every second until it has passed, and then at its interval', async () => {
+    const statuses: CheckStatus[] = ['critical', 'critical', 'passing'];
+    const probe = async () => ({ status: statuses.shift() ?? 'critical', output: '' });
+    const check = createCheck({ isEager: true, probe });
+    check.start();
+    await pass(3000);
+    expect(reports.at(-1)?.status).toBe('passing');
+    await pass(15_000);
+    expect(reports).toHaveLength(4);
+    check.stop();
+  });
+
   test('begin at a random point of the interval and then follow the interval', async () => {
     const firsts = new Set<number>();
     for (let seed = 0; seed < 20; seed += 1) {

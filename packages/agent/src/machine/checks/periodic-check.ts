@@ -11,6 +11,8 @@ export interface PeriodicCheckOptions {
   readonly probe: Probe;
   /** Time between the end of one probe and the start of the next; at least 1 s. */
   readonly intervalMs: number;
+  /** Repeats the probe every second until it has passed once, so that a program is found soon after its start. */
+  readonly isEager?: boolean;
   readonly timeoutMs: number;
   readonly thresholds: StatusThresholds;
   readonly clock: Clock;
@@ -21,14 +23,13 @@ export interface PeriodicCheckOptions {
 /** Runs a probe again and again. The first run is at a random moment within the interval. */
 export class PeriodicCheck implements CheckRunner {
   readonly #options: PeriodicCheckOptions;
-  readonly #intervalMs: number;
+  #hasPassed = false;
   readonly #threshold: StatusThreshold;
   readonly #stopping = new AbortController();
   #cancel: Cancel | undefined;
 
   constructor(options: PeriodicCheckOptions) {
     this.#options = options;
-    this.#intervalMs = Math.max(options.intervalMs, INTERVAL_MS_MIN);
     this.#threshold = new StatusThreshold(options.thresholds);
   }
 
@@ -41,6 +42,11 @@ export class PeriodicCheck implements CheckRunner {
     this.#stopping.abort();
   }
 
+  get #intervalMs(): number {
+    const { intervalMs, isEager = false } = this.#options;
+    return Math.max(isEager && !this.#hasPassed ? 0 : intervalMs, INTERVAL_MS_MIN);
+  }
+
   #schedule(delayMs: number): void {
     const { clock } = this.#options;
     this.#cancel = clock.schedule(clock.nowMs() + delayMs, () => void this.#look());
@@ -50,6 +56,7 @@ export class PeriodicCheck implements CheckRunner {
     const result = await this.#probeOnce();
     if (this.#stopping.signal.aborted) return;
     const status = this.#threshold.take(result.status);
+    this.#hasPassed ||= status === 'passing';
     try {
       if (status !== undefined) this.#options.report({ status, output: result.output });
     } finally {
