@@ -57,15 +57,23 @@ export async function createAuthority(name: string): Promise<Authority> {
   return { pem, issue: (options) => issue({ ...options, certificate, keys, pem }) };
 }
 
+/** A certificate that is signed with its own key. */
+export async function selfSigned(options: IssueOptions): Promise<IssuedCertificate> {
+  const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+  const certificate = { subject: `CN=${options.dnsName}` };
+  return await issue({ ...options, certificate, keys, pem: '' }, keys);
+}
+
 async function issue(
   options: IssueOptions & {
-    readonly certificate: x509.X509Certificate;
+    readonly certificate: { readonly subject: string };
     readonly keys: webcrypto.CryptoKeyPair;
     readonly pem: string;
   },
+  ownKeys?: webcrypto.CryptoKeyPair,
 ): Promise<IssuedCertificate> {
   const { certificate, dnsName, uri, isExpired = false } = options;
-  const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+  const keys = ownKeys ?? (await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']));
   const leaf = await x509.X509CertificateGenerator.create({
     serialNumber: nextSerial(),
     subject: `CN=${dnsName}`,

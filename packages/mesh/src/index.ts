@@ -2,12 +2,14 @@
 export * from './core/index.js';
 export type { MeshErrorCode } from './errors.js';
 export { isMeshError, MeshError } from './errors.js';
+export { ownDatacenterOf } from './node/agent-call.js';
 export type { ConnectOptions, ServeOptions } from './node/call-options.js';
-export type { ServedService } from './node/connect-service.js';
-export { connectService, ownDatacenterOf, serveAs } from './node/connect-service.js';
+export { connectService } from './node/connect-service.js';
 export type { GatewayOptions } from './node/gateway.js';
 export { Gateway } from './node/gateway.js';
 export type { MeshOptions, MeshWorld } from './node/mesh-world.js';
 export { meshWorld } from './node/mesh-world.js';
+export type { ServedService } from './node/serve-as.js';
+export { serveAs } from './node/serve-as.js';
 export type { Caller } from './node/service-listener.js';
 export { SidecarProxy } from './node/sidecar-proxy.js';

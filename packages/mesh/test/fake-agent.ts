@@ -1,4 +1,5 @@
 import type { AgentAnswer, AgentApi, AgentCall } from '@konsul/discovery';
+import type { Verdict } from '../src/index.js';
 
 /** Query parameters that the fake ignores when it looks up the answer for a path. */
 const WAYS_TO_READ = ['index', 'wait', 'hash', 'passing'];
@@ -7,7 +8,9 @@ const WAYS_TO_READ = ['index', 'wait', 'hash', 'passing'];
 export class FakeAgent implements AgentApi {
   readonly address = 'memory';
   /** Whether callers with this identity may connect. */
-  mayConnect: (uri: string) => boolean = () => true;
+  mayConnect: (uri: string) => Verdict = () => true;
+  /** The paths of all requests. */
+  readonly asked: string[] = [];
   /** True while the agent does not answer. */
   isAway = false;
   readonly #values = new Map<string, { readonly index: number; readonly value: unknown }>();
@@ -22,7 +25,7 @@ export class FakeAgent implements AgentApi {
   }
 
   /** Sets who may connect, as new intentions do. */
-  setIntentions(mayConnect: (uri: string) => boolean): void {
+  setIntentions(mayConnect: (uri: string) => Verdict): void {
     this.mayConnect = mayConnect;
     for (const path of this.#values.keys()) {
       if (path.startsWith('connect/intentions/match')) this.set(path, {});
@@ -34,11 +37,16 @@ export class FakeAgent implements AgentApi {
     const index = Number(url.searchParams.get('index') ?? 0);
     for (const name of WAYS_TO_READ) url.searchParams.delete(name);
     const key = `${url.pathname}${url.search}`.replace('/v1/', '');
+    this.asked.push(key);
     if (this.isAway) throw new Error('the agent is away');
     if (key === 'agent/connect/authorize') {
       const { ClientCertURI } = JSON.parse(body ?? '') as { readonly ClientCertURI: string };
-      const Authorized = this.mayConnect(ClientCertURI);
-      return { status: 200, index: 0, hash: '', text: JSON.stringify({ Authorized }) };
+      const verdict = this.mayConnect(ClientCertURI);
+      const rules = typeof verdict === 'object' && {
+        ...{ Permissions: verdict.permissions, DefaultAllow: verdict.isAllowedByDefault },
+      };
+      const text = JSON.stringify({ Authorized: verdict === true, ...rules });
+      return { status: 200, index: 0, hash: '', text };
     }
     if (!this.#values.has(key)) this.#values.set(key, { index: 1, value: undefined });
     while (index > 0 && this.#values.get(key)?.index === index) await this.#change(signal);
@@ -51,13 +59,12 @@ export class FakeAgent implements AgentApi {
     return new Promise((resolve, reject) => {
       const wake = (): void => {
         this.#waiting.delete(wake);
-        resolve();
+        signal.removeEventListener('abort', wake);
+        if (signal.aborted) reject(signal.reason);
+        else resolve();
       };
       this.#waiting.add(wake);
-      signal.addEventListener('abort', () => {
-        this.#waiting.delete(wake);
-        reject(signal.reason);
-      });
+      signal.addEventListener('abort', wake);
     });
   }
 }

@@ -1,5 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { connect as connectTls } from 'node:tls';
 import { type Clock, createSystemRng, silentLogger, systemClock } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { afterAll } from 'vitest';
@@ -9,10 +11,13 @@ import {
   type IssuedCertificate,
 } from '../../../test-support/certificate-authority.js';
 import {
+  Gateway,
   identityUri,
   type MeshWorld,
   type Place,
+  type ProxyPlan,
   SidecarProxy,
+  serverNameOf,
   type Upstream,
 } from '../src/index.js';
 import { FakeAgent } from './fake-agent.js';
@@ -75,7 +80,7 @@ export class FakeMesh {
   /** Starts the proxy of a service. */
   async proxy(
     service: string,
-    plan: { readonly inbound?: { listen: Place; local: Place }; readonly upstreams?: Upstream[] },
+    plan: Partial<ProxyPlan>,
     clock: Clock = systemClock,
   ): Promise<SidecarProxy> {
     await this.certify(service);
@@ -124,19 +129,75 @@ export async function startBehindProxy(
   mesh: FakeMesh,
   service: string,
   answersAs: string = service,
+  clock: Clock = systemClock,
 ): Promise<{ port: number; callers: Socket[]; proxy: SidecarProxy }> {
-  const [{ port, callers }, proxyPort] = await Promise.all([startService(answersAs), freePort()]);
-  const places = { listen: { host: HOST, port: proxyPort }, local: { host: HOST, port } };
-  return { port: proxyPort, callers, proxy: await mesh.proxy(service, { inbound: places }) };
+  const { port, callers } = await startService(answersAs);
+  const inbound = { listen: { host: HOST, port: 0 }, local: { host: HOST, port } };
+  const proxy = await mesh.proxy(service, { inbound }, clock);
+  return { port: proxy.inboundPort ?? 0, callers, proxy };
 }
 
 /** The port at which a proxy offers a service. */
 export async function upstreamTo(
   service: string,
   datacenters: readonly string[] = [],
-): Promise<Upstream> {
+): Promise<Upstream & { readonly listen: Place }> {
   const listen = { host: HOST, port: await freePort() };
   return { service, subset: '', datacenters, gatewayMode: '', listen };
+}
+
+/** Starts a proxy of `web` whose one upstream is `db`. @returns the port at which `web` calls. */
+export async function startCaller(
+  mesh: FakeMesh,
+  wanted: Partial<Upstream> = {},
+  clock: Clock = systemClock,
+): Promise<number> {
+  const upstream = await upstreamTo('db');
+  await mesh.proxy('web', { upstreams: [{ ...upstream, ...wanted }] }, clock);
+  return upstream.listen.port;
+}
+
+/** Starts the gateway of a datacenter. `open` makes a connection to it. */
+export async function startGateway(
+  mesh: FakeMesh,
+  clock: Clock = systemClock,
+): Promise<{ gateway: Gateway; port: number; open: () => Socket }> {
+  const { datacenter } = mesh;
+  const listen = { host: HOST, port: 0 };
+  const gateway = new Gateway({ world: mesh.world(clock), listen, datacenter });
+  const port = await gateway.start();
+  afterAll(() => gateway.stop());
+  return { gateway, port, open: () => openTo(port) };
+}
+
+/** A connection that stays open for writing when the other end ends. */
+export function openTo(port: number): Socket {
+  const socket = connect({ host: HOST, port, allowHalfOpen: true, noDelay: true });
+  socket.on('error', () => undefined);
+  afterAll(() => socket.destroy());
+  return socket;
+}
+
+/** Everything that the other end sends until it ends its direction, or breaks. */
+export function allOf(socket: Socket): Promise<Buffer> {
+  const parts: Buffer[] = [];
+  socket.on('data', (part: Buffer) => parts.push(part));
+  return new Promise((resolve) => {
+    for (const event of ['end', 'close']) socket.once(event, () => resolve(Buffer.concat(parts)));
+  });
+}
+
+/** The server name of a service. */
+export function nameOf(service: string, subset = '', datacenter = 'dc1'): string {
+  return serverNameOf({ service, subset, datacenter }, TRUST_DOMAIN);
+}
+
+/** The first bytes of Node's own TLS to a server of this name. */
+export function helloFor(servername: string): Promise<Buffer> {
+  return new Promise((resolve) => {
+    const socket = new Duplex({ read: () => undefined, write: (bytes: Buffer) => resolve(bytes) });
+    connectTls({ socket, servername }).on('error', () => undefined);
+  });
 }
 
 /** An application's connection. */
@@ -144,9 +205,7 @@ export class Call {
   readonly socket: Socket;
 
   constructor(port: number) {
-    this.socket = connect({ port, host: HOST, allowHalfOpen: true }).setEncoding('utf8');
-    this.socket.on('error', () => undefined);
-    afterAll(() => this.socket.destroy());
+    this.socket = openTo(port).setEncoding('utf8');
   }
 
   /** Sends a text. @returns the next piece of the answer, or `ended`. */

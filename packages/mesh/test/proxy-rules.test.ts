@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { ManualClock } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
-import { createAuthority } from '../../../test-support/certificate-authority.js';
+import { createAuthority, selfSigned } from '../../../test-support/certificate-authority.js';
 import {
   Call,
   callOnce,
@@ -13,7 +13,7 @@ import {
   uriOf,
 } from './fake-mesh.js';
 
-test('a caller without a certificate of our authority reaches no service', async () => {
+test('rule 1: a caller without a certificate of our authority reaches no service', async () => {
   const mesh = await FakeMesh.create();
   const db = await startBehindProxy(mesh, 'db');
   const own = { dnsName: 'web.test', uri: uriOf('web') };
@@ -21,6 +21,7 @@ test('a caller without a certificate of our authority reaches no service', async
   const callers = {
     none: {},
     foreign: await foreign.issue(own),
+    selfSigned: await selfSigned(own),
     expired: await mesh.authority.issue({ ...own, isExpired: true }),
     good: await mesh.authority.issue(own),
   };
@@ -34,14 +35,16 @@ test('a caller without a certificate of our authority reaches no service', async
     socket.destroy();
     return socket.bytesRead;
   };
-  for (const name of ['none', 'foreign', 'expired'] as const) await bytesFor(callers[name]);
+  for (const name of ['none', 'foreign', 'selfSigned', 'expired'] as const) {
+    await bytesFor(callers[name]);
+  }
   expect(db.callers).toHaveLength(0);
-  expect(mesh.metrics.value('connect.connections{refused}')).toBe(3);
+  await mesh.metrics.reaches('connect.connections{refused}', 4);
   expect(await bytesFor(callers.good)).toBeGreaterThan(0);
   expect(db.callers).toHaveLength(1);
 });
 
-test('a connection that is no longer allowed ends, and others stay', async () => {
+test('rule 3: a connection that is no longer allowed ends, and others stay', async () => {
   const mesh = await FakeMesh.create();
   const db = await startBehindProxy(mesh, 'db');
   mesh.list('health/connect/db', [db.port]);
@@ -57,7 +60,7 @@ test('a connection that is no longer allowed ends, and others stay', async () =>
   expect(await callOnce(web.listen.port)).toBe('ended');
 });
 
-test('without an answer of the agent, open connections stay until it answers, and callers not yet judged are refused', async () => {
+test('rule 4: without an answer of the agent, open connections stay until it answers, and callers not yet judged are refused', async () => {
   const mesh = await FakeMesh.create();
   const db = await startBehindProxy(mesh, 'db');
   mesh.list('health/connect/db', [db.port]);
@@ -76,7 +79,7 @@ test('without an answer of the agent, open connections stay until it answers, an
   await once(call.socket, 'end');
 });
 
-test('a proxy sends nothing to an instance that has not proven to be the service', async () => {
+test('rule 5: a proxy sends nothing to an instance that has not proven to be the service', async () => {
   const mesh = await FakeMesh.create();
   const other = await startBehindProxy(mesh, 'other');
   mesh.list('health/connect/db', [other.port]);
@@ -86,7 +89,7 @@ test('a proxy sends nothing to an instance that has not proven to be the service
   expect(other.callers.flatMap(({ bytesRead }) => bytesRead)).toEqual(other.callers.map(() => 0));
 });
 
-test('connections go to another instance, then to the next datacenter, and back', async () => {
+test('rule 6: connections go to another instance, then to the next datacenter, and back', async () => {
   const near = await FakeMesh.create('dc1');
   const far = await FakeMesh.create('dc2', near.authority);
   const first = await startBehindProxy(near, 'db', 'first');
@@ -120,7 +123,7 @@ test('connections go to another instance, then to the next datacenter, and back'
   await expect.poll(askLater).toBe('third:?');
 });
 
-test('renewed certificates and roots count for new connections, and none that is open ends', async () => {
+test('rule 10: renewed certificates and roots count for new connections, and none that is open ends', async () => {
   const mesh = await FakeMesh.create();
   const db = await startBehindProxy(mesh, 'db');
   mesh.list('health/connect/db', [db.port]);

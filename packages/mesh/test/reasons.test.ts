@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
 import { connectService, serveAs } from '../src/index.js';
-import { ResolverEntries } from '../src/node/resolver-entries.js';
+import { CallingService } from '../src/node/calling-service.js';
 import { ServiceDialer } from '../src/node/service-dialer.js';
-import { ServiceIdentity } from '../src/node/service-identity.js';
-import { FakeMesh, startBehindProxy } from './fake-mesh.js';
+import { FakeMesh, startBehindProxy, startGateway } from './fake-mesh.js';
 
 /** Calls a service as `web` in dc1. @returns the text of the error. */
 async function reasonFor(
@@ -22,17 +21,14 @@ async function reasonFor(
         ? { status: 500, index: 0, hash: '', text: 'No path to datacenter "dc9"' }
         : await mesh.agent.send(call),
   };
-  const all = { ...world, api };
-  const identity = new ServiceIdentity(all, 'web');
-  const entries = new ResolverEntries(all);
-  await Promise.all([identity.start(), entries.start()]);
-  const dialer = new ServiceDialer({
-    ...{ world: all, identity, entries, ownDatacenter: 'dc1', gatewayMode: '' },
-    ...{ service, subset, datacenters: [datacenter], allowHalfOpen: false },
+  const caller = new CallingService({ ...world, api }, 'web', 'dc1');
+  await caller.start();
+  const dialer = new ServiceDialer(caller, {
+    ...{ service, subset, datacenters: [datacenter], gatewayMode: '', allowHalfOpen: false },
   });
   await dialer.start();
   const error: unknown = await dialer.connect().catch((reason: unknown) => reason);
-  for (const part of [dialer, identity, entries]) part.stop();
+  for (const part of [dialer, caller]) part.stop();
   return String(error);
 }
 
@@ -58,13 +54,23 @@ test('a certificate of a datacenter outside the federation is named as the cause
   expect(await reasonFor(mesh, 'db', 'dc2')).toContain('Are both in one federation');
 });
 
+test('a gateway that refuses a call tells the caller why', async () => {
+  const mesh = await FakeMesh.create();
+  const far = await FakeMesh.create('dc2', mesh.authority);
+  mesh.list('health/service/mesh-gateway?dc=dc2', [(await startGateway(far)).port]);
+  expect(await reasonFor(mesh, 'db', 'dc2')).toContain('reaches no healthy instance in dc2');
+  const TrustDomain = '99999999-2222-3333-4444-555555555555.consul';
+  far.agent.set('agent/connect/ca/roots', { TrustDomain, Roots: [] });
+  expect(await reasonFor(mesh, 'db', 'dc2')).toContain('Are both in one federation');
+});
+
 test('a wrong option is refused by its name, before anything is registered', async () => {
   const wrong = (options: object): never => options as never;
   const onConnection = (): void => undefined;
   await expect(connectService('db', wrong({ as: 'web', datacentre: 'dc2' }))).rejects.toThrow(
     'did you mean datacenter?',
   );
-  await expect(connectService('db', wrong({}))).rejects.toThrow('as must be a text');
+  await expect(connectService('db', wrong({}))).rejects.toThrow('as must name the calling service');
   await expect(serveAs('db', wrong({}))).rejects.toThrow('onConnection must be a function');
   await expect(serveAs('', { onConnection })).rejects.toThrow('service must be a text');
   await expect(serveAs('db', wrong({ onConnection, port: 'x' }))).rejects.toThrow('port must be');

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
-import { connectService, serveAs } from '../src/index.js';
-import { FakeMesh, freePort, HOST, listen } from './fake-mesh.js';
+import { type Caller, connectService, serveAs } from '../src/index.js';
+import { allOf, FakeMesh, freePort, HOST, listen } from './fake-mesh.js';
 
 /** Serves the API of a fake agent by HTTP. @returns its address. */
 async function serveAgent({ agent }: FakeMesh): Promise<string> {
@@ -32,7 +33,8 @@ test('a service is called by name, and one that cannot be registered closes its 
   mesh.agent.set('connect/intentions/match?by=destination&name=db', {});
   const agent = await serveAgent(mesh);
   const port = await freePort();
-  const onConnection = (socket: Socket): void => void socket.end('db');
+  const onConnection = (socket: Socket, { service, datacenter }: Caller): void =>
+    void socket.end(`${service} in ${datacenter}`);
   const options = { agent, host: HOST, port, onConnection };
   // The fake agent does not know the path of the registration yet.
   await expect(serveAs('db', options)).rejects.toThrow('the agent answers 404');
@@ -42,8 +44,14 @@ test('a service is called by name, and one that cannot be registered closes its 
   mesh.agent.set('agent/service/register', true);
   const db = await serveAs('db', { ...options, port: String(port) as never });
   mesh.list('health/connect/db', [db.port]);
-  const socket = await connectService('db', { as: 'web', agent });
-  const [answer] = await once(socket.setEncoding('utf8'), 'data');
-  expect(answer).toBe('db');
+  expect(await text(await connectService('db', { as: 'web', agent }))).toBe('web in dc1');
+  // A process that serves one service calls as that service, at the same agent.
+  expect(await text(await connectService('db'))).toBe('db in dc1');
+  // A socket has no requests that HTTP permissions could be applied to.
+  mesh.agent.setIntentions(() => ({
+    permissions: [{ Action: 'allow' }],
+    isAllowedByDefault: true,
+  }));
+  await expect.poll(async () => String(await allOf(await connectService('db')))).toBe('');
   await db.stop();
 });

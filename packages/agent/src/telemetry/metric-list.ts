@@ -187,12 +187,20 @@ const federation: readonly MetricDescription[] = [
 /** Of `connect proxy` and `gateway`. */
 const serviceTraffic: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
+    ['connect.open', 'Open connections of callers.', 'service'],
+    ['connect.upstream.open', 'Open connections to a called service.', 'service', 'upstream'],
     ['mesh_gateway.connections', 'Connections that the gateway passes on.', 'datacenter'],
   ]),
   ...metrics('counter', '', [
     [
       'connect.connections',
       'Callers of a service, by `result`: `accepted` or `refused`.',
+      'service',
+      'result',
+    ],
+    [
+      'connect.requests',
+      'HTTP requests of callers whose intention has `Permissions`, by `result`: `accepted` or `refused`.',
       'service',
       'result',
     ],

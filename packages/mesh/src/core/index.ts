@@ -1,7 +1,12 @@
 // The pure parts: names, identities, and the decision where a service is looked for.
+export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
+export { defaultGatewayMode } from './gateway-mode.js';
+export type { Permission, RequestHead, RequestRules, Verdict } from './http-permissions.js';
+export { mayRequest } from './http-permissions.js';
 export type { Identity } from './identity.js';
 export { identityUri, parseIdentity } from './identity.js';
-export type { GatewayMode, Place, ProxyPlan, Upstream, Wanted } from './proxy-plan.js';
+export type { Inbound, LocalPlace, Place, ProxyPlan, Upstream, Wanted } from './proxy-plan.js';
+export { listenerFields, parsePlace, placeText } from './proxy-plan.js';
 export type { RegisteredProxy } from './registered-proxy.js';
 export { planOfRegistration } from './registered-proxy.js';
 export type { MeshTarget } from './server-name.js';

@@ -1,35 +1,71 @@
+import type { GatewayMode } from './gateway-mode.js';
+
 /** A host and a port. */
 export interface Place {
   readonly host: string;
   readonly port: number;
 }
 
-/**
- * The way to another datacenter: `none` directly to the instance, `remote` through a gateway there, `local` through
- * one here. Without a mode, through a gateway there if one is healthy, else directly.
- * Source: Consul's `MeshGateway.Mode`.
- */
-export type GatewayMode = '' | 'none' | 'local' | 'remote';
+/** An address on this machine: a port, or a Unix socket with the permissions of its file. */
+export type LocalPlace = Place | { readonly path: string; readonly mode?: number };
 
 /** A service that connections are wanted to. */
 export interface Wanted {
   readonly service: string;
+  /** True if `service` is the name of a prepared query, which finds the instances. */
+  readonly isQuery?: boolean;
   readonly subset: string;
   /** In the order in which they are tried; empty: the own one. */
   readonly datacenters: readonly string[];
   readonly gatewayMode: GatewayMode;
+  /** Time for a TCP connection to one instance. Default: `ConnectTimeout` of the `service-resolver`, else 3 s. */
+  readonly connectTimeoutMs?: number;
 }
 
 /** A service that the proxy offers to programs of this machine. */
 export interface Upstream extends Wanted {
+  readonly listen: LocalPlace;
+}
+
+/** The way in to a service: where other proxies connect, and where the service itself listens. */
+export interface Inbound {
   readonly listen: Place;
+  readonly local: LocalPlace;
 }
 
 /** The work of a proxy. */
 export interface ProxyPlan {
   /** The service that the proxy belongs to. */
   readonly service: string;
-  /** Where other proxies connect, and where the service itself listens; undefined: nobody can connect. */
-  readonly inbound: { readonly listen: Place; readonly local: Place } | undefined;
+  /** Undefined: nobody can connect. */
+  readonly inbound: Inbound | undefined;
   readonly upstreams: readonly Upstream[];
+  /** Settings of the registration that have no effect in this proxy; it logs them. */
+  readonly ignored?: readonly string[];
+}
+
+/** An address as people write it: `10.0.0.1:80`, `[::1]:80` or the path of a socket. */
+export function placeText(place: LocalPlace): string {
+  if ('path' in place) return place.path;
+  return `${place.host.includes(':') ? `[${place.host}]` : place.host}:${place.port}`;
+}
+
+/** Reads `HOST:PORT`, `:PORT` or `PORT`; undefined for any other text. */
+export function parsePlace(text: string, defaultHost: string): Place | undefined {
+  const [, host = '', port = ''] = /^(?:\[?([^\]]*)\]?:)?(\d{1,5})$/.exec(text.trim()) ?? [];
+  if (port === '' || Number(port) > 65_535) return undefined;
+  return { host: host || defaultHost, port: Number(port) };
+}
+
+/**
+ * The fields with which a listener registers itself: its port, its address unless it listens on all of them, and a
+ * TCP check. The check starts as passing, since the port is open already.
+ */
+export function listenerFields({ host, port }: Place): Readonly<Record<string, unknown>> & {
+  readonly Check: object;
+} {
+  const isAnywhere = host === '::' || host === '0.0.0.0';
+  const checked = placeText({ host: isAnywhere ? '127.0.0.1' : host, port });
+  const Check = { TCP: checked, Interval: '10s', Status: 'passing' };
+  return { Port: port, ...(isAnywhere ? {} : { Address: host }), Check };
 }

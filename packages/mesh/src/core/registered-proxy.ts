@@ -1,4 +1,13 @@
-import type { ProxyPlan, Upstream } from './proxy-plan.js';
+import { firstGatewayMode, type WithGatewayMode } from './gateway-mode.js';
+import {
+  type Inbound,
+  type LocalPlace,
+  type ProxyPlan,
+  parsePlace,
+  type Upstream,
+} from './proxy-plan.js';
+
+type Config = Readonly<Record<string, unknown>> | null;
 
 /** A proxy in the form in which the agent's API shows it (`/v1/agent/service/ID`). */
 export interface RegisteredProxy {
@@ -6,59 +15,120 @@ export interface RegisteredProxy {
   readonly Kind?: string;
   readonly Address?: string;
   readonly Port?: number;
-  readonly Proxy?: {
-    readonly DestinationServiceName?: string;
-    readonly DestinationServiceID?: string;
-    readonly LocalServiceAddress?: string;
-    readonly LocalServicePort?: number;
-    readonly MeshGateway?: { readonly Mode?: string };
-    readonly Upstreams?: readonly RegisteredUpstream[] | null;
-  };
+  readonly Proxy?: ProxySettings;
 }
 
-interface RegisteredUpstream {
+interface ProxySettings extends WithGatewayMode {
+  readonly DestinationServiceName?: string;
+  readonly DestinationServiceID?: string;
+  readonly LocalServiceAddress?: string;
+  readonly LocalServicePort?: number;
+  readonly LocalServiceSocketPath?: string;
+  readonly Mode?: string;
+  readonly Config?: Config;
+  readonly Upstreams?: readonly RegisteredUpstream[] | null;
+  readonly Expose?: object | null;
+  readonly AccessLogs?: object | null;
+  readonly EnvoyExtensions?: object | null;
+}
+
+interface RegisteredUpstream extends WithGatewayMode {
   readonly DestinationType?: string;
   readonly DestinationName: string;
+  readonly DestinationPeer?: string;
   readonly Datacenter?: string;
   readonly LocalBindAddress?: string;
   readonly LocalBindPort?: number;
-  readonly MeshGateway?: { readonly Mode?: string };
+  readonly LocalBindSocketPath?: string;
+  readonly LocalBindSocketMode?: string;
+  readonly Config?: Config;
 }
 
-const DEFAULT_LOCAL_HOST = '127.0.0.1';
+const LOCAL_HOST = '127.0.0.1';
+/** The keys of `Config` that have an effect. Source: Consul's built-in proxy. */
+const PROXY_KEYS = ['bind_address', 'bind_port', 'local_service_address'];
+const UPSTREAM_KEYS = ['connect_timeout_ms'];
 
 /**
  * The work that a registration gives to its proxy.
  *
- * @returns a text instead if the registration is that of no proxy, or lacks something.
+ * @returns a text instead if the registration is that of no proxy, or asks for something impossible.
  */
 export function planOfRegistration(registration: RegisteredProxy): ProxyPlan | string {
-  const { ID, Kind, Address, Port, Proxy: proxy } = registration;
+  const { ID, Kind, Proxy: proxy } = registration;
   if (Kind !== 'connect-proxy' || !proxy?.DestinationServiceName) {
     return `"${ID}" is registered as ${Kind || 'an ordinary service'}, and not as a proxy`;
   }
   const upstreams: Upstream[] = [];
-  for (const upstream of proxy.Upstreams ?? []) {
-    const { DestinationType = '', DestinationName, LocalBindPort = 0 } = upstream;
-    if (DestinationType !== '' && DestinationType !== 'service') {
-      return `upstream "${DestinationName}" is a ${DestinationType}: this proxy connects to services`;
-    }
-    const mode = upstream.MeshGateway?.Mode || proxy.MeshGateway?.Mode || '';
-    upstreams.push({
-      service: DestinationName,
-      subset: '',
-      datacenters: upstream.Datacenter ? [upstream.Datacenter] : [],
-      gatewayMode: mode === 'local' || mode === 'remote' || mode === 'none' ? mode : '',
-      listen: { host: upstream.LocalBindAddress || DEFAULT_LOCAL_HOST, port: LocalBindPort },
-    });
+  for (const registered of proxy.Upstreams ?? []) {
+    const upstream = upstreamOf(registered, proxy);
+    if (typeof upstream === 'string') return `upstream "${registered.DestinationName}" ${upstream}`;
+    upstreams.push(upstream);
   }
-  const local = {
-    host: proxy.LocalServiceAddress || DEFAULT_LOCAL_HOST,
-    port: proxy.LocalServicePort ?? 0,
+  const inbound = inboundOf(registration, proxy);
+  if (typeof inbound === 'string') return inbound;
+  return { service: proxy.DestinationServiceName, inbound, upstreams, ignored: ignoredIn(proxy) };
+}
+
+function inboundOf(
+  { Address, Port = 0 }: RegisteredProxy,
+  proxy: ProxySettings,
+): Inbound | string | undefined {
+  const { LocalServiceAddress, LocalServicePort, LocalServiceSocketPath: path, Config } = proxy;
+  const { bind_address: host, bind_port: port, local_service_address: address } = Config ?? {};
+  const listen = parsePlace(String(port || Port), String(host || Address || '::'));
+  if (listen === undefined) return `Config.bind_port must be a port, got "${port}"`;
+  if (listen.port === 0) return undefined;
+  if (path && !address) return { listen, local: { path } };
+  const text = String(address || LocalServicePort || 0);
+  const local = parsePlace(text, LocalServiceAddress || LOCAL_HOST);
+  if (local === undefined) {
+    return `Config.local_service_address must be like 127.0.0.1:8080, got "${text}"`;
+  }
+  return local.port === 0 ? undefined : { listen, local };
+}
+
+function upstreamOf(upstream: RegisteredUpstream, proxy: ProxySettings): Upstream | string {
+  const { DestinationType: type, DestinationName, DestinationPeer, Datacenter, Config } = upstream;
+  if (type && type !== 'service' && type !== 'prepared_query') {
+    return `has the type "${type}", which is neither service nor prepared_query`;
+  }
+  if (DestinationPeer) return 'names a peer: there is no peering, so name its datacenter instead';
+  const gatewayMode = firstGatewayMode(upstream, proxy);
+  if (gatewayMode === undefined) return 'needs local, remote or none as its MeshGateway.Mode';
+  const listen = listenOf(upstream);
+  if (typeof listen === 'string') return listen;
+  const connectTimeoutMs = Number(Config?.['connect_timeout_ms'] ?? 0);
+  if (!(connectTimeoutMs >= 0)) return 'needs a number as its connect_timeout_ms';
+  return {
+    ...{ service: DestinationName, subset: '', gatewayMode, listen },
+    datacenters: Datacenter ? [Datacenter] : [],
+    ...(type === 'prepared_query' && { isQuery: true }),
+    ...(connectTimeoutMs > 0 && { connectTimeoutMs }),
   };
-  const inbound =
-    local.port === 0 || !Port
-      ? undefined
-      : { listen: { host: Address || '::', port: Port }, local };
-  return { service: proxy.DestinationServiceName, inbound, upstreams };
+}
+
+function listenOf(upstream: RegisteredUpstream): LocalPlace | string {
+  const { LocalBindAddress, LocalBindPort: port } = upstream;
+  const { LocalBindSocketPath: path, LocalBindSocketMode: mode } = upstream;
+  if (port) return { host: LocalBindAddress || LOCAL_HOST, port };
+  if (!path) return 'needs a LocalBindPort or a LocalBindSocketPath';
+  if (!mode) return { path };
+  if (/^[0-7]{3,4}$/.test(mode)) return { path, mode: Number.parseInt(mode, 8) };
+  return `needs a LocalBindSocketMode like 0660, got "${mode}"`;
+}
+
+function ignoredIn(proxy: ProxySettings): readonly string[] {
+  const otherKeys = (config: Config | undefined, known: readonly string[]): readonly string[] =>
+    Object.keys(config ?? {}).filter((key) => !known.includes(key));
+  return [
+    ...(proxy.Mode === 'transparent' ? ['Mode'] : []),
+    ...(['Expose', 'AccessLogs', 'EnvoyExtensions'] as const).filter((name) =>
+      Object.values(proxy[name] ?? {}).some(Boolean),
+    ),
+    ...otherKeys(proxy.Config, PROXY_KEYS).map((key) => `Config.${key}`),
+    ...(proxy.Upstreams ?? []).flatMap(({ DestinationName, Config }) =>
+      otherKeys(Config, UPSTREAM_KEYS).map((key) => `Config.${key} of ${DestinationName}`),
+    ),
+  ];
 }

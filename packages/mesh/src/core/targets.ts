@@ -26,6 +26,7 @@ interface Failover {
 
 /** The parts of a config entry `service-resolver` that decide where connections go. */
 export interface ResolverEntry {
+  readonly ConnectTimeout?: string;
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, Subset>>;
   readonly Redirect?: Redirect;

@@ -5,8 +5,11 @@ import type { MeshOptions } from './mesh-world.js';
 import type { Caller } from './service-listener.js';
 
 export interface ConnectOptions extends MeshOptions {
-  /** The service that calls. Intentions name it as the source. */
-  readonly as: string;
+  /**
+   * The service that calls. Intentions name it as the source. Default: the one service that this process serves
+   * by `serveAs`, whose agent and token are then the defaults, too; else the variable `KONSUL_SERVICE`.
+   */
+  readonly as?: string;
   /** A datacenter, or several in the order in which they are tried. Default: the agent's own one. */
   readonly datacenter?: string | readonly string[];
   /** A subset that the service's `service-resolver` defines. Default: its default subset. */
@@ -25,7 +28,7 @@ export interface ServeOptions extends MeshOptions {
    * it. Default true.
    */
   readonly register?: boolean;
-  /** The address under which callers find the service. Default: the agent's address. */
+  /** The address under which callers find the service. Default: `host` if it is given, else the agent's address. */
   readonly address?: string;
 }
 
@@ -51,8 +54,8 @@ const port: OptionRule = (value, key) =>
   );
 
 const connectRules: OptionRules<ConnectOptions> = {
-  required: { as: option.text },
-  optional: { ...common, datacenter: datacenters, subset: option.anything },
+  required: {},
+  optional: { ...common, as: option.text, datacenter: datacenters, subset: option.anything },
 };
 
 const serveRules: OptionRules<ServeOptions> = {
@@ -60,7 +63,8 @@ const serveRules: OptionRules<ServeOptions> = {
   optional: { ...common, port, host: option.text, register: option.flag, address: option.text },
 };
 
-function refuse(problem: string): never {
+/** @throws MeshError INVALID_CONFIG */
+export function refuse(problem: string): never {
   throw new MeshError('INVALID_CONFIG', problem);
 }
 

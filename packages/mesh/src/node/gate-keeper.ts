@@ -1,28 +1,39 @@
 import { FollowedValue } from '@konsul/discovery';
+import type { Permission, Verdict } from '../core/index.js';
+import { callAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 
-const ANSWER_MS_MAX = 5000;
+interface Authorization {
+  readonly Authorized: boolean;
+  /** Present if the deciding intention has rules for single HTTP requests. */
+  readonly Permissions?: readonly Permission[];
+  readonly DefaultAllow?: boolean;
+}
+
+/** An agent that comes back is noticed within this time, and with it the intentions that changed meanwhile. */
+const RETRY_MS_MAX = 1000;
 
 /**
  * Decides by intentions whether a caller may connect to a service. The agent's answers are kept until an
- * intention of the service changes.
+ * intention changes, or until the agent comes back from an outage, perhaps with another default.
  */
 export class GateKeeper {
   readonly #world: MeshWorld;
   readonly #service: string;
   readonly #intentions: FollowedValue;
-  readonly #listeners = new Set<() => void>();
-  #answers = new Map<string, Promise<boolean>>();
+  #answers = new Map<string, Promise<Verdict>>();
 
-  constructor(world: MeshWorld, service: string) {
+  /** @param onChange - called when callers must be judged again. */
+  constructor(world: MeshWorld, service: string, onChange: () => void) {
     this.#world = world;
     this.#service = service;
     this.#intentions = new FollowedValue(world, {
       path: 'connect/intentions/match',
       query: { by: 'destination', name: service },
+      retryMsMax: RETRY_MS_MAX,
       onValue: () => {
         this.#answers = new Map();
-        for (const listener of this.#listeners) listener();
+        onChange();
       },
     });
   }
@@ -35,37 +46,32 @@ export class GateKeeper {
     this.#intentions.stop();
   }
 
-  /** Calls back when callers must be judged again. */
-  onChange(listener: () => void): void {
-    this.#listeners.add(listener);
-  }
-
   /**
    * Judges the holder of a certificate. Rejects if the agent gives no answer: a new caller must then be refused,
    * and a connected one may stay.
    */
-  async mayEnter(uri: string): Promise<boolean> {
+  async judge(uri: string): Promise<Verdict> {
     const answers = this.#answers;
-    const known = answers.get(uri);
-    if (known !== undefined) return await known;
-    const asked = this.#ask(uri);
-    answers.set(uri, asked);
-    asked.catch(() => answers.delete(uri));
-    return await asked;
+    let asked = answers.get(uri);
+    if (asked === undefined) {
+      asked = this.#ask(uri);
+      answers.set(uri, asked);
+      asked.catch(() => answers.delete(uri));
+    }
+    const verdict = await asked;
+    // An answer that was overtaken by a change may be outdated.
+    return answers === this.#answers ? verdict : await this.judge(uri);
   }
 
-  async #ask(uri: string): Promise<boolean> {
-    const { api } = this.#world;
-    const { status, text } = await api.send({
-      method: 'POST',
-      path: '/v1/agent/connect/authorize',
-      body: JSON.stringify({ Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' }),
-      signal: AbortSignal.timeout(ANSWER_MS_MAX),
+  async #ask(uri: string): Promise<Verdict> {
+    const { status, text } = await callAgent(this.#world, {
+      ...{ method: 'POST', path: 'agent/connect/authorize', accepts: 400 },
+      body: { Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' },
     });
     // Status 400: the certificate is that of an agent or a gateway, and of no service.
     if (status === 400) return false;
-    if (status !== 200)
-      throw new Error(`the agent answers ${status}: ${text.trim().slice(0, 200)}`);
-    return (JSON.parse(text) as { readonly Authorized: boolean }).Authorized;
+    const { Authorized, Permissions, DefaultAllow } = JSON.parse(text) as Authorization;
+    if (Permissions === undefined) return Authorized === true;
+    return { permissions: Permissions, isAllowedByDefault: DefaultAllow === true };
   }
 }

@@ -1,107 +1,103 @@
-import type { Place, ResolverEntry } from '../core/index.js';
+import type { Place } from '../core/index.js';
 import { type AddressedEntry, placeOf } from './addressed-entry.js';
+import { callAgent } from './agent-call.js';
+import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /** The healthy addresses that a connection can be passed on to. */
 export type GatewayList =
-  | { readonly type: 'service'; readonly service: string; readonly subset: string }
-  | { readonly type: 'gateways'; readonly datacenter: string };
+  | { readonly type: 'service'; readonly name: string; readonly filter: string }
+  | { readonly type: 'gateways'; readonly name: string };
 
-interface Known {
-  places: readonly Place[];
-  readAtMs: number;
-  reading: Promise<void> | undefined;
-}
-
-/** A list of this age is read anew when it is used. */
+/** A value of this age is read anew when it is used. */
 const FRESH_MS = 1000;
-const READ_MS_MAX = 5000;
-/** Names come from strangers: above this number of lists, the one that was not used for longest is forgotten. */
-const LIST_COUNT_MAX = 1000;
-/** Lists that are read at the same time. Further unknown names are refused. */
-const READ_COUNT_MAX = 50;
+/** A connection waits for that read if the list is older than this, but no longer than `PATIENCE_MS`. */
+const STALE_MS = 5000;
+const PATIENCE_MS = 1000;
+/** Above this number of simultaneous reads, only names that the catalogue has are looked up. */
+const READ_COUNT_MAX = 8;
 
 /**
  * The addresses behind a gateway. They are read when a connection needs them, and no read waits for changes: an
- * agent takes a limited number of connections, and a gateway may serve many services.
+ * agent takes a limited number of connections, and a gateway may serve many services. Names come from strangers, so
+ * only lists that have addresses are kept, and a flood of invented names neither fills memory nor delays real ones.
  */
 export class GatewayLists {
   readonly #world: MeshWorld;
-  readonly #known = new Map<string, Known>();
-  #readCount = 0;
+  readonly #warn: ReturnType<typeof limitedLog>;
+  readonly #known = new Map<string, { places: readonly Place[]; readAtMs: number }>();
+  readonly #reading = new Map<string, Promise<readonly Place[]>>();
+  readonly #names = new Map<string, { names: Promise<Set<string>>; readAtMs: number }>();
 
   constructor(world: MeshWorld) {
     this.#world = world;
+    this.#warn = limitedLog(world, 'warn', 'a list of addresses may be outdated');
   }
 
   /**
-   * The addresses of a list; none if nothing of it is healthy. An old list is given at once, and read anew.
+   * The addresses of a list; none if nothing of it is healthy. While the agent is away: the last ones.
    *
-   * @throws Error if a list that was never read cannot be read.
+   * @throws MeshError NOT_READY if a list that is not known cannot be read.
    */
   async get(list: GatewayList): Promise<readonly Place[]> {
-    const key = JSON.stringify(Object.values(list));
-    const known = this.#known.get(key) ?? { places: [], readAtMs: -Infinity, reading: undefined };
-    this.#known.delete(key);
-    this.#known.set(key, known);
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > LIST_COUNT_MAX && oldest !== undefined) this.#known.delete(oldest);
-    if (this.#world.clock.nowMs() - known.readAtMs >= FRESH_MS) {
-      known.reading ??= this.#read(list, known).finally(() => {
-        known.reading = undefined;
-      });
-      if (known.places.length === 0) await known.reading;
-      else known.reading.catch((error: unknown) => this.#warn(list, error));
+    const { clock } = this.#world;
+    const path = pathOf(list);
+    const known = this.#known.get(path);
+    if (known === undefined) {
+      const isCrowded = this.#reading.size >= READ_COUNT_MAX && !this.#reading.has(path);
+      return isCrowded && !(await this.#isInCatalog(list)) ? [] : await this.#read(path, list);
     }
-    return known.places;
+    const ageMs = clock.nowMs() - known.readAtMs;
+    if (ageMs < FRESH_MS) return known.places;
+    const renewed = this.#read(path, list).catch((error: unknown) => {
+      this.#warn({ ...list, error });
+      return known.places;
+    });
+    if (ageMs < STALE_MS) return known.places;
+    return await new Promise((resolve) => {
+      const cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, () => resolve(known.places));
+      void renewed.then(resolve).then(cancel);
+    });
   }
 
-  #warn(list: GatewayList, error: unknown): void {
-    this.#world.logger.warn('a list of addresses may be outdated', { ...list, error });
+  #read(path: string, { type }: GatewayList): Promise<readonly Place[]> {
+    const read = async (): Promise<readonly Place[]> => {
+      const { status, text } = await callAgent(this.#world, { path, accepts: 404 });
+      const entries = (status === 200 ? JSON.parse(text) : []) as readonly AddressedEntry[];
+      const places = entries.map((entry) => placeOf(entry, type === 'gateways'));
+      if (places.length === 0) this.#known.delete(path);
+      else this.#known.set(path, { places, readAtMs: this.#world.clock.nowMs() });
+      return places;
+    };
+    const reading = this.#reading.get(path) ?? read().finally(() => this.#reading.delete(path));
+    this.#reading.set(path, reading);
+    return reading;
   }
 
-  async #read(list: GatewayList, known: Known): Promise<void> {
-    if (this.#readCount >= READ_COUNT_MAX) throw new Error('too many unknown names at a time');
-    this.#readCount += 1;
-    try {
-      const text = await this.#fetch(await this.#pathOf(list));
-      const isFar = list.type === 'gateways';
-      const entries = JSON.parse(text ?? '[]') as readonly AddressedEntry[];
-      known.places = entries.map((entry) => placeOf(entry, isFar));
-      known.readAtMs = this.#world.clock.nowMs();
-    } finally {
-      this.#readCount -= 1;
+  /** Whether the catalogue has this service or datacenter. One read a second answers for all names. */
+  async #isInCatalog({ type, name }: GatewayList): Promise<boolean> {
+    const path = type === 'service' ? 'catalog/services' : 'catalog/datacenters';
+    const nowMs = this.#world.clock.nowMs();
+    let known = this.#names.get(path);
+    if (known === undefined || nowMs - known.readAtMs >= FRESH_MS) {
+      known = { names: this.#readNames(path), readAtMs: nowMs };
+      this.#names.set(path, known);
     }
+    const names = await known.names;
+    // A service may be registered by its proxy alone.
+    return ['', '-proxy', '-sidecar-proxy'].some((end) => names.has(name + end));
   }
 
-  async #pathOf(list: GatewayList): Promise<string> {
-    switch (list.type) {
-      case 'gateways':
-        return `health/service/mesh-gateway?passing=true&dc=${encodeURIComponent(list.datacenter)}`;
-      default: {
-        const { service, subset } = list;
-        const path = `health/connect/${encodeURIComponent(service)}?passing=true`;
-        if (subset === '') return path;
-        return `${path}&filter=${encodeURIComponent(await this.#filterOf(service, subset))}`;
-      }
-    }
+  async #readNames(path: string): Promise<Set<string>> {
+    const all: object = JSON.parse((await callAgent(this.#world, { path })).text);
+    const names: readonly string[] = Array.isArray(all) ? all : Object.keys(all);
+    return new Set(names.map((name) => name.toLowerCase()));
   }
+}
 
-  async #filterOf(service: string, subset: string): Promise<string> {
-    const text = await this.#fetch(`config/service-resolver/${encodeURIComponent(service)}`);
-    const entry = text === undefined ? undefined : (JSON.parse(text) as ResolverEntry);
-    if (entry?.Subsets?.[subset] === undefined) {
-      throw new Error(`"${service}" has no subset "${subset}"`);
-    }
-    return entry.Subsets[subset].Filter ?? '';
-  }
-
-  /** Undefined: there is nothing at this path. */
-  async #fetch(path: string): Promise<string | undefined> {
-    const signal = AbortSignal.timeout(READ_MS_MAX);
-    const { status, text } = await this.#world.api.send({ path: `/v1/${path}`, signal });
-    if (status === 404) return undefined;
-    if (status === 200) return text;
-    throw new Error(`the agent answers ${status}: ${text.trim().slice(0, 200)}`);
-  }
+function pathOf(list: GatewayList): string {
+  const name = encodeURIComponent(list.name);
+  if (list.type === 'gateways') return `health/service/mesh-gateway?passing=true&dc=${name}`;
+  const filter = list.filter && `&filter=${encodeURIComponent(list.filter)}`;
+  return `health/connect/${name}?passing=true${filter}`;
 }

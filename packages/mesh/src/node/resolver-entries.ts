@@ -32,6 +32,14 @@ export class ResolverEntries {
     return this.#entries.get(service.toLowerCase());
   }
 
+  /** The condition of a subset, which is empty for all instances; undefined if no entry defines the subset. */
+  filterOf(service: string, subset: string): string | undefined {
+    if (subset === '') return '';
+    const subsets = Object.entries(this.get(service)?.Subsets ?? {});
+    const found = subsets.find(([name]) => name.toLowerCase() === subset.toLowerCase());
+    return found && (found[1]?.Filter ?? '');
+  }
+
   /** Calls back after each change. @returns a function that ends it. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);

@@ -1,6 +1,13 @@
 import type { Socket } from 'node:net';
 import { shuffle } from '@konsul/runtime/core';
 import { nodeLabelOf, type Place, parseWantedServer } from '../core/index.js';
+import {
+  ACCESS_DENIED,
+  INTERNAL_ERROR,
+  type Refusal,
+  refusal,
+  UNRECOGNIZED_NAME,
+} from '../wire/tls-alert.js';
 import { dial } from './dial.js';
 import type { MeshWorld } from './mesh-world.js';
 
@@ -17,11 +24,6 @@ const SOURCE_COUNT_MAX = 100;
 const ALIVE = 1;
 const LEFT = 3;
 
-/** Numbers of TLS alerts, by which the caller learns the reason of a refusal. Source: RFC 8446, 6. */
-const ACCESS_DENIED = 49;
-const INTERNAL_ERROR = 80;
-const UNRECOGNIZED_NAME = 112;
-
 interface Member {
   readonly Name: string;
   readonly Addr: string;
@@ -35,9 +37,7 @@ interface KnownServer extends Place {
 }
 
 /** A connection to a server, with the caller's datacenter; or the reason why there is none. */
-export type ServerPassage =
-  | { readonly target: Socket; readonly source: string }
-  | { readonly reason: string; readonly alert: Uint8Array };
+export type ServerPassage = { readonly target: Socket; readonly source: string } | Refusal;
 
 /** The part of a gateway that connects servers of other datacenters with those of its own. */
 export class ServerDoor {
@@ -112,8 +112,4 @@ export class ServerDoor {
     // An agent that has just started again knows no other member yet.
     if (servers.length > 0 || this.#servers.length === 0) this.#servers = servers;
   }
-}
-
-function refusal(alert: number, reason: string): ServerPassage {
-  return { reason, alert: Uint8Array.of(21, 3, 3, 0, 2, 2, alert) };
 }

@@ -1,6 +1,5 @@
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { FollowedValue } from '@konsul/discovery';
-import { parseIdentity } from '../core/index.js';
 import { MeshError } from '../errors.js';
 import type { MeshWorld } from './mesh-world.js';
 
@@ -71,9 +70,10 @@ export class ServiceIdentity {
     return { ca, cert: this.#leaf?.CertPEM ?? '', key: this.#leaf?.PrivateKeyPEM ?? '' };
   }
 
-  /** Calls back after each change of the certificate or the authorities. */
-  onChange(listener: () => void): void {
+  /** Calls back after each change of the certificate or the authorities. @returns a function that ends it. */
+  onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   #onChange(apply: () => void): void {
@@ -92,12 +92,4 @@ function parse<T>(text: string | undefined): T | undefined {
 export function peerUri(socket: TLSSocket): string {
   const names = socket.getPeerX509Certificate()?.subjectAltName ?? '';
   return /(?:^|, )URI:(spiffe:\/\/[^,"\s]+)/i.exec(names)?.[1] ?? '';
-}
-
-/** The service that the other end has proven to be; undefined if its certificate names none. */
-export function peerService(
-  socket: TLSSocket,
-): { readonly service: string; readonly datacenter: string } | undefined {
-  const identity = parseIdentity(peerUri(socket));
-  return identity?.type === 'service' ? identity : undefined;
 }

@@ -1,15 +1,22 @@
-import { createServer, type Server, type Socket } from 'node:net';
-import { createServer as createTlsServer, type TLSSocket } from 'node:tls';
-import type { Place } from '../core/index.js';
-import { HANDSHAKE_MS_MAX } from './dial.js';
+import { constants } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { type Place, parseIdentity, type Verdict } from '../core/index.js';
 import { GateKeeper } from './gate-keeper.js';
+import type { HttpGuard } from './http-guard.js';
+import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
+import { Newcomers } from './newcomers.js';
+import { PortServer } from './port-server.js';
 import { peerUri, type ServiceIdentity } from './service-identity.js';
 
 /** A caller whom intentions allow to connect. */
 export interface Caller {
   /** The identity in the caller's certificate. */
   readonly uri: string;
+  /** The service and the datacenter that this identity names. */
+  readonly service: string;
+  readonly datacenter: string;
 }
 
 export interface ServiceListenerOptions {
@@ -19,11 +26,11 @@ export interface ServiceListenerOptions {
   /** Whether a connection stays open for writing after the caller has ended its direction. */
   readonly allowHalfOpen: boolean;
   readonly onConnection: (socket: TLSSocket, caller: Caller) => void;
+  /** Takes the callers whose intention has HTTP permissions. Without it they are refused. */
+  readonly guard?: Pick<HttpGuard, 'serve' | 'revise'>;
 }
 
-/** Connections that have not proven an identity yet, for all callers together. */
-const UNPROVEN_COUNT_MAX = 2000;
-/** The pause before the agent is asked again about a connected caller. */
+/** The pause before the agent is asked again about connected callers. */
 const REPEAT_MS = 1000;
 
 /**
@@ -33,137 +40,148 @@ const REPEAT_MS = 1000;
 export class ServiceListener {
   readonly #options: ServiceListenerOptions;
   readonly #gate: GateKeeper;
-  readonly #server: Server;
+  readonly #port: PortServer;
+  /** This server never listens. It gets the sockets of callers that have sent something. */
+  readonly #handshakes: Server;
+  readonly #newcomers: Newcomers<Socket>;
+  /** The sockets in a handshake by their addresses: Node does not tell which socket lies below a TLS socket. */
+  readonly #shaking = new Map<string, Socket>();
   readonly #inside = new Map<TLSSocket, string>();
-  readonly #unproven = new Set<Socket>();
+  readonly #log: ReturnType<typeof limitedLog>;
+  readonly #forgetIdentity: () => void;
 
   constructor(options: ServiceListenerOptions) {
-    const { world, identity, allowHalfOpen } = options;
+    const { world, identity } = options;
     this.#options = options;
-    this.#gate = new GateKeeper(world, identity.service);
-    // This server never listens. It gets the sockets of callers that have sent something.
-    const handshakes = createTlsServer({
-      ...identity.material,
-      requestCert: true,
-      rejectUnauthorized: true,
-      minVersion: 'TLSv1.2',
-      handshakeTimeout: HANDSHAKE_MS_MAX,
-      allowHalfOpen,
+    this.#log = limitedLog(world, 'info', 'connection refused');
+    this.#gate = new GateKeeper(world, identity.service, () => {
+      for (const [socket, uri] of this.#inside) this.#judgeAgain(socket, uri);
     });
-    handshakes.on('secureConnection', (socket: TLSSocket) => void this.#admit(socket));
-    handshakes.on('tlsClientError', (error: Error, socket: TLSSocket) => {
-      this.#refuse('handshake', { error: error.message });
-      socket.destroy();
+    this.#newcomers = new Newcomers(world.clock, (socket, reason) => this.#refuse(socket, reason));
+    this.#handshakes = createServer({
+      ...tlsOptionsOf(identity),
+      ...{ requestCert: true, rejectUnauthorized: true },
     });
-    identity.onChange(() => handshakes.setSecureContext(identity.material));
-    this.#gate.onChange(() => this.#judgeAgain());
-    this.#server = createServer({ allowHalfOpen, noDelay: true }, (socket) => {
-      this.#awaitFirstByte(socket, () => handshakes.emit('connection', socket));
-    });
+    this.#handshakes.on('secureConnection', (socket) => void this.#admit(socket));
+    this.#handshakes.on('tlsClientError', (_, socket) => socket.destroy());
+    this.#forgetIdentity = identity.onChange(() =>
+      this.#handshakes.setSecureContext(tlsOptionsOf(identity)),
+    );
+    // Half-open only after the handshake: a caller that ends before it must leave no socket behind.
+    this.#port = new PortServer({ allowHalfOpen: false }, world.logger, (raw) =>
+      this.#onSocket(raw),
+    );
   }
 
   /** Resolves with the port when callers can connect. */
   async start(): Promise<number> {
     await this.#gate.start();
-    const { listen } = this.#options;
-    return await new Promise((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(listen, () => {
-        const address = this.#server.address();
-        resolve(typeof address === 'object' && address !== null ? address.port : listen.port);
-      });
-    });
+    return await this.#port.listen(this.#options.listen);
   }
 
-  /** Number of callers that are connected. */
-  get callerCount(): number {
-    return this.#inside.size;
-  }
-
-  /** Takes no new connections. Resolves when the open ones have ended. */
-  async drain(): Promise<void> {
-    await new Promise((resolve) => this.#server.close(resolve));
+  /** Takes no new connections. Resolves when the open ones have ended; intentions count for them until then. */
+  drain(): Promise<void> {
+    return this.#port.drain();
   }
 
   /** Ends all connections. */
   stop(): void {
     this.#gate.stop();
-    this.#server.close();
-    for (const socket of [...this.#unproven, ...this.#inside.keys()]) socket.destroy();
+    this.#forgetIdentity();
+    for (const socket of this.#inside.keys()) socket.destroy();
+    this.#port.stop();
   }
 
-  /** A health check connects and sends nothing: that is no failed handshake. */
-  #awaitFirstByte(socket: Socket, begin: () => void): void {
-    if (this.#unproven.size >= UNPROVEN_COUNT_MAX) {
-      this.#refuse('too many handshakes', {});
-      socket.destroy();
-      return;
-    }
-    this.#unproven.add(socket);
-    const { clock } = this.#options.world;
-    const cancelLate = clock.schedule(clock.nowMs() + HANDSHAKE_MS_MAX, () => socket.destroy());
-    socket.on('error', () => undefined);
-    socket.once('close', () => {
-      cancelLate();
-      this.#unproven.delete(socket);
+  /** A health check connects and sends nothing: that is no failed handshake, and costs no TLS. */
+  #onSocket(raw: Socket): void {
+    const key = addressesOf(raw);
+    const from = raw.remoteAddress;
+    this.#newcomers.add(raw);
+    raw.once('close', () => {
+      const wasShaking = this.#shaking.get(key) === raw && this.#shaking.delete(key);
+      if (!this.#newcomers.remove(raw) || !wasShaking) return;
+      this.#refuse(raw, 'no handshake with a valid certificate of this mesh', { from });
     });
-    const onEnd = (): void => void socket.destroy();
-    socket.once('end', onEnd);
-    socket.once('readable', () => {
-      cancelLate();
-      socket.off('end', onEnd);
-      if (socket.readableLength > 0) begin();
+    const onEnd = (): void => void raw.destroy();
+    raw.once('end', onEnd);
+    raw.once('readable', () => {
+      if (raw.readableLength === 0) return;
+      raw.off('end', onEnd);
+      this.#shaking.set(key, raw);
+      this.#handshakes.emit('connection', raw);
     });
   }
 
   async #admit(socket: TLSSocket): Promise<void> {
-    const uri = peerUri(socket);
+    const { onConnection, guard, allowHalfOpen } = this.#options;
+    socket.allowHalfOpen = allowHalfOpen;
     socket.on('error', () => undefined);
-    // Remember the caller before the answer arrives: an intention may change meanwhile.
-    this.#inside.set(socket, uri);
-    socket.once('close', () => this.#inside.delete(socket));
-    const isAllowed = await this.#gate.mayEnter(uri).catch((error: unknown) => {
-      this.#refuse('no answer of the agent', { error });
-      return false;
+    const key = addressesOf(socket);
+    const raw = this.#shaking.get(key);
+    this.#shaking.delete(key);
+    if (raw !== undefined) this.#newcomers.remove(raw);
+    const uri = peerUri(socket);
+    const peer = parseIdentity(uri);
+    const verdict = await this.#gate.judge(uri).catch((error: unknown) => {
+      this.#refuse(socket, 'no answer of the agent', { caller: uri, error });
     });
-    if (socket.destroyed) return;
-    if (isAllowed) {
-      this.#count('accepted');
-      this.#options.onConnection(socket, { uri });
+    if (verdict === undefined || socket.destroyed) return;
+    if (verdict === false || peer?.type !== 'service') {
+      this.#refuse(socket, 'intention', { caller: uri });
+    } else if (verdict === true) {
+      this.#enter(socket, uri);
+      onConnection(socket, { uri, service: peer.service, datacenter: peer.datacenter });
+    } else if (guard !== undefined) {
+      this.#enter(socket, uri);
+      guard.serve(socket, verdict);
     } else {
-      this.#refuse('intention', { caller: uri });
-      socket.destroy();
+      this.#refuse(socket, 'an intention with HTTP permissions needs a proxy', { caller: uri });
     }
   }
 
-  #judgeAgain(): void {
-    for (const [socket, uri] of this.#inside) this.#judge(socket, uri);
+  #enter(socket: TLSSocket, uri: string): void {
+    const { world, identity } = this.#options;
+    const labels = { service: identity.service };
+    const report = (): void => world.metrics.gauge('connect.open', this.#inside.size, labels);
+    world.metrics.increment('connect.connections', 1, { ...labels, result: 'accepted' });
+    this.#inside.set(socket, uri);
+    report();
+    socket.once('close', () => {
+      this.#inside.delete(socket);
+      report();
+    });
   }
 
   /** Without an answer of the agent, a connected caller stays, and is judged again soon. */
-  #judge(socket: TLSSocket, uri: string): void {
-    const { clock } = this.#options.world;
-    const again = (): void => {
-      if (this.#inside.has(socket)) this.#judge(socket, uri);
+  #judgeAgain(socket: TLSSocket, uri: string): void {
+    const { world, guard } = this.#options;
+    const apply = (verdict: Verdict): void => {
+      const isGuarded = verdict !== false && guard?.revise(socket, verdict) === true;
+      if (verdict === true || isGuarded || socket.destroyed) return;
+      this.#refuse(socket, 'intention', { caller: uri, wasConnected: true });
     };
-    this.#gate.mayEnter(uri).then(
-      (isAllowed) => {
-        if (isAllowed || socket.destroyed) return;
-        this.#refuse('intention', { caller: uri, wasConnected: true });
-        socket.destroy();
-      },
-      () => void clock.schedule(clock.nowMs() + REPEAT_MS, again),
-    );
+    const again = (): void => {
+      if (this.#inside.has(socket)) this.#judgeAgain(socket, uri);
+    };
+    this.#gate
+      .judge(uri)
+      .then(apply, () => void world.clock.schedule(world.clock.nowMs() + REPEAT_MS, again));
   }
 
-  #refuse(reason: string, fields: Readonly<Record<string, unknown>>): void {
+  #refuse(socket: Socket, reason: string, fields: Readonly<Record<string, unknown>> = {}): void {
     const { world, identity } = this.#options;
-    this.#count('refused');
-    world.logger.info('connection refused', { service: identity.service, reason, ...fields });
+    const { service } = identity;
+    world.metrics.increment('connect.connections', 1, { service, result: 'refused' });
+    this.#log({ service, reason, from: socket.remoteAddress, ...fields });
+    socket.destroy();
   }
+}
 
-  #count(result: string): void {
-    const { world, identity } = this.#options;
-    world.metrics.increment('connect.connections', 1, { service: identity.service, result });
-  }
+/** Without tickets no session is resumed, so each caller shows a certificate that is valid at that moment. */
+function tlsOptionsOf({ material }: ServiceIdentity): SecureContextOptions {
+  return { ...material, minVersion: 'TLSv1.2', secureOptions: constants.SSL_OP_NO_TICKET };
+}
+
+function addressesOf({ remoteAddress, remotePort, localAddress }: Socket): string {
+  return `${remoteAddress} ${remotePort} ${localAddress}`;
 }

@@ -1,119 +1,131 @@
-import { connect } from 'node:net';
-import type { TLSSocket } from 'node:tls';
-import type { ProxyPlan, Upstream } from '../core/index.js';
+import type { ProxyPlan } from '../core/index.js';
+import { CallingService } from './calling-service.js';
+import { inboundPort } from './inbound-port.js';
 import type { MeshWorld } from './mesh-world.js';
-import { ResolverEntries } from './resolver-entries.js';
-import { ServiceIdentity } from './service-identity.js';
-import { ServiceListener } from './service-listener.js';
-import { splice } from './splice.js';
 import { stopIfFailed } from './stop-if-failed.js';
 import { TrafficMeter } from './traffic-meter.js';
 import { UpstreamPort } from './upstream-port.js';
+
+interface Port {
+  /** Resolves with the number of the port. */
+  start(): Promise<number>;
+  drain(): Promise<void>;
+  stop(): void;
+}
+
+const INBOUND = 'inbound ';
 
 /**
  * The proxy of one service. It accepts callers whom intentions allow and passes them on to the service, and
  * offers a port of this machine for each service that its own service calls.
  */
 export class SidecarProxy {
-  readonly #world: MeshWorld;
-  readonly #ownDatacenter: string;
-  readonly #identity: ServiceIdentity;
-  readonly #entries: ResolverEntries;
+  readonly #caller: CallingService;
   readonly #meter: TrafficMeter;
-  readonly #upstreams = new Map<string, UpstreamPort>();
-  #inbound: { readonly key: string; readonly listener: ServiceListener } | undefined;
+  /** The open ports, by the part of the plan that they come from. */
+  readonly #ports = new Map<string, Port>();
+  /** Closed ports whose connections have not all ended yet. */
+  readonly #draining = new Map<Port, Promise<void>>();
   #applied: Promise<void> = Promise.resolve();
+  #isEnding = false;
+  #inboundPort: number | undefined;
 
   constructor(world: MeshWorld, service: string, ownDatacenter: string) {
-    this.#world = world;
-    this.#ownDatacenter = ownDatacenter;
-    this.#identity = new ServiceIdentity(world, service);
-    this.#entries = new ResolverEntries(world);
+    this.#caller = new CallingService(world, service, ownDatacenter);
     this.#meter = new TrafficMeter(world.clock);
+  }
+
+  /** The port at which other proxies connect, also if the plan left the choice to the system. */
+  get inboundPort(): number | undefined {
+    return this.#inboundPort;
   }
 
   /** Gets the certificate, then opens the ports of the plan. */
   async start(plan: ProxyPlan): Promise<void> {
     await stopIfFailed(this, async () => {
-      await Promise.all([this.#identity.start(), this.#entries.start()]);
+      await this.#caller.start();
       await this.apply(plan);
     });
   }
 
-  /** Opens and closes ports so that they are those of the plan. Connections of ports that stay go on. */
+  /**
+   * Opens and closes ports so that they are those of the plan. Open connections go on, also those of a port that
+   * closes. Rejects if a port cannot be opened, after it has opened the others.
+   */
   apply(plan: ProxyPlan): Promise<void> {
     const applied = this.#applied.catch(() => undefined).then(() => this.#apply(plan));
     this.#applied = applied;
     return applied;
   }
 
-  /** Takes no new connections. Resolves when the open ones have ended. */
+  /**
+   * Takes no new callers, and resolves when all connections have ended. The ports to other services close after
+   * the last caller has left, since the service may need them to answer.
+   */
   async drain(): Promise<void> {
-    const ports = [...this.#upstreams.values()].map((port) => port.drain());
-    await Promise.all([...ports, this.#inbound?.listener.drain()]);
+    this.#isEnding = true;
+    await this.#applied.catch(() => undefined);
+    await Promise.all(this.#close((key) => key.startsWith(INBOUND)));
+    this.#close(() => true);
+    await Promise.all(this.#draining.values());
   }
 
   stop(): void {
-    this.#identity.stop();
-    this.#entries.stop();
-    this.#inbound?.listener.stop();
-    for (const port of this.#upstreams.values()) port.stop();
-    this.#upstreams.clear();
+    this.#isEnding = true;
+    this.#caller.stop();
+    for (const port of [...this.#ports.values(), ...this.#draining.keys()]) port.stop();
+    this.#ports.clear();
   }
 
-  async #apply({ inbound, upstreams }: ProxyPlan): Promise<void> {
-    const wanted = new Map(upstreams.map((upstream) => [JSON.stringify(upstream), upstream]));
-    for (const [key, port] of this.#upstreams) {
-      if (wanted.has(key)) continue;
+  async #apply({ service, inbound, upstreams, ignored = [] }: ProxyPlan): Promise<void> {
+    if (this.#isEnding) return;
+    const caller = this.#caller;
+    const { world, identity } = caller;
+    if (service !== identity.service) {
+      throw new Error(`the proxy of "${identity.service}" must start anew to serve "${service}"`);
+    }
+    if (ignored.length > 0) {
+      world.logger.warn('settings have no effect in this proxy', { service, settings: ignored });
+    }
+    const meter = this.#meter;
+    const wanted = new Map<string, () => Port>();
+    for (const upstream of upstreams) {
+      wanted.set(JSON.stringify(upstream), () => new UpstreamPort({ ...upstream, caller, meter }));
+    }
+    if (inbound !== undefined) {
+      const create = (): Port => inboundPort({ ...inbound, world, identity, meter });
+      wanted.set(INBOUND + JSON.stringify(inbound), create);
+    }
+    this.#close((key) => !wanted.has(key));
+    const missing = [...wanted].filter(([key]) => !this.#ports.has(key));
+    const results = await Promise.allSettled(missing.map(([key, make]) => this.#open(key, make())));
+    const failed = results.find((result) => result.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+  }
+
+  async #open(key: string, port: Port): Promise<void> {
+    this.#ports.set(key, port);
+    try {
+      const number = await port.start();
+      if (key.startsWith(INBOUND)) this.#inboundPort = number;
+    } catch (error) {
+      this.#ports.delete(key);
       port.stop();
-      this.#upstreams.delete(key);
-    }
-    const inboundKey = JSON.stringify(inbound);
-    if (this.#inbound?.key !== inboundKey) {
-      this.#inbound?.listener.stop();
-      this.#inbound = undefined;
-      if (inbound !== undefined) await this.#openInbound(inboundKey, inbound);
-    }
-    for (const [key, upstream] of wanted) {
-      if (!this.#upstreams.has(key)) await this.#openUpstream(key, upstream);
+      throw error;
     }
   }
 
-  async #openInbound(
-    key: string,
-    { listen, local }: NonNullable<ProxyPlan['inbound']>,
-  ): Promise<void> {
-    const world = this.#world;
-    const identity = this.#identity;
-    const onConnection = (socket: TLSSocket): void => {
-      const service = connect({ ...local, allowHalfOpen: true, noDelay: true });
-      const labels = { service: identity.service };
-      service.once('error', (error) =>
-        world.logger.warn('the service takes no connection', { ...labels, ...local, error }),
-      );
-      const passed = splice(socket, service, () => end());
-      const end = this.#meter.add(passed, ({ sent, received }) => {
-        world.metrics.increment('connect.bytes_received', sent, labels);
-        world.metrics.increment('connect.bytes_sent', received, labels);
+  /** Closes some ports. @returns for each a promise of the end of its connections. */
+  #close(isMeant: (key: string) => boolean): readonly Promise<void>[] {
+    const meant = [...this.#ports].filter(([key]) => isMeant(key));
+    return meant.map(([key, port]) => {
+      this.#ports.delete(key);
+      const drained = port.drain().then(() => {
+        port.stop();
+        this.#draining.delete(port);
       });
-    };
-    const listener = new ServiceListener({
-      ...{ world, identity, listen, onConnection },
-      allowHalfOpen: true,
+      this.#draining.set(port, drained);
+      return drained;
     });
-    await stopIfFailed(listener, () => listener.start());
-    this.#inbound = { key, listener };
-  }
-
-  async #openUpstream(key: string, upstream: Upstream): Promise<void> {
-    const world = this.#world;
-    const identity = this.#identity;
-    const port = new UpstreamPort({
-      ...upstream,
-      ...{ world, identity, ownDatacenter: this.#ownDatacenter },
-      ...{ entries: this.#entries, meter: this.#meter },
-    });
-    await stopIfFailed(port, () => port.start());
-    this.#upstreams.set(key, port);
   }
 }

@@ -31,8 +31,10 @@ export function splice(caller: Duplex, service: Duplex, onClosed?: () => void): 
     if (side.destroyed) other.destroy();
     side.on('error', () => other.destroy());
     side.once('close', () => {
-      // After a regular end, the other side still takes the bytes that are on their way.
-      if (!side.readableEnded) other.destroy();
+      // After a regular end, the other side still takes the bytes that are on their way. It must close then,
+      // even if it has more to say: nobody would read that.
+      if (!side.readableEnded || other.writableFinished) other.destroy();
+      else other.once('finish', () => other.destroy());
       open.delete(side);
       if (open.size === 0) onClosed?.();
     });

@@ -1,15 +1,8 @@
 import { FollowedValue } from '@konsul/discovery';
-import { resolveTargets, type Target, type Wanted } from '../core/index.js';
+import { type GatewayMode, resolveTargets, type Target, type Wanted } from '../core/index.js';
 import { type AddressedEntry, placeOf } from './addressed-entry.js';
-import type { MeshWorld } from './mesh-world.js';
-import type { ResolverEntries } from './resolver-entries.js';
-
-/** An address at which a target can be reached. */
-export interface TargetPlace {
-  readonly host: string;
-  readonly port: number;
-  readonly target: Target;
-}
+import type { CallingService } from './calling-service.js';
+import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
 
 /** One way to a target: the read that gives its addresses. */
 interface Way {
@@ -26,142 +19,180 @@ interface List {
   problem?: unknown;
 }
 
-export interface TargetListsOptions extends Wanted {
-  readonly world: MeshWorld;
-  readonly entries: ResolverEntries;
-  readonly ownDatacenter: string;
+/** The lists of one target: one for each way, the preferred one first. */
+interface Route {
+  readonly target: Target;
+  readonly lists: readonly List[];
+  /** Resolves when each list was read, or has failed once. */
+  readonly started: Promise<unknown>;
 }
 
 /**
  * Keeps the addresses of a service current: of its instances, or of the gateways of other datacenters, as its
  * `service-resolver` orders them.
  */
-export class TargetLists {
-  readonly #options: TargetListsOptions;
+export class TargetLists implements PlaceSource {
+  readonly #caller: CallingService;
+  readonly #wanted: Wanted;
   readonly #onChange: (places: readonly TargetPlace[]) => void;
-  /** For each target a list for each way, the preferred one first. */
-  readonly #lists = new Map<string, readonly List[]>();
-  #forgetEntries: () => void = () => undefined;
-  #targets: readonly Target[] = [];
+  /** All routes that are followed, by target and gateway mode. */
+  readonly #routes = new Map<string, Route>();
+  /** The routes that calls take, in their order. A route comes here only after its first reads. */
+  #inUse: readonly Route[] = [];
+  #forgetEntries: readonly (() => void)[] = [];
   /** A target whose subset no `service-resolver` defines. */
   #undefined: Target | undefined;
-  /** False until the first lists are there: a single one would look as if the others had failed. */
-  #isWhole = false;
+  /** Counts the runs of `#resolve`, so that a run notices that a later one has overtaken it. */
+  #round = 0;
+  #latest: Promise<void> = Promise.resolve();
 
-  constructor(options: TargetListsOptions, onChange: (places: readonly TargetPlace[]) => void) {
-    this.#options = options;
+  constructor(
+    caller: CallingService,
+    wanted: Wanted,
+    onChange: (places: readonly TargetPlace[]) => void,
+  ) {
+    this.#caller = caller;
+    this.#wanted = wanted;
     this.#onChange = onChange;
   }
 
   /** Resolves when the first lists are there. */
   async start(): Promise<void> {
-    this.#forgetEntries = this.#options.entries.onChange(() => void this.#resolve());
-    await this.#resolve();
+    const { world, resolvers, defaults } = this.#caller;
+    const resolve = (): void => {
+      this.#latest = this.#resolve().catch((error: unknown) => {
+        world.logger.warn('a config entry is not usable', { service: this.#wanted.service, error });
+      });
+    };
+    this.#forgetEntries = [resolvers.onChange(resolve), defaults.onChange(resolve)];
+    resolve();
+    for (let awaited: Promise<void> | undefined; awaited !== this.#latest; ) {
+      awaited = this.#latest;
+      await awaited;
+    }
   }
 
   stop(): void {
-    this.#forgetEntries();
-    for (const lists of this.#lists.values()) stopAll(lists);
-    this.#lists.clear();
+    this.#round += 1;
+    for (const forget of this.#forgetEntries) forget();
+    this.#keepOnly([]);
   }
 
-  /** The reason why there is no address. */
   get problem(): unknown {
     if (this.#undefined !== undefined) {
       const { service, subset } = this.#undefined;
       return new Error(`no service-resolver defines the subset "${subset}" of "${service}"`);
     }
-    const problems = [...this.#lists.values()].flat().map(({ problem }) => problem);
-    const places = [...new Set(this.#targets.map(({ datacenter }) => datacenter))].join(', ');
-    const none = `no healthy instance with a proxy or serveAs is known in ${places}`;
+    const problems = this.#inUse.flatMap(({ lists }) => lists.map(({ problem }) => problem));
+    const places = [...new Set(this.#inUse.map(({ target }) => target.datacenter))].join(', ');
+    const mode = this.#mode;
+    const needsGateway =
+      (mode === 'local' || mode === 'remote') &&
+      this.#inUse.some(({ target }) => this.#isFar(target));
+    const gateway = needsGateway ? `, or no healthy gateway for the mode "${mode}"` : '';
+    const none = `no healthy instance with a proxy or serveAs is known in ${places}${gateway}`;
     return problems.find((problem) => problem !== undefined) ?? new Error(none);
   }
 
-  /** Finds the targets anew, and follows their lists. */
+  get #mode(): GatewayMode {
+    return this.#wanted.gatewayMode || this.#caller.defaults.modeFor(this.#wanted.service);
+  }
+
+  #isFar({ datacenter }: Target): boolean {
+    return datacenter.toLowerCase() !== this.#caller.datacenter.toLowerCase();
+  }
+
+  /** Finds the targets anew. Calls take the former routes until the new ones have their lists. */
   async #resolve(): Promise<void> {
-    const { service, subset, datacenters, ownDatacenter, entries } = this.#options;
-    const places = datacenters.length === 0 ? [ownDatacenter] : datacenters;
-    const targets = places.flatMap((datacenter) =>
-      resolveTargets({ service, subset, datacenter }, (name) => entries.get(name)),
-    );
-    // Without its condition, a subset that is not defined would lead to all instances.
-    const isDefined = ({ service: name, subset: chosen }: Target): boolean =>
-      chosen === '' || entries.get(name)?.Subsets?.[chosen] !== undefined;
-    this.#undefined = targets.find((target) => !isDefined(target));
-    const usable = targets.filter(isDefined);
-    this.#targets = [...new Map(usable.map((target) => [keyOf(target), target])).values()];
-    const wanted = new Set(this.#targets.map(keyOf));
-    for (const [key, lists] of this.#lists) {
-      if (wanted.has(key)) continue;
-      stopAll(lists);
-      this.#lists.delete(key);
-    }
-    await Promise.all(this.#targets.map((target) => this.#follow(target)));
-    this.#isWhole = true;
+    this.#round += 1;
+    const round = this.#round;
+    const targets = this.#targets();
+    const needsDefault = this.#wanted.gatewayMode === '' && targets.some((one) => this.#isFar(one));
+    if (needsDefault) await this.#caller.defaults.start();
+    if (round !== this.#round) return;
+    const routes = [...new Set(targets.map((target) => this.#routeTo(target)))];
+    await Promise.all(routes.map(({ started }) => started));
+    if (round !== this.#round) return;
+    this.#keepOnly(routes);
     this.#tell();
   }
 
-  async #follow(target: Target): Promise<void> {
-    const key = keyOf(target);
-    if (this.#lists.has(key)) return;
-    const { world, service } = this.#options;
-    const lists = this.#waysTo(target).map(({ path, query, isFar }) => {
-      const list: List = {
-        places: [],
-        followed: new FollowedValue(world, {
-          ...{ path, query: { passing: 'true', ...query } },
-          onValue: (text = '[]') => {
-            const entries = JSON.parse(text) as readonly AddressedEntry[];
-            list.problem = undefined;
-            list.places = entries.map((entry) => ({ ...placeOf(entry, isFar), target }));
-            if (this.#lists.get(key) === lists) this.#tell();
-          },
-        }),
-      };
-      return list;
-    });
-    this.#lists.set(key, lists);
-    // A list that cannot be read at first is read again later; until then it is empty.
-    const start = async (list: List): Promise<void> =>
-      await list.followed.start().catch((error: unknown) => {
-        world.logger.warn('a list of instances is not known yet', { service, error });
-        list.problem = error;
-        list.followed.followLater();
-      });
-    await Promise.all(lists.map(start));
+  #targets(): readonly Target[] {
+    const { resolvers, datacenter: own } = this.#caller;
+    const { service, subset, datacenters } = this.#wanted;
+    const targets = (datacenters.length === 0 ? [own] : datacenters).flatMap((datacenter) =>
+      resolveTargets({ service, subset, datacenter }, (name) => resolvers.get(name)),
+    );
+    // Without its condition, a subset that is not defined would lead to all instances.
+    const isDefined = (one: Target): boolean =>
+      resolvers.filterOf(one.service, one.subset) !== undefined;
+    this.#undefined = targets.find((target) => !isDefined(target));
+    return targets.filter(isDefined);
   }
 
-  #waysTo({ service, datacenter, filter }: Target): readonly Way[] {
-    const { ownDatacenter, gatewayMode } = this.#options;
-    const isFar = datacenter !== ownDatacenter;
+  #keepOnly(routes: readonly Route[]): void {
+    this.#inUse = routes;
+    for (const [key, route] of this.#routes) {
+      if (routes.includes(route)) continue;
+      for (const { followed } of route.lists) followed.stop();
+      this.#routes.delete(key);
+    }
+  }
+
+  #routeTo(target: Target): Route {
+    const mode = this.#isFar(target) ? this.#mode : 'none';
+    const key = `${mode} ${keyOf(target)}`;
+    const known = this.#routes.get(key);
+    if (known !== undefined) return known;
+    const lists = this.#waysTo(target, mode).map((way) => this.#listOf(way, target));
+    const route = { target, lists, started: Promise.all(lists.map((list) => this.#start(list))) };
+    this.#routes.set(key, route);
+    return route;
+  }
+
+  #listOf({ path, query, isFar }: Way, target: Target): List {
+    const onValue = (text = '[]'): void => {
+      const entries = JSON.parse(text) as readonly AddressedEntry[];
+      list.problem = undefined;
+      list.places = entries.map((entry) => targetPlace(placeOf(entry, isFar), target));
+      if (this.#inUse.some(({ lists }) => lists.includes(list))) this.#tell();
+    };
+    const followed = { path, query: { passing: 'true', ...query }, onValue };
+    const list: List = { places: [], followed: new FollowedValue(this.#caller.world, followed) };
+    return list;
+  }
+
+  /** A list that cannot be read at first is read again later; until then it is empty. */
+  async #start(list: List): Promise<void> {
+    await list.followed.start().catch((error: unknown) => {
+      const { service } = this.#wanted;
+      this.#caller.world.logger.warn('a list of instances is not known yet', { service, error });
+      list.problem = error;
+      list.followed.followLater();
+    });
+  }
+
+  #waysTo(target: Target, mode: GatewayMode): readonly Way[] {
+    const { service, datacenter, filter } = target;
+    const isFar = this.#isFar(target);
     const dc = isFar ? { dc: datacenter } : undefined;
     const direct = {
       path: `health/connect/${encodeURIComponent(service)}`,
       query: { ...dc, ...(filter && { filter }) },
       isFar,
     };
-    if (!isFar || gatewayMode === 'none') return [direct];
+    if (mode === 'none') return [direct];
     const path = 'health/service/mesh-gateway';
-    if (gatewayMode === 'local') return [{ path, query: {}, isFar: false }];
+    if (mode === 'local') return [{ path, query: {}, isFar: false }];
     const gateways = { path, query: { ...dc }, isFar };
-    return gatewayMode === 'remote' ? [gateways] : [gateways, direct];
+    return mode === 'remote' ? [gateways] : [gateways, direct];
   }
 
   #tell(): void {
-    if (!this.#isWhole) return;
-    const places = this.#targets.flatMap((target) => {
-      const lists = this.#lists.get(keyOf(target)) ?? [];
-      return lists.find((list) => list.places.length > 0)?.places ?? [];
-    });
-    this.#onChange(places);
+    this.#onChange(
+      this.#inUse.flatMap(
+        ({ lists }) => lists.find(({ places }) => places.length > 0)?.places ?? [],
+      ),
+    );
   }
-}
-
-function stopAll(lists: readonly List[]): void {
-  for (const { followed } of lists) followed.stop();
-}
-
-/** Tells targets apart. */
-export function keyOf({ service, datacenter, subset, filter }: Target): string {
-  return JSON.stringify([service, datacenter, subset, filter]);
 }

@@ -1,12 +1,14 @@
-import { createServer, type Server, type Socket } from 'node:net';
-import type { Place } from '../core/index.js';
-import { ServiceDialer, type ServiceDialerOptions } from './service-dialer.js';
+import type { Socket } from 'node:net';
+import type { Upstream } from '../core/index.js';
+import type { CallingService } from './calling-service.js';
+import { limitedLog } from './limited-log.js';
+import { PortServer } from './port-server.js';
+import { ServiceDialer } from './service-dialer.js';
 import { splice } from './splice.js';
 import type { TrafficMeter } from './traffic-meter.js';
 
-export interface UpstreamPortOptions extends Omit<ServiceDialerOptions, 'allowHalfOpen'> {
-  /** Where programs of this machine reach the service. */
-  readonly listen: Place;
+export interface UpstreamPortOptions extends Upstream {
+  readonly caller: CallingService;
   readonly meter: TrafficMeter;
 }
 
@@ -14,57 +16,60 @@ export interface UpstreamPortOptions extends Omit<ServiceDialerOptions, 'allowHa
 export class UpstreamPort {
   readonly #options: UpstreamPortOptions;
   readonly #dialer: ServiceDialer;
-  readonly #server: Server;
-  readonly #open = new Set<Socket>();
+  readonly #port: PortServer;
+  readonly #warn: ReturnType<typeof limitedLog>;
+  #openCount = 0;
 
   constructor(options: UpstreamPortOptions) {
+    const { world } = options.caller;
     this.#options = options;
-    this.#dialer = new ServiceDialer({ ...options, allowHalfOpen: true });
-    this.#server = createServer(
-      { allowHalfOpen: true, noDelay: true, pauseOnConnect: true },
+    this.#warn = limitedLog(world, 'warn', 'a connection has no way to its service');
+    this.#dialer = new ServiceDialer(options.caller, { ...options, allowHalfOpen: true });
+    this.#port = new PortServer(
+      { allowHalfOpen: true, pauseOnConnect: true },
+      world.logger,
       (socket) => void this.#pass(socket),
     );
   }
 
-  async start(): Promise<void> {
+  async start(): Promise<number> {
     await this.#dialer.start();
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen(this.#options.listen, resolve);
-    });
+    return await this.#port.listen(this.#options.listen);
   }
 
   /** Takes no new connections. Resolves when the open ones have ended. */
-  async drain(): Promise<void> {
-    await new Promise((resolve) => this.#server.close(resolve));
+  drain(): Promise<void> {
+    return this.#port.drain();
   }
 
   stop(): void {
     this.#dialer.stop();
-    this.#server.close();
-    for (const socket of this.#open) socket.destroy();
+    this.#port.stop();
   }
 
   async #pass(socket: Socket): Promise<void> {
-    const { world, identity, service, meter } = this.#options;
-    this.#open.add(socket);
-    socket.on('error', () => undefined);
-    socket.once('close', () => this.#open.delete(socket));
-    const labels = { service: identity.service, upstream: service };
+    const { caller, service, meter } = this.#options;
+    const { metrics } = caller.world;
+    const labels = { service: caller.identity.service, upstream: service };
+    const countOpen = (change: number): void => {
+      this.#openCount += change;
+      metrics.gauge('connect.upstream.open', this.#openCount, labels);
+    };
     try {
       const target = await this.#dialer.connect();
-      world.metrics.increment('connect.upstream.connections', 1, {
-        ...labels,
-        result: 'connected',
+      metrics.increment('connect.upstream.connections', 1, { ...labels, result: 'connected' });
+      countOpen(1);
+      const passed = splice(socket, target, () => {
+        countOpen(-1);
+        end();
       });
-      const passed = splice(socket, target, () => end());
       const end = meter.add(passed, ({ sent, received }) => {
-        world.metrics.increment('connect.upstream.bytes_sent', sent, labels);
-        world.metrics.increment('connect.upstream.bytes_received', received, labels);
+        metrics.increment('connect.upstream.bytes_sent', sent, labels);
+        metrics.increment('connect.upstream.bytes_received', received, labels);
       });
     } catch (error) {
-      world.metrics.increment('connect.upstream.connections', 1, { ...labels, result: 'failed' });
-      world.logger.warn('a connection has no way to its service', { ...labels, error });
+      metrics.increment('connect.upstream.connections', 1, { ...labels, result: 'failed' });
+      this.#warn({ ...labels, error });
       socket.destroy();
     }
   }

@@ -42,7 +42,20 @@ test('the server name is read, also from a hello in small records', () => {
 
 test('a hello that has not arrived whole is incomplete, wherever it is cut', () => {
   for (let end = 0; end < hello.length; end += 1) {
-    expect(readClientHello(hello.subarray(0, end))).toEqual({ type: 'incomplete' });
+    expect(readClientHello(hello.subarray(0, end)).type).toBe('incomplete');
+  }
+});
+
+test('a reader that waits for the missing bytes misses no hello, and seldom reads it again', () => {
+  for (const bytes of [hello, inRecords(1), inRecords(7)]) {
+    let readCount = 0;
+    for (let end = 0, read = readClientHello(Buffer.alloc(0)); read.type === 'incomplete'; ) {
+      end += read.missingBytes;
+      expect(end).toBeLessThanOrEqual(bytes.length);
+      read = readClientHello(bytes.subarray(0, end));
+      readCount += 1;
+    }
+    expect(readCount).toBeLessThan(80);
   }
 });
 

@@ -1,6 +1,7 @@
 /** The server name that the first bytes of a connection ask for. */
 export type ClientHello =
-  | { readonly type: 'incomplete' }
+  /** At least `missingBytes` more must come: reading the hello again before that is wasted work. */
+  | { readonly type: 'incomplete'; readonly missingBytes: number }
   /** `serverName` is empty if the hello has none. */
   | { readonly type: 'hello'; readonly serverName: string }
   | { readonly type: 'malformed' };
@@ -9,6 +10,7 @@ const HANDSHAKE = 22;
 const CLIENT_HELLO = 1;
 const SERVER_NAME = 0;
 const RECORD_HEADER_BYTES = 5;
+const MESSAGE_HEADER_BYTES = 4;
 /** The longest hello that is read. Post-quantum keys make a hello longer than a packet. */
 export const HELLO_BYTES_MAX = 16_384;
 
@@ -18,7 +20,8 @@ export const HELLO_BYTES_MAX = 16_384;
  */
 export function readClientHello(bytes: Buffer, start = 0): ClientHello {
   const message = handshakeMessage(bytes, start);
-  if (!Buffer.isBuffer(message)) return { type: message };
+  if (message === undefined) return { type: 'malformed' };
+  if (typeof message === 'number') return { type: 'incomplete', missingBytes: message };
   try {
     return { type: 'hello', serverName: readServerName(message) };
   } catch {
@@ -26,26 +29,33 @@ export function readClientHello(bytes: Buffer, start = 0): ClientHello {
   }
 }
 
-/** The body of the first handshake message, joined from the records that carry it. */
-function handshakeMessage(bytes: Buffer, start: number): Buffer | 'incomplete' | 'malformed' {
-  let joined: Buffer = Buffer.alloc(0);
-  let at = start;
-  for (;;) {
-    if (bytes.length > at && bytes[at] !== HANDSHAKE) return 'malformed';
-    if (bytes.length < at + RECORD_HEADER_BYTES) return 'incomplete';
-    const recordLength = bytes.readUInt16BE(at + 3);
-    if (recordLength === 0 || recordLength > HELLO_BYTES_MAX) return 'malformed';
+/**
+ * The body of the first handshake message, joined from the records that carry it.
+ *
+ * @returns the least number of missing bytes if it is incomplete, and undefined if it is malformed.
+ */
+function handshakeMessage(bytes: Buffer, start: number): Buffer | number | undefined {
+  const parts: Buffer[] = [];
+  let length = 0;
+  let wanted: number | undefined;
+  for (let at = start; ; ) {
+    if (bytes.length > at && bytes[at] !== HANDSHAKE) return undefined;
     const from = at + RECORD_HEADER_BYTES;
-    const part = bytes.subarray(from, from + recordLength);
-    joined = joined.length === 0 ? part : Buffer.concat([joined, part]);
-    if (joined.length >= 4) {
-      if (joined[0] !== CLIENT_HELLO) return 'malformed';
-      const bodyLength = joined.readUIntBE(1, 3);
-      if (bodyLength > HELLO_BYTES_MAX) return 'malformed';
-      if (joined.length >= 4 + bodyLength) return joined.subarray(4, 4 + bodyLength);
-    }
-    if (part.length < recordLength) return 'incomplete';
+    if (bytes.length < from) return wanted === undefined ? 1 : wanted - length;
+    const recordLength = bytes.readUInt16BE(at + 3);
+    if (recordLength === 0 || recordLength > HELLO_BYTES_MAX) return undefined;
     at = from + recordLength;
+    const part = bytes.subarray(from, at);
+    parts.push(part);
+    length += part.length;
+    if (wanted === undefined && length >= MESSAGE_HEADER_BYTES) {
+      const header = Buffer.concat(parts, MESSAGE_HEADER_BYTES);
+      wanted = MESSAGE_HEADER_BYTES + header.readUIntBE(1, 3);
+      if (header[0] !== CLIENT_HELLO || wanted > HELLO_BYTES_MAX) return undefined;
+    }
+    if (wanted !== undefined && length >= wanted) {
+      return Buffer.concat(parts, wanted).subarray(MESSAGE_HEADER_BYTES);
+    }
   }
 }
 
@@ -64,7 +74,8 @@ function readServerName(hello: Buffer): string {
     const length = hello.readUInt16BE(at + 2);
     if (type === SERVER_NAME) {
       const nameLength = hello.readUInt16BE(at + 7);
-      if (5 + nameLength > length) throw new RangeError('name beyond its extension');
+      if (5 + nameLength > length || at + 4 + length > end)
+        throw new RangeError('name beyond its extension');
       return hello.toString('latin1', at + 9, at + 9 + nameLength).toLowerCase();
     }
     at += 4 + length;

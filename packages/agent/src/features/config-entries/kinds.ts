@@ -14,11 +14,6 @@ export interface EntryKind extends EntryRights {
   readonly fields: Fields;
   /** The only valid name of an entry; absent: any name is valid. */
   readonly onlyName?: string;
-  /**
-   * Whether Konsul itself acts on the entry. All other kinds are stored for programs that read
-   * them.
-   */
-  readonly hasEffect?: boolean;
 }
 
 const mesh = (access: 'read' | 'write'): readonly AclDemand[] => [
@@ -68,9 +63,8 @@ const entryKinds: Readonly<Record<string, EntryKind>> = {
     read: (name) => [intentionDemand(name, 'read')],
     write: (name) => [intentionDemand(name, 'write')],
     fields: services.serviceIntentions,
-    hasEffect: true,
   },
-  'service-resolver': { ...ofService, fields: services.serviceResolver, hasEffect: true },
+  'service-resolver': { ...ofService, fields: services.serviceResolver },
   'service-router': { ...ofService, fields: services.serviceRouter },
   'service-splitter': { ...ofService, fields: services.serviceSplitter },
   'tcp-route': { ...ofMesh, fields: gateways.tcpRoute },
@@ -84,6 +78,3 @@ const entryKinds: Readonly<Record<string, EntryKind>> = {
 export function kindNamed(name: string): EntryKind | undefined {
   return Object.hasOwn(entryKinds, name) ? entryKinds[name] : undefined;
 }
-
-/** The notice about a config entry that Konsul stores but does not use. */
-export const NO_EFFECT = 'kept and shown; nothing here acts on it';

@@ -7,9 +7,10 @@ import type { Route } from '../../kit/http/route.js';
 import { filterOf } from '../catalog/list-query.js';
 import type { RouteContext } from '../route-context.js';
 import type { Condition } from './commands.js';
+import { noEffectNotice } from './effect.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
 import { entryBody } from './entry-body.js';
-import { kindNamed, NO_EFFECT } from './kinds.js';
+import { kindNamed } from './kinds.js';
 import { configEntrySchema, entryView } from './view.js';
 
 /** The routes of config entries. */
@@ -24,8 +25,8 @@ export function configRoutes(context: RouteContext): readonly Route[] {
           const entry = await request.json(entryBody);
           const change = { entry, ...conditionOf(request) };
           const isDone = await gateway.write(configApply, change, request.options);
-          const isActedOn = kindNamed(entry.kind)?.hasEffect === true;
-          return json(isDone, isActedOn ? {} : { 'X-Konsul-No-Effect': NO_EFFECT });
+          const notice = noEffectNotice(entry);
+          return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });
         },
       },
     },

@@ -186,9 +186,10 @@ async function authorize(context: RouteContext, request: ApiRequest): Promise<Ap
   };
   const { value } = await context.gateway.read(intentionCheck, query, request.options);
   const [first] = value;
-  if (first !== undefined) {
-    return json({ Authorized: first.action === 'allow', Reason: reasonOf(first) });
-  }
   const { isAllowed, reason } = defaultDecision(context.config);
-  return json({ Authorized: isAllowed, Reason: reason });
+  if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });
+  const { action, permissions } = first;
+  // A proxy that reads HTTP can judge each request. For every other caller, `Authorized` denies the connection.
+  const rules = permissions.length > 0 && { Permissions: permissions, DefaultAllow: isAllowed };
+  return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
 }

@@ -14,9 +14,37 @@ test.each([
   ['connect proxy', ['connect', 'proxy', '-service=me', '-upstream=db:9191']],
   ['gateway', ['gateway']],
 ])('%s says why the agent refuses it', async (_, argv) => {
-  const host = new FakeHost({ [SELF]: { status: 403, text: 'ACL not found' } });
+  const refusal = { status: 403, text: 'ACL not found' };
+  const host = new FakeHost({ [SELF]: refusal, 'GET /v1/catalog/datacenters': refusal });
   const { code, stderr } = await host.run(...argv);
   expect({ code, stderr }).toEqual({ code: 1, stderr: 'the agent answers 403: ACL not found\n' });
+});
+
+test.each([
+  ['-sidecar-for=web -proxy-id=p', 'Give either -proxy-id or -sidecar-for'],
+  ['-sidecar-for=web -upstream=db:9191', '-upstream needs -service'],
+  ['-service=web', '-service needs an -upstream'],
+  ['-service=web -upstream=db', '-upstream must be like db:9191'],
+  ['-service=web -upstream=db:0', '-upstream must be like db:9191'],
+  ['-service=web -listen=:21000', '-listen and -service-addr belong together'],
+  ['-service=web -upstream=db:9191 -register', '-register needs -listen'],
+])('connect proxy %s is refused before the agent is asked', async (flags, text) => {
+  const { code, stderr, requests } = await new FakeHost().run(
+    'connect',
+    'proxy',
+    ...flags.split(' '),
+  );
+  expect({ code, stderr, requests }).toEqual({
+    code: 1,
+    stderr: expect.stringContaining(text),
+    requests: [],
+  });
+});
+
+test("connect proxy takes the service from Consul's variable", async () => {
+  const host = new FakeHost({ 'GET /v1/agent/services': {} });
+  host.env['CONNECT_SIDECAR_FOR'] = 'web';
+  expect((await host.run('connect', 'proxy')).stderr).toContain('for service ID "web"');
 });
 
 test('a gateway whose port is taken names the port, and registers nothing', async () => {

@@ -1,6 +1,6 @@
 import type { AgentConfig } from '../../../config/agent-config.js';
 import type { Findings } from '../../../config/findings.js';
-import { kindNamed, NO_EFFECT } from '../kinds.js';
+import { noEffectNotice } from '../effect.js';
 import { entryOfHcl, entryProblem, readEntry } from '../read-entry.js';
 import type { EntryDefinition } from '../table.js';
 
@@ -18,8 +18,9 @@ export function checkFirstEntries({ configEntries }: Configured, findings: Findi
     const problem = entry === undefined ? 'has no kind' : entryProblem(entry)?.message;
     const key = `config_entries.bootstrap[${at}]`;
     if (problem !== undefined) findings.problem('configEntries', key, problem);
-    else if (kindNamed(entry?.kind ?? '')?.hasEffect !== true) {
-      findings.warning('configEntries', key, `${entry?.kind} is ${NO_EFFECT}`);
+    else if (entry !== undefined) {
+      const notice = noEffectNotice(entry);
+      if (notice) findings.warning('configEntries', key, `${entry.kind} is ${notice}`);
     }
   }
 }

@@ -1,9 +1,14 @@
 import { createServer, type Server } from 'node:http';
 import type { AgentApi } from '@konsul/discovery';
 import type { MeshWorld } from '@konsul/mesh';
-import type { Place } from '@konsul/mesh/core';
+import { type Place, parsePlace } from '@konsul/mesh/core';
 import { parseGoDurationMs, systemClock } from '@konsul/runtime';
-import { type FlagSpec, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import {
+  booleanFlags,
+  type FlagSpec,
+  type FlagValues,
+  valueFlags,
+} from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
 import { createAgentLogger } from '../../../../telemetry/agent-logger.js';
 import { MetricsSink } from '../../../../telemetry/metrics-sink.js';
@@ -12,12 +17,16 @@ import type { CommandContext } from '../../command.js';
 import { agentApi } from './agent-api.js';
 
 /** Flags of the programs that carry service traffic. */
-export const meshFlags: readonly FlagSpec[] = valueFlags({
-  'drain-time':
-    'Time for open connections to end by themselves after a signal to stop, such as 30s. Default: 10s.',
-  'log-level': 'The least level to log: trace, debug, info, warn or error. Default: info.',
-  metrics: 'Address at which Prometheus reads metrics, for example 127.0.0.1:9102. Default: none.',
-});
+export const meshFlags: readonly FlagSpec[] = [
+  ...booleanFlags({ 'log-json': 'Log in JSON.' }),
+  ...valueFlags({
+    'drain-time':
+      'Time for open connections to end by themselves after a signal to stop, such as 30s. Default: 10s.',
+    'log-level': 'The least level to log: trace, debug, info, warn or error. Default: info.',
+    metrics:
+      'Address at which Prometheus reads metrics, for example 127.0.0.1:9102. Default: none.',
+  }),
+];
 
 /** A part of the program that takes connections. */
 export interface MeshPart {
@@ -26,20 +35,24 @@ export interface MeshPart {
   readonly stop: () => void;
 }
 
+/** The least time for removing the registration, even with a drain time of 0. */
+const LEAVE_MS = 1000;
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 
 /** Log, metrics and the agent of a program that carries service traffic. */
 export function meshWorldOf({ client, flags, host }: CommandContext): MeshWorld & {
   readonly metrics: MetricsSink;
 } {
-  const level = LOG_LEVELS.find((one) => one === (flags.text('log-level') ?? 'info').toLowerCase());
+  const given = (flags.text('log-level') ?? 'info').toLowerCase();
+  const level = LOG_LEVELS.find((one) => one === (given === 'err' ? 'error' : given));
   if (level === undefined) {
     throw new AgentError('INVALID_USAGE', `-log-level must be one of ${LOG_LEVELS.join(', ')}`);
   }
   // Refuse a wrong duration before anything is started.
   drainTimeOf(flags);
   const write = (line: string): void => host.stdout(line);
-  const logger = createAgentLogger({ clock: systemClock, level, isJson: false, write });
+  const isJson = flags.isOn('log-json');
+  const logger = createAgentLogger({ clock: systemClock, level, isJson, write });
   const metrics = new MetricsSink({ clock: systemClock, prefix: 'konsul' });
   const api: AgentApi = agentApi(client, addressOf(flags, host.env));
   return { api, clock: systemClock, rng: host.rng, logger, metrics };
@@ -47,22 +60,27 @@ export function meshWorldOf({ client, flags, host }: CommandContext): MeshWorld 
 
 /** The agent's address, for messages. */
 function addressOf(flags: FlagValues, env: CommandContext['host']['env']): string {
-  return flags.text('http-addr') ?? (env['CONSUL_HTTP_ADDR'] || '127.0.0.1:8500');
+  return (
+    flags.text('http-addr') ??
+    (env['KONSUL_HTTP_ADDR'] || env['CONSUL_HTTP_ADDR'] || '127.0.0.1:8500')
+  );
 }
 
 /** Runs until a signal comes, then lets open connections end. A second signal ends them at once. */
 export async function runUntilSignal(
   { flags, host, say }: CommandContext,
-  { metrics }: { readonly metrics: MetricsSink },
+  { metrics, logger }: ReturnType<typeof meshWorldOf>,
   part: MeshPart,
   leave: () => Promise<void> = async () => undefined,
 ): Promise<number> {
   const drainMs = drainTimeOf(flags);
+  const tryToLeave = (): Promise<void> =>
+    leave().catch((error: unknown) => logger.warn('the registration stays', { error }));
   const serving = serveMetrics(flags.text('metrics'), metrics);
   const server = await serving.catch(async (error: unknown) => {
     // Stop the listeners before the command fails: open ports would keep the process running.
     part.stop();
-    await leave();
+    await tryToLeave();
     throw error;
   });
   let onSecond: () => void = () => undefined;
@@ -78,9 +96,12 @@ export async function runUntilSignal(
       else onSecond();
     });
   });
-  await leave();
   say('No new connections are taken; open ones may end.');
-  await Promise.race([part.drain(), host.pause(drainMs), second]);
+  // The pause must end with the race, or its timer would keep the process running.
+  const ended = new AbortController();
+  const drained = Promise.all([tryToLeave(), part.drain()]);
+  await Promise.race([drained, host.pause(Math.max(drainMs, LEAVE_MS), ended.signal), second]);
+  ended.abort();
   part.stop();
   server?.close();
   server?.closeAllConnections();
@@ -99,8 +120,8 @@ function drainTimeOf(flags: FlagValues): number {
 
 /** Reads `HOST:PORT`, `:PORT` or `PORT`. @throws AgentError INVALID_USAGE */
 export function placeOf(flag: string, text: string, host: string): Place {
-  const [, given = '', port = ''] = /^(?:\[?([^\]]*)\]?:)?(\d{1,5})$/.exec(text) ?? [];
-  if (port !== '' && Number(port) <= 65_535) return { host: given || host, port: Number(port) };
+  const place = parsePlace(text, host);
+  if (place !== undefined) return place;
   throw new AgentError('INVALID_USAGE', `-${flag} must be like 10.0.0.1:8443, got "${text}"`);
 }
 

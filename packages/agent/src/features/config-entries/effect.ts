@@ -1,0 +1,39 @@
+import type { EntryDefinition } from './table.js';
+
+/** The notice about a config entry that Konsul stores but does not use. */
+const NO_EFFECT = 'kept and shown; nothing here acts on it';
+
+/** For the kinds that Konsul acts on: the fields, at any depth, that it only stores. */
+const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['service-intentions', ['JWT', 'SamenessGroup']],
+  [
+    'service-resolver',
+    ['LoadBalancer', 'Peer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout', 'SamenessGroup'],
+  ],
+]);
+
+/** The kinds of which proxies read `MeshGateway`, and nothing else. */
+const DEFAULTS = ['proxy-defaults', 'service-defaults'];
+
+/** Tells the writer of an entry which of its parts have no effect; undefined: all of them act. */
+export function noEffectNotice({ kind, content }: EntryDefinition): string | undefined {
+  const used = fieldsIn(content);
+  if (DEFAULTS.includes(kind) && used.includes('MeshGateway')) {
+    const isAll = Object.keys(content).every((name) => name === 'MeshGateway' || name === 'Meta');
+    return isAll ? undefined : 'kept and shown; only its MeshGateway acts here';
+  }
+  const idle = IDLE_FIELDS.get(kind)?.filter((name) => used.includes(name));
+  if (idle === undefined) return NO_EFFECT;
+  return idle.length === 0 ? undefined : `in effect, but nothing here acts on ${idle.join(', ')}`;
+}
+
+/** The names of all fields that have a value, at any depth. */
+function fieldsIn(value: unknown): readonly string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value).flatMap(([name, part]) => {
+    if (name === 'Meta' || name === 'LegacyMeta') return [];
+    const inner = fieldsIn(part);
+    const hasValue = typeof part === 'object' ? inner.length > 0 : Boolean(part) && part !== '0s';
+    return hasValue ? [name, ...inner] : [];
+  });
+}

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { defaultGatewayMode } from './gateway-mode.js';
+import { planOfRegistration, type RegisteredProxy } from './registered-proxy.js';
+
+function planOf(settings: RegisteredProxy['Proxy']): ReturnType<typeof planOfRegistration> {
+  const proxy = { DestinationServiceName: 'web', LocalServicePort: 80, ...settings };
+  return planOfRegistration({ ID: 'p', Kind: 'connect-proxy', Port: 21_000, Proxy: proxy });
+}
+
+const db = { DestinationName: 'db', LocalBindPort: 9191 };
+
+test("the keys of Consul's built-in proxy have their effect, and all others are named", () => {
+  const Config = { bind_address: '10.0.0.1', bind_port: '22000', protocol: 'http' };
+  const query = { ...db, DestinationType: 'prepared_query', Config: { connect_timeout_ms: 250 } };
+  const socket = { DestinationName: 'db', LocalBindSocketPath: '/s', LocalBindSocketMode: '0660' };
+  expect(
+    planOf({ Config, Mode: 'transparent', Expose: {}, Upstreams: [query, socket] }),
+  ).toMatchObject({
+    inbound: { listen: { host: '10.0.0.1', port: 22_000 }, local: { host: '127.0.0.1', port: 80 } },
+    upstreams: [{ isQuery: true, connectTimeoutMs: 250 }, { listen: { path: '/s', mode: 0o660 } }],
+    ignored: ['Mode', 'Config.protocol'],
+  });
+});
+
+test.each([
+  [{ ...db, DestinationPeer: 'other' }, 'names a peer'],
+  [{ ...db, MeshGateway: { Mode: 'lokal' } }, 'needs local, remote or none'],
+  [{ DestinationName: 'db' }, 'needs a LocalBindPort'],
+])('the upstream %j is refused', (upstream, text) => {
+  expect(planOf({ Upstreams: [upstream] })).toContain(`upstream "db" ${text}`);
+});
+
+test('the most exact gateway mode decides', () => {
+  const mode = (Mode: string) => ({ MeshGateway: { Mode } });
+  expect(planOf({ ...mode('local'), Upstreams: [db, { ...db, ...mode('None') }] })).toMatchObject({
+    upstreams: [{ gatewayMode: 'local' }, { gatewayMode: 'none' }],
+  });
+  const ofService = { UpstreamConfig: { Overrides: [{ Name: 'db', ...mode('none') }] } };
+  const modes = ['db', 'cache'].map((name) => defaultGatewayMode(name, ofService, mode('local')));
+  expect(modes).toEqual(['none', 'local']);
+});

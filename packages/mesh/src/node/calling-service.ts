@@ -1,0 +1,29 @@
+import { GatewayDefaults } from './gateway-defaults.js';
+import type { MeshWorld } from './mesh-world.js';
+import { ResolverEntries } from './resolver-entries.js';
+import { ServiceIdentity } from './service-identity.js';
+
+/** The values that all calls of one service share: its certificate, and the config entries that direct calls. */
+export class CallingService {
+  readonly world: MeshWorld;
+  readonly datacenter: string;
+  readonly identity: ServiceIdentity;
+  readonly resolvers: ResolverEntries;
+  readonly defaults: GatewayDefaults;
+
+  constructor(world: MeshWorld, service: string, datacenter: string) {
+    this.world = world;
+    this.datacenter = datacenter;
+    this.identity = new ServiceIdentity(world, service);
+    this.resolvers = new ResolverEntries(world);
+    this.defaults = new GatewayDefaults(world, service);
+  }
+
+  async start(): Promise<void> {
+    await Promise.all([this.identity.start(), this.resolvers.start()]);
+  }
+
+  stop(): void {
+    for (const part of [this.identity, this.resolvers, this.defaults]) part.stop();
+  }
+}

@@ -1,0 +1,136 @@
+import {
+  Agent,
+  createServer,
+  type IncomingMessage,
+  type ServerResponse,
+  request as sendRequest,
+} from 'node:http';
+import { pipeline } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { type LocalPlace, mayRequest, type Verdict } from '../core/index.js';
+import { limitedLog } from './limited-log.js';
+import type { MeshWorld } from './mesh-world.js';
+
+/**
+ * Headers that concern one connection, and are not passed on. Without `Upgrade` no request can turn its connection
+ * into a tunnel whose further requests nobody would judge.
+ */
+const OF_CONNECTION = new Set(['connection', 'keep-alive', 'upgrade', 'http2-settings', 'expect']);
+
+interface Guarded {
+  verdict: Verdict;
+  /** Keeps one connection to the service for this caller. */
+  readonly agent: Agent;
+  readonly running: Set<IncomingMessage>;
+}
+
+/**
+ * Passes HTTP/1 requests on to a service one by one, for callers whose intention has `Permissions`. Other bytes
+ * never reach the service: they are answered with status 400, and their connection ends.
+ */
+export class HttpGuard {
+  readonly #world: MeshWorld;
+  readonly #service: string;
+  readonly #local: LocalPlace;
+  readonly #warn: ReturnType<typeof limitedLog>;
+  readonly #callers = new WeakMap<object, Guarded>();
+  /** This server never listens: it only reads the connections that it is given. */
+  readonly #server = createServer((request, response) => this.#onRequest(request, response));
+
+  constructor(world: MeshWorld, service: string, local: LocalPlace) {
+    this.#world = world;
+    this.#service = service;
+    this.#local = local;
+    this.#warn = limitedLog(world, 'warn', 'a request could not be passed on');
+  }
+
+  /** Takes over a caller's connection. */
+  serve(socket: TLSSocket, verdict: Verdict): void {
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    this.#callers.set(socket, { verdict, agent, running: new Set() });
+    socket.once('close', () => agent.destroy());
+    this.#server.emit('connection', socket);
+  }
+
+  /** Gives a connection new rules. @returns false if it is not served here, or a running request breaks them. */
+  revise(socket: TLSSocket, verdict: Verdict): boolean {
+    const caller = this.#callers.get(socket);
+    if (caller === undefined) return false;
+    caller.verdict = verdict;
+    return [...caller.running].every((request) => this.#allows(verdict, request));
+  }
+
+  #allows(verdict: Verdict, { method = '', url = '', headersDistinct }: IncomingMessage): boolean {
+    try {
+      return mayRequest(verdict, { method, target: url, headers: headersDistinct });
+    } catch (error) {
+      this.#warn({ service: this.#service, reason: 'a permission cannot be read', error });
+      return false;
+    }
+  }
+
+  #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    const caller = this.#callers.get(request.socket);
+    const isAllowed = caller !== undefined && this.#allows(caller.verdict, request);
+    const labels = { service: this.#service, result: isAllowed ? 'accepted' : 'refused' };
+    this.#world.metrics.increment('connect.requests', 1, labels);
+    if (!isAllowed) {
+      answer(response, 403, 'An intention denies this request');
+      return;
+    }
+    caller.running.add(request);
+    response.once('close', () => caller.running.delete(request));
+    const fail = (error: unknown): void => {
+      if (response.headersSent || response.destroyed) return void response.destroy();
+      this.#warn({ service: this.#service, error });
+      request.resume();
+      answer(response, 502, 'The service does not answer');
+    };
+    try {
+      this.#pass(request, response, caller.agent, fail);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  #pass(
+    request: IncomingMessage,
+    response: ServerResponse,
+    agent: Agent,
+    fail: (error: unknown) => void,
+  ): void {
+    const local = this.#local;
+    const passed = sendRequest({
+      ...('path' in local ? { socketPath: local.path } : local),
+      ...{ agent, method: request.method, path: request.url },
+      // Node takes a list of names and values here, which keeps their spelling and order.
+      headers: endToEnd(request) as never,
+    });
+    passed.on('error', fail);
+    passed.on('upgrade', (_, socket) => {
+      socket.destroy();
+      fail(new Error('the service changes the protocol unasked'));
+    });
+    passed.on('response', (given) => {
+      try {
+        response.writeHead(given.statusCode ?? 502, endToEnd(given));
+        response.flushHeaders();
+        pipeline(given, response, () => undefined);
+      } catch (error) {
+        // Node reads some responses that it refuses to write, such as those with a status below 100.
+        passed.destroy(error as Error);
+      }
+    });
+    request.pipe(passed);
+  }
+}
+
+function endToEnd({ rawHeaders }: IncomingMessage): string[] {
+  return rawHeaders.filter(
+    (_, at) => !OF_CONNECTION.has(rawHeaders[at - (at % 2)]?.toLowerCase() ?? ''),
+  );
+}
+
+function answer(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { 'Content-Type': 'text/plain' }).end(`${text}\n`);
+}

@@ -1,0 +1,56 @@
+import { connect } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import type { Inbound } from '../core/index.js';
+import { TCP_OPTIONS } from './dial.js';
+import { HttpGuard } from './http-guard.js';
+import { limitedLog } from './limited-log.js';
+import type { MeshWorld } from './mesh-world.js';
+import type { ServiceIdentity } from './service-identity.js';
+import { ServiceListener } from './service-listener.js';
+import { type Passed, splice } from './splice.js';
+import type { TrafficMeter } from './traffic-meter.js';
+
+export interface InboundPortOptions extends Inbound {
+  readonly world: MeshWorld;
+  readonly identity: ServiceIdentity;
+  readonly meter: TrafficMeter;
+}
+
+/** Makes the port of a proxy at which other proxies connect. It passes allowed callers on to the service. */
+export function inboundPort(options: InboundPortOptions): ServiceListener {
+  const { world, identity, meter, listen, local } = options;
+  const labels = { service: identity.service };
+  const warn = limitedLog(world, 'warn', 'the connection to the service failed');
+  const http = new HttpGuard(world, identity.service, local);
+  const measure = (passed: Passed): (() => void) =>
+    meter.add(passed, ({ sent, received }) => {
+      world.metrics.increment('connect.bytes_received', sent, labels);
+      world.metrics.increment('connect.bytes_sent', received, labels);
+    });
+  return new ServiceListener({
+    ...{ world, identity, listen, allowHalfOpen: true },
+    onConnection(caller) {
+      const service = connect({ ...local, ...TCP_OPTIONS, allowHalfOpen: true });
+      service.once('error', (error) => warn({ ...labels, ...local, error }));
+      const end = measure(splice(caller, service, () => end()));
+    },
+    guard: {
+      revise: (caller, verdict) => http.revise(caller, verdict),
+      serve(caller, verdict) {
+        caller.once('close', measure(bytesOf(caller)));
+        http.serve(caller, verdict);
+      },
+    },
+  });
+}
+
+function bytesOf(caller: TLSSocket): Passed {
+  return {
+    get sent() {
+      return caller.bytesRead;
+    },
+    get received() {
+      return caller.bytesWritten;
+    },
+  };
+}

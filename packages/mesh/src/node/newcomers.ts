@@ -1,0 +1,41 @@
+import type { Cancel, Clock } from '@konsul/runtime';
+import { HANDSHAKE_MS_MAX } from './dial.js';
+
+/** The most connections that wait at one port. */
+export const NEWCOMER_COUNT_MAX = 2000;
+
+/**
+ * Limits the connections that have not finished their hello or handshake, in time and in number. At the limit the
+ * oldest one is refused and not the newest, so that silent connections cannot lock out a caller that is quick.
+ */
+export class Newcomers<Connection> {
+  readonly #clock: Clock;
+  readonly #refuse: (connection: Connection, reason: string) => void;
+  readonly #waiting = new Map<Connection, Cancel>();
+
+  constructor(clock: Clock, refuse: (connection: Connection, reason: string) => void) {
+    this.#clock = clock;
+    this.#refuse = refuse;
+  }
+
+  add(connection: Connection): void {
+    const [oldest] = this.#waiting.keys();
+    if (oldest !== undefined && this.#waiting.size >= NEWCOMER_COUNT_MAX) {
+      this.#expel(oldest, `it is the oldest of ${NEWCOMER_COUNT_MAX} unfinished handshakes`);
+    }
+    const onLate = (): void => this.#expel(connection, 'its handshake takes more than 5 s');
+    const lateAtMs = this.#clock.nowMs() + HANDSHAKE_MS_MAX;
+    this.#waiting.set(connection, this.#clock.schedule(lateAtMs, onLate));
+  }
+
+  /** Stops watching a connection. @returns false if it was not watched any more. */
+  remove(connection: Connection): boolean {
+    this.#waiting.get(connection)?.();
+    return this.#waiting.delete(connection);
+  }
+
+  #expel(connection: Connection, reason: string): void {
+    this.remove(connection);
+    this.#refuse(connection, reason);
+  }
+}

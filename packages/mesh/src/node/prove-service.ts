@@ -1,0 +1,70 @@
+import type { Socket } from 'node:net';
+import { connect, type TLSSocket } from 'node:tls';
+import { parseIdentity, serverNameOf, type Target } from '../core/index.js';
+import type { CallingService } from './calling-service.js';
+import { HANDSHAKE_MS_MAX } from './dial.js';
+import { peerUri } from './service-identity.js';
+
+/** Begins TLS on a connection, and resolves when the other end has proven to be the target. */
+export function proveService(
+  { identity, world: { clock } }: CallingService,
+  raw: Socket,
+  target: Target,
+): Promise<TLSSocket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({
+      socket: raw,
+      // No session is resumed: Node would then not show the certificate of the other end.
+      secureContext: identity.context,
+      servername: serverNameOf(target, identity.trustDomain),
+      rejectUnauthorized: true,
+      // The service is named in the URI of its certificate, which is checked below, and in no DNS name.
+      checkServerIdentity: () => undefined,
+    });
+    const fail = (error: Error): void => {
+      cancelLate();
+      // This ends the raw socket, too. Node 20 crashes if both are destroyed during `secureConnect`.
+      socket.destroy();
+      reject(explained(error, target));
+    };
+    const onClose = (): void => fail(new Error('the connection ended during the handshake'));
+    const cancelLate = clock.schedule(clock.nowMs() + HANDSHAKE_MS_MAX, () =>
+      fail(new Error('the handshake takes too long')),
+    );
+    raw.on('error', fail);
+    socket.on('error', fail);
+    socket.once('close', onClose);
+    socket.once('secureConnect', () => {
+      const problem = objectionTo(peerUri(socket), target);
+      if (problem !== undefined) return fail(new Error(problem));
+      cancelLate();
+      socket.off('close', onClose);
+      resolve(socket);
+    });
+  });
+}
+
+function objectionTo(uri: string, { service, datacenter }: Target): string | undefined {
+  const peer = parseIdentity(uri);
+  if (peer?.type !== 'service') return 'the other end showed the certificate of no service';
+  const isTarget =
+    peer.service.toLowerCase() === service.toLowerCase() &&
+    peer.datacenter.toLowerCase() === datacenter.toLowerCase();
+  if (isTarget) return undefined;
+  return `the other end showed the certificate of "${peer.service}" in ${peer.datacenter}`;
+}
+
+/** Errors of TLS when a proxy has an authority that is not ours, or a gateway says so by an alert. */
+const FOREIGN_AUTHORITY = /^(SELF_SIGNED_CERT|DEPTH_ZERO_SELF|UNABLE_TO_(GET|VERIFY))|UNKNOWN_CA$/;
+
+/** Names the cause behind the errors of TLS that operators can mend. */
+function explained(error: Error, { datacenter }: Target): Error {
+  const { code = '' } = error as NodeJS.ErrnoException;
+  if (code.endsWith('UNRECOGNIZED_NAME')) {
+    const text = `a gateway reaches no healthy instance in ${datacenter}; its log has the reason`;
+    return new Error(text, { cause: error });
+  }
+  if (!FOREIGN_AUTHORITY.test(code)) return error;
+  const text = `${datacenter} has another certificate authority than the own datacenter. Are both in one federation (konsul datacenter list)?`;
+  return new Error(text, { cause: error });
+}

@@ -1,0 +1,87 @@
+import { listenerFields } from '../core/index.js';
+import { callAgent } from './agent-call.js';
+import { checkServe, type ServeOptions } from './call-options.js';
+import { type MeshOptions, meshWorld } from './mesh-world.js';
+import { ServiceIdentity } from './service-identity.js';
+import { ServiceListener } from './service-listener.js';
+import { stopIfFailed } from './stop-if-failed.js';
+
+/** A service that accepts connections. */
+export interface ServedService {
+  readonly port: number;
+  /** Removes the registration, takes no new connections, and resolves when the open ones have ended. */
+  readonly drain: () => Promise<void>;
+  /** Removes the registration and ends all connections. */
+  readonly stop: () => Promise<void>;
+}
+
+interface Served {
+  readonly service: string;
+  readonly options: MeshOptions;
+}
+
+/** The agent removes the registration of a killed process after this time: the next one has another port. */
+const ABANDONED_AFTER = '10m';
+const served = new Set<Served>();
+
+/** The service that this process serves; undefined if there is none, or several. */
+export function onlyServed(): Served | undefined {
+  const [first, ...others] = served;
+  return others.every(({ service }) => service === first?.service) ? first : undefined;
+}
+
+/**
+ * Serves a service of the mesh: each connection has mutual TLS, and comes from a caller whom intentions allow.
+ *
+ * @param given - the options, or only the function that gets the connections.
+ */
+export async function serveAs(
+  service: string,
+  given: ServeOptions | ServeOptions['onConnection'],
+): Promise<ServedService> {
+  const all = typeof given === 'function' ? { onConnection: given } : given;
+  checkServe(service, all);
+  const { onConnection, port = 0, host = '::', register = true, address, ...options } = all;
+  const world = meshWorld(options);
+  const identity = new ServiceIdentity(world, service);
+  await stopIfFailed(identity, () => identity.start());
+  const listener = new ServiceListener({
+    ...{ world, identity, listen: { host, port: Number(port) }, onConnection },
+    allowHalfOpen: false,
+  });
+  const own = { service, options };
+  const stop = (): void => {
+    served.delete(own);
+    identity.stop();
+    listener.stop();
+  };
+  const listening = await stopIfFailed({ stop }, () => listener.start());
+  const id = `${service}-${listening}`;
+  served.add(own);
+  if (register) {
+    const { Check, ...place } = listenerFields({ host, port: listening });
+    const body = {
+      ...{ ID: id, Name: service, Connect: { Native: true }, ...place },
+      ...(address && { Address: address }),
+      Check: { ...Check, DeregisterCriticalServiceAfter: ABANDONED_AFTER },
+    };
+    const call = { method: 'PUT', path: 'agent/service/register', body } as const;
+    await stopIfFailed({ stop }, () => callAgent(world, call));
+  }
+  const leave = async (): Promise<void> => {
+    const path = `agent/service/deregister/${encodeURIComponent(id)}`;
+    if (register) await callAgent(world, { method: 'PUT', path }).catch(() => undefined);
+  };
+  return {
+    port: listening,
+    async drain() {
+      await leave();
+      await listener.drain();
+      stop();
+    },
+    async stop() {
+      await leave();
+      stop();
+    },
+  };
+}

@@ -1,0 +1,112 @@
+import type { Socket } from 'node:net';
+import { FollowedValue } from '@konsul/discovery';
+import { shuffle } from '@konsul/runtime/core';
+import { type MeshTarget, type Place, parseServerName, placeText } from '../core/index.js';
+import { type Refusal, refusal, UNKNOWN_CA, UNRECOGNIZED_NAME } from '../wire/tls-alert.js';
+import { dial } from './dial.js';
+import { type GatewayList, GatewayLists } from './gateway-lists.js';
+import type { MeshWorld } from './mesh-world.js';
+import { ResolverEntries } from './resolver-entries.js';
+
+/** Short enough for a second and a third try within the caller's time for its handshake. */
+const DIAL_MS_MAX = 1500;
+const ATTEMPT_COUNT_MAX = 5;
+/** Time for which an address that could not be reached is tried last. */
+const AVOID_MS = 5000;
+
+/** A connection towards a service, with the datacenter that it leads to; or the reason why there is none. */
+export type ServicePassage = { readonly target: Socket; readonly datacenter: string } | Refusal;
+
+/** The part of a gateway that connects callers with the proxies of services, or with a gateway further on. */
+export class ServiceDoor {
+  readonly #world: MeshWorld;
+  readonly #datacenter: string;
+  readonly #lists: GatewayLists;
+  readonly #resolvers: ResolverEntries;
+  readonly #roots: FollowedValue;
+  readonly #avoided = new Set<string>();
+  #resolversRead: Promise<void> | undefined;
+  #trustDomain = '';
+
+  constructor(world: MeshWorld, datacenter: string) {
+    this.#world = world;
+    this.#datacenter = datacenter;
+    this.#lists = new GatewayLists(world);
+    this.#resolvers = new ResolverEntries(world);
+    this.#roots = new FollowedValue(world, {
+      path: 'agent/connect/ca/roots',
+      onValue: (text = '{}') => {
+        this.#trustDomain = (JSON.parse(text) as { TrustDomain?: string }).TrustDomain ?? '';
+      },
+    });
+  }
+
+  /** Servers pass a gateway without the roots, so this succeeds even in a datacenter that has none or no leader. */
+  async start(): Promise<void> {
+    await this.#roots.start().catch((error: unknown) => {
+      this.#world.logger.warn('services cannot be called yet', { error });
+      this.#roots.followLater();
+    });
+  }
+
+  stop(): void {
+    this.#roots.stop();
+    this.#resolvers.stop();
+  }
+
+  /** Connects to the service that the name in a TLS hello asks for. Never rejects. */
+  async open(serverName: string): Promise<ServicePassage> {
+    const wanted = parseServerName(serverName, this.#trustDomain);
+    if (wanted === undefined) return foreignName(serverName);
+    const isHere = wanted.datacenter === this.#datacenter.toLowerCase();
+    try {
+      const list: GatewayList = isHere
+        ? { type: 'service', name: wanted.service, filter: await this.#filterOf(wanted) }
+        : { type: 'gateways', name: wanted.datacenter };
+      const target = await this.#connect(await this.#lists.get(list));
+      return { target, datacenter: isHere ? this.#datacenter : wanted.datacenter };
+    } catch (error) {
+      return refusal(UNRECOGNIZED_NAME, `${(error as Error).message}: "${serverName}"`);
+    }
+  }
+
+  async #filterOf({ service, subset }: MeshTarget): Promise<string> {
+    if (subset === '') return '';
+    this.#resolversRead ??= this.#resolvers.start().catch((error: unknown) => {
+      this.#resolversRead = undefined;
+      throw error;
+    });
+    await this.#resolversRead;
+    const filter = this.#resolvers.filterOf(service, subset);
+    if (filter === undefined) throw new Error('no service-resolver defines this subset');
+    return filter;
+  }
+
+  /** Connects to one of the addresses, in random order. */
+  async #connect(places: readonly Place[]): Promise<Socket> {
+    const { clock, rng } = this.#world;
+    const rank = (place: Place): number => Number(this.#avoided.has(placeText(place)));
+    const ordered = [...shuffle(rng, places)].sort((one, other) => rank(one) - rank(other));
+    let reason: unknown = new Error('nothing healthy has this name');
+    for (const place of ordered.slice(0, ATTEMPT_COUNT_MAX)) {
+      try {
+        return await dial(place, clock, { timeoutMs: DIAL_MS_MAX });
+      } catch (error) {
+        reason = error;
+        this.#avoided.add(placeText(place));
+        clock.schedule(clock.nowMs() + AVOID_MS, () => this.#avoided.delete(placeText(place)));
+      }
+    }
+    throw reason;
+  }
+}
+
+function foreignName(serverName: string): Refusal {
+  if (serverName === '') return refusal(UNRECOGNIZED_NAME, 'the hello names no server');
+  if (!/\.default\.[\w-]+\.internal\.[\da-f-]{36}\./.test(serverName)) {
+    return refusal(UNRECOGNIZED_NAME, `no service of this mesh: "${serverName}"`);
+  }
+  const text =
+    'the caller has another trust domain, so its datacenter is in no federation with this one';
+  return refusal(UNKNOWN_CA, `${text}: "${serverName}"`);
+}

@@ -1,0 +1,31 @@
+import type { Place, Target } from '../core/index.js';
+
+/** An address at which a target can be reached. */
+export interface TargetPlace extends Place {
+  readonly target: Target;
+  /** Tells targets apart. */
+  readonly targetKey: string;
+  /** Tells places apart. One gateway is a place of its own for each target behind it. */
+  readonly key: string;
+}
+
+/** Finds the addresses of a wanted service, and reports each change of them. */
+export interface PlaceSource {
+  /** The reason why there is no address. */
+  readonly problem: unknown;
+  start(): Promise<void>;
+  stop(): void;
+  /** Called before each connection, if the source does not notice changes by itself. Never rejects. */
+  refresh?(): Promise<void>;
+}
+
+/** Tells targets apart. */
+export function keyOf({ service, datacenter, subset, filter }: Target): string {
+  return JSON.stringify([service, datacenter, subset, filter]);
+}
+
+/** Joins an address with the target that is expected there. */
+export function targetPlace({ host, port }: Place, target: Target): TargetPlace {
+  const targetKey = keyOf(target);
+  return { host, port, target, targetKey, key: `${host}:${port} ${targetKey}` };
+}

@@ -1,0 +1,80 @@
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { afterAll, expect, test } from 'vitest';
+import type { Permission } from '../src/index.js';
+import { allOf, Call, FakeMesh, HOST, listen, openTo, startCaller } from './fake-mesh.js';
+
+const PUBLIC: Permission = { Action: 'allow', HTTP: { PathPrefix: '/public' } };
+
+/** Starts an HTTP service behind a proxy. It never finishes its answer to `/public/stream`. */
+async function start(): Promise<{ mesh: FakeMesh; port: number; seen: string[] }> {
+  const seen: string[] = [];
+  const server = createServer(async (request, response) => {
+    const { method, url, headers } = request;
+    const line = `${method} ${url} ${await text(request)}${headers.upgrade ?? ''}`.trim();
+    seen.push(line);
+    if (url === '/public/stream') response.flushHeaders();
+    else response.end(line);
+  });
+  server.on('clientError', () => seen.push('no HTTP'));
+  const local = { host: HOST, port: await listen(server) };
+  afterAll(() => void server.close());
+  const mesh = await FakeMesh.create();
+  const db = await mesh.proxy('db', { inbound: { listen: { host: HOST, port: 0 }, local } });
+  mesh.list('health/connect/db', [db.inboundPort ?? 0]);
+  return { mesh, port: await startCaller(mesh), seen };
+}
+
+function permit({ agent }: FakeMesh, ...permissions: readonly Permission[]): void {
+  agent.setIntentions(() => ({ permissions, isAllowedByDefault: false }));
+}
+
+const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: db\r\n${more}\r\n`;
+
+test('each request of a connection is judged, and only the allowed ones reach the service', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, PUBLIC);
+  const socket = openTo(port);
+  const hidden = get('/admin');
+  const chunk = `${hidden.length.toString(16)}\r\n${hidden}\r\n0\r\n\r\n`;
+  socket.write(get('/public/a') + get('/admin') + get('/public/../admin'));
+  socket.write(get('/public/body', 'Transfer-Encoding: chunked\r\n') + chunk);
+  socket.write(get('/public/tunnel', 'Connection: Upgrade\r\nUpgrade: h2c\r\n'));
+  await expect.poll(() => seen.length).toBe(3);
+  socket.write(get('/admin', 'Connection: close\r\n'));
+  const statuses = String(await allOf(socket)).match(/(?<=HTTP\/1.1 )\d+/g);
+  expect(statuses).toEqual(['200', '403', '403', '200', '200', '403']);
+  expect(seen).toEqual([
+    'GET /public/a',
+    `GET /public/body ${hidden.trim()}`,
+    'GET /public/tunnel',
+  ]);
+  expect(mesh.metrics.value('connect.requests{refused}')).toBe(3);
+});
+
+test('bytes that are no HTTP/1 never reach the service', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, { Action: 'allow' });
+  const twoLengths = get('/', 'Content-Length: 3\r\nTransfer-Encoding: chunked\r\n');
+  const tunnel = 'CONNECT db:80 HTTP/1.1\r\nHost: db\r\n\r\n';
+  for (const bytes of ['SELECT 1;\n', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', twoLengths, tunnel]) {
+    const socket = openTo(port);
+    socket.write(bytes);
+    expect(String(await allOf(socket))).toMatch(/^(HTTP\/1.1 400|$)/);
+  }
+  expect(seen).toEqual([]);
+});
+
+test('new permissions end a raw connection and a running request that they deny, and count for the next', async () => {
+  const { mesh, port } = await start();
+  const raw = new Call(port);
+  expect(await raw.ask(get('/admin'))).toContain(' 200 ');
+  permit(mesh, PUBLIC);
+  expect(await raw.ask('')).toBe('ended');
+  const [streaming, idle] = [new Call(port), new Call(port)];
+  expect(await streaming.ask(get('/public/stream'))).toContain(' 200 ');
+  expect(await idle.ask(get('/admin'))).toContain(' 403 ');
+  permit(mesh, { Action: 'allow', HTTP: { PathExact: '/admin' } });
+  expect(await streaming.ask('')).toBe('ended');
+  expect(await idle.ask(get('/admin'))).toContain(' 200 ');
+});
