@@ -47,6 +47,7 @@ node interop/mixed-cluster.mjs
 node interop/serf-command.mjs
 node interop/dig.mjs
 node interop/consul-clients.mjs
+node interop/go-connect.mjs
 node interop/web-interface.mjs
 bash interop/deploy.sh
 node interop/monitoring.mjs
