@@ -10,6 +10,7 @@ const benches = {
   anomalies: 'swim/anomalies.mjs',
   area: 'area/run.mjs',
   replicator: 'replicator/run.mjs',
+  traffic: 'traffic/run.mjs',
   calls: 'agent/calls.mjs',
   kv: 'agent/kv.mjs',
   dns: 'agent/dns.mjs',

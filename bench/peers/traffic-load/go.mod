@@ -1,0 +1,3 @@
+module konsul/bench/traffic-load
+
+go 1.22

@@ -1,0 +1,123 @@
+// Compares `konsul connect proxy` and `konsul gateway` with HAProxy, as work for each second of CPU; see
+// ../README.md.
+import { execFile, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { commitOf } from '../harness/commit.mjs';
+import { goModulePeer } from '../harness/go-module.mjs';
+import { machineReport, machineTimes } from '../harness/machine.mjs';
+import { readOptions } from '../harness/options.mjs';
+import { takePairs } from '../harness/pairs.mjs';
+import { withDirectory } from '../harness/paths.mjs';
+import { speedTableText, writeSpeedTable } from '../harness/speed-table.mjs';
+import { Stage } from './stage.mjs';
+
+/** The three ways through a proxy, with the lowest accepted ratios for bytes and for new connections. */
+const WAYS = {
+  gateway: { title: 'The gateway passes TLS on', bytesMin: 0.9, connectionsMin: 0.4 },
+  inbound: { title: 'The proxy of the service ends TLS', bytesMin: 0.7, connectionsMin: 0.65 },
+  upstream: { title: 'The proxy of the caller begins TLS', bytesMin: 0.7, connectionsMin: 0.65 },
+};
+const JOBS = {
+  get: { measure: 'MB to the caller', unit: 1e6 },
+  put: { measure: 'MB to the service', unit: 1e6 },
+  connect: { measure: 'new connections', unit: 1 },
+};
+const ALL_CASES = Object.keys(WAYS).flatMap((way) =>
+  Object.keys(JOBS).map((job) => `${way}-${job}`),
+);
+/** Callers that open one connection after the other. */
+const CONNECTING_COUNT = 8;
+/** Time for Node to compile the code of a case before it is measured, as a multiple of `secs`. */
+const WARM_UP = { get: 0.5, put: 0.5, connect: 6 };
+
+const options = readOptions({
+  ...{ runs: 5, secs: 0.8, connections: 50, cases: ALL_CASES, port: 24_700, profile: '' },
+});
+const haproxy = /version (\S+)/.exec(String(spawnSync('haproxy', ['-v']).stdout))?.[1];
+const load = haproxy && goModulePeer('traffic-load');
+if (!load || options.cases.some((name) => !ALL_CASES.includes(name))) {
+  console.error(
+    load ? `--cases takes ${ALL_CASES}` : 'this bench needs the programs haproxy and go',
+  );
+  process.exit(1);
+}
+
+/** CPU seconds of all threads of a process. The scheduler's own count is exact, unlike the ticks of `stat`. */
+function cpuOf(pid) {
+  const tasks = `/proc/${pid}/task`;
+  const nsOf = (task) => Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'), 10);
+  return readdirSync(tasks).reduce((sum, task) => sum + nsOf(task), 0) / 1e9;
+}
+
+/** Sends traffic through one side. @returns its work for each second of its CPU time. */
+async function measure(stage, { side, way, job, secs }) {
+  const { address, pid } = stage.ways[side][way];
+  const { certificate, serverName } = stage.caller;
+  const settings = JSON.stringify({
+    ...{ certificate, job, address, secs, serverName: way === 'upstream' ? '' : serverName },
+    connections: job === 'connect' ? CONNECTING_COUNT : options.connections,
+  });
+  const beforeS = cpuOf(pid);
+  const { stdout } = await promisify(execFile)(load, [settings], { timeout: 60_000 });
+  return { work: Number(stdout) / JOBS[job].unit / (cpuOf(pid) - beforeS) };
+}
+
+async function rowOf(stage, way, job) {
+  const { secs, runs: runCount } = options;
+  await measure(stage, { side: 'konsul', way, job, secs: secs * WARM_UP[job] });
+  const [ours, peer] = ['konsul', 'haproxy'].map(
+    (side) => () => measure(stage, { side, way, job, secs }),
+  );
+  const sides = { ours, peer };
+  const samples = await takePairs({ name: `${way}-${job}`, runCount, sides, isPaired: true });
+  return {
+    ...{ label: JOBS[job].measure, measure: `${JOBS[job].measure} for each second of CPU` },
+    ...{ ours: samples.ours.work ?? [], peer: samples.peer.work ?? [], isPaired: true },
+    ratioMin: job === 'connect' ? WAYS[way].connectionsMin : WAYS[way].bytesMin,
+  };
+}
+
+async function measureAll(directory) {
+  const nodeFlags = options.profile ? ['--cpu-prof', `--cpu-prof-dir=${options.profile}`] : [];
+  const stage = new Stage({ directory, load, nodeFlags, port: options.port });
+  try {
+    await stage.start();
+    const sections = [];
+    for (const [way, { title }] of Object.entries(WAYS)) {
+      const rows = [];
+      for (const job of Object.keys(JOBS)) {
+        if (options.cases.includes(`${way}-${job}`)) rows.push(await rowOf(stage, way, job));
+      }
+      if (rows.length > 0) sections.push({ id: way, title, rows });
+    }
+    return sections;
+  } finally {
+    await stage.stop();
+  }
+}
+
+function introduction() {
+  const { runs, secs, connections } = options;
+  return [
+    `Written by \`npm run bench -- traffic\` on ${new Date().toISOString().slice(0, 10)}.`,
+    `Ours is commit ${commitOf('mesh', 'discovery')}: the commands \`konsul connect proxy\` and ` +
+      `\`konsul gateway\` with a real agent. The peer is HAProxy ${haproxy} with one thread and its ` +
+      'default buffers. Both use the certificates of the agent (ECDSA P-256) and TLS 1.3, verify the ' +
+      'certificate of the other end, and resume no session. Only ours checks identities and intentions.',
+    `A Go program is caller and service, on loopback. It moves bytes over ${connections} connections, or ` +
+      `opens connections, ${CONNECTING_COUNT} at a time, that ask for one byte each. After a warm-up the ` +
+      `sides take turns ${runs} times for ${secs} s. A figure is the work done, divided by the CPU time of ` +
+      'all threads of the proxy. A ratio is the median of the ratios of these pairs; above 1, ours needs less CPU.',
+  ].join('\n\n');
+}
+
+const before = machineTimes();
+const sections = await withDirectory(measureAll);
+const machine = machineReport(before);
+for (const { title, rows } of sections) console.log([title, ...speedTableText(rows)].join('\n  '));
+// A part of the cases, or a run under the profiler, must not replace the report.
+if (options.cases.length === ALL_CASES.length && !options.profile) {
+  const title = 'Service traffic beside HAProxy';
+  writeSpeedTable({ name: 'traffic', title, intro: introduction(), sections, machine });
+}
