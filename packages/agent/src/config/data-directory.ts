@@ -159,7 +159,7 @@ async function readIdentity(disk: Disk, path: string): Promise<Identity | undefi
       return identity as Identity;
     }
   } catch {
-    // Report the error below, together with JSON that is no identity.
+    // Fall through to the error below, which also covers valid JSON that is not an identity.
   }
   throw refused(
     path,

@@ -4,7 +4,9 @@ import { type BreakerSettings, PlaceBreaker } from './place-breaker.js';
 /** Time for which an instance that failed gets calls only if there is no other one. */
 const AVOID_MS = 5000;
 
-/** How a balancer tells instances apart, and which of them stand and fall together. */
+/**
+ * Tells a balancer how to identify instances, and how to group those that tend to fail together.
+ */
 export interface InstanceKeys<Instance> {
   readonly keyOf: (instance: Instance) => string;
   /** The place of an instance, usually its datacenter. */
@@ -66,7 +68,7 @@ export class Balancer<Instance> {
     });
     const place =
       places.find(({ breaker }) => this.#mayGetCall(breaker, nowMs)) ??
-      // The calls that a returning place gives away have nowhere else to go.
+      // If every place declined the call, use one that is still ramping up: there is no other.
       places.find(({ breaker }) => !breaker.isOpen) ??
       places[0];
     const chosen = place === undefined ? undefined : this.#leastBusy(place.instances, nowMs);

@@ -3,7 +3,10 @@ import { type Rng, randomBetween } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
 
-/** The agent, and the means of a program that follows its values. */
+/**
+ * The dependencies needed to keep values of an agent's API current: the agent, a clock, randomness
+ * and a logger.
+ */
 export interface FollowWorld {
   readonly api: AgentApi;
   readonly clock: Clock;
@@ -17,7 +20,8 @@ export interface FollowedPath {
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
   /**
-   * True if the index is no counter, but names a content: a smaller one then says nothing about replaced servers.
+   * True if the index is a hash of the content and not a counter. A smaller index then does not
+   * mean that the servers were replaced.
    */
   readonly isIndexUnordered?: boolean;
   /** The longest pause between two reads that fail. Default 30 s. */
@@ -31,10 +35,12 @@ const RETRY_MS_MAX = 30_000;
 const FIRST_ANSWER_MS_MAX = 10_000;
 /** The agent answers after this time even if nothing has changed. */
 const WAIT = '50s';
-/** Longer than the agent's own wait with its random part. */
+/**
+ * The timeout of a blocking query. It is longer than the agent's own wait, including its jitter.
+ */
 const SILENCE_MS_MAX = 70_000;
 
-/** Keeps a value of the agent's API current by reads that wait for a change. */
+/** Keeps a value of the agent's API current by blocking queries. */
 export class FollowedValue {
   readonly #world: FollowWorld;
   readonly #followed: FollowedPath;

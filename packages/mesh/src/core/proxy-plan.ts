@@ -9,13 +9,13 @@ export interface Place {
 /** An address on this machine: a port, or a Unix socket with the permissions of its file. */
 export type LocalPlace = Place | { readonly path: string; readonly mode?: number };
 
-/** A service that connections are wanted to. */
+/** A service to connect to. */
 export interface Wanted {
   readonly service: string;
   /** True if `service` is the name of a prepared query, which finds the instances. */
   readonly isQuery?: boolean;
   readonly subset: string;
-  /** In the order in which they are tried; empty: the own one. */
+  /** The datacenters to try, in this order; empty: the local one. */
   readonly datacenters: readonly string[];
   readonly gatewayMode: GatewayMode;
   /** Time for a TCP connection to one instance. Default: `ConnectTimeout` of the `service-resolver`, else 3 s. */
@@ -33,7 +33,7 @@ export interface Inbound {
   readonly local: LocalPlace;
 }
 
-/** The work of a proxy. */
+/** The configuration of a proxy: where it listens and where it connects to. */
 export interface ProxyPlan {
   /** The service that the proxy belongs to. */
   readonly service: string;

@@ -33,7 +33,7 @@ export interface ResolverEntry {
   readonly Failover?: Readonly<Record<string, Failover>>;
 }
 
-/** Redirects in a row that are followed; a circle ends here. */
+/** The most redirects in a row that are followed. This also ends a loop. */
 const REDIRECT_COUNT_MAX = 8;
 
 /**
@@ -70,7 +70,7 @@ function placeOf(next: Redirect, from: Omit<Target, 'filter'>): Omit<Target, 'fi
   return {
     service,
     datacenter: next.Datacenter || from.datacenter,
-    // A subset belongs to one service: that of another service is not meant.
+    // Keep the subset only if the service stays the same: subsets are defined for each service.
     subset: next.ServiceSubset || (service === from.service ? from.subset : ''),
   };
 }

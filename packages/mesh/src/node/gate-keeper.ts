@@ -68,7 +68,7 @@ export class GateKeeper {
       ...{ method: 'POST', path: 'agent/connect/authorize', accepts: 400 },
       body: { Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' },
     });
-    // Status 400: the certificate is that of an agent or a gateway, and of no service.
+    // Status 400 means that the certificate belongs to an agent or a gateway, and not to a service.
     if (status === 400) return false;
     const { Authorized, Permissions, DefaultAllow } = JSON.parse(text) as Authorization;
     if (Permissions === undefined) return Authorized === true;

@@ -2,7 +2,10 @@ import { FollowedValue } from '@konsul/discovery';
 import type { ResolverEntry } from '../core/index.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/** The config entries `service-resolver`, always the newest ones: one read for all services. */
+/**
+ * Keeps the `service-resolver` config entries current, with a single blocking query for all
+ * services.
+ */
 export class ResolverEntries {
   readonly #followed: FollowedValue;
   readonly #listeners = new Set<() => void>();
@@ -40,7 +43,7 @@ export class ResolverEntries {
     return found && (found[1]?.Filter ?? '');
   }
 
-  /** Calls back after each change. @returns a function that ends it. */
+  /** Calls back after each change. @returns a function that removes the listener. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

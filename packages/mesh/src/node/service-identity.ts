@@ -20,7 +20,7 @@ export interface TlsMaterial {
   readonly key: string;
 }
 
-/** The certificate of one service and the authorities of the mesh, always the newest ones. */
+/** Keeps the certificate of one service and the authorities of the mesh current. */
 export class ServiceIdentity {
   readonly service: string;
   readonly #followed: readonly FollowedValue[];

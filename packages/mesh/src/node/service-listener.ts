@@ -152,7 +152,10 @@ export class ServiceListener {
     });
   }
 
-  /** Without an answer of the agent, a connected caller stays, and is judged again soon. */
+  /**
+   * Checks a connected caller against the intentions. If the agent does not answer, the caller
+   * stays connected and is checked again soon.
+   */
   #judgeAgain(socket: TLSSocket, uri: string): void {
     const { world, guard } = this.#options;
     const apply = (verdict: Verdict): void => {

@@ -4,7 +4,7 @@ import { type AddressedEntry, placeOf } from './addressed-entry.js';
 import type { CallingService } from './calling-service.js';
 import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
 
-/** One way to a target: the read that gives its addresses. */
+/** One route to a target, with the query that returns its addresses. */
 interface Way {
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
@@ -123,7 +123,7 @@ export class TargetLists implements PlaceSource {
     const targets = (datacenters.length === 0 ? [own] : datacenters).flatMap((datacenter) =>
       resolveTargets({ service, subset, datacenter }, (name) => resolvers.get(name)),
     );
-    // Without its condition, a subset that is not defined would lead to all instances.
+    // Leave out undefined subsets: they have no filter, so they would match all instances.
     const isDefined = (one: Target): boolean =>
       resolvers.filterOf(one.service, one.subset) !== undefined;
     this.#undefined = targets.find((target) => !isDefined(target));
