@@ -1,3 +1,4 @@
+import type { WatchSet } from '../store/watch-set.js';
 import type { AclVerdict } from './access-rule.js';
 
 /** Knows the rights of tokens. */
@@ -6,6 +7,12 @@ export interface Authorizer {
   verdictOf(token: string): AclVerdict;
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
+  /**
+   * Records in `watch` everything that the rights of a token depend on. Absent: no answers are kept.
+   *
+   * @returns when the token expires, in milliseconds since 1970; Infinity: never.
+   */
+  readonly watchRights?: (token: string, watch: WatchSet) => number;
 }
 
 /** Like {@link Authorizer}, for agents that may have to ask a server. */
@@ -15,4 +22,7 @@ export interface AgentAuthorizer {
 }
 
 /** Allows everything to everybody: access control is off. */
-export const openAuthorizer: Authorizer = { verdictOf: () => () => true };
+export const openAuthorizer: Authorizer = {
+  verdictOf: () => () => true,
+  watchRights: () => Infinity,
+};

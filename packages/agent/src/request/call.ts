@@ -1,7 +1,7 @@
 import { isMalformed } from '../store/codec.js';
 import type { Endpoint } from './endpoint.js';
 import type { AnswerEnvelope, AnswerMetadata, RequestEnvelope } from './envelope.js';
-import type { ReadOptions } from './gateway.js';
+import type { KeepOptions, ReadOptions } from './gateway.js';
 import { cutLongAnswer, type LongAnswer, wholeMessage, wholeValue } from './long-answer.js';
 import { RequestError } from './request-error.js';
 import type { Turns } from './turns.js';
@@ -36,6 +36,8 @@ export class Call {
   readonly options: CallOptions;
   readonly signal: AbortSignal | undefined;
   readonly longAnswerUse: LongAnswerUse;
+  /** Set if a caller in this process wants to keep the answer. */
+  onBasis: KeepOptions['onBasis'];
   #request: unknown;
   #body: Uint8Array | undefined;
 
@@ -68,6 +70,7 @@ export class Call {
       { signal: options.signal, longAnswerUse: 'parts' },
     );
     call.#request = request;
+    call.onBasis = options.onBasis;
     return call;
   }
 
@@ -84,15 +87,16 @@ export class Call {
 
   /** The same call with another token. */
   withToken(token: string): Call {
-    return token === this.options.token ? this : this.#with({ token });
+    return token === this.options.token ? this : this.with({ token });
   }
 
   /** The same call as the child of another span; undefined changes nothing. */
   withTraceparent(traceparent: string | undefined): Call {
-    return traceparent === undefined ? this : this.#with({ traceparent });
+    return traceparent === undefined ? this : this.with({ traceparent });
   }
 
-  #with(options: Partial<CallOptions>): Call {
+  /** The same call with other options, to be sent to another agent. */
+  with(options: Partial<CallOptions>): Call {
     const call = new Call(this.endpoint, { ...this.options, ...options }, this);
     call.#request = this.#request;
     call.#body = this.#body;
@@ -127,6 +131,11 @@ export class Call {
 /** Whether a call may be repeated if its answer is lost. */
 export function isRepeatable(endpoint: Endpoint): boolean {
   return endpoint.kind === 'read' || (endpoint.kind === 'server' && endpoint.isRepeatable);
+}
+
+/** Whether the answer to a read may be given again. A consistent one needs a quorum each time. */
+export function isKeepable({ options }: Call): boolean {
+  return options.minIndex === 0 && options.consistency !== 'consistent';
 }
 
 /** An answer under way. Like a {@link Call}, it is encoded and decoded as late as possible. */

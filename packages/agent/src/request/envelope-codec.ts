@@ -39,6 +39,8 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   filter: maybe(text(10)),
   route: maybe(texts(11)),
   traceparent: maybe(text(12)),
+  subscriber: maybe(text(16)),
+  answerId: maybe(count(17)),
 });
 
 /** Codec of answers between agents. */
@@ -53,4 +55,6 @@ export const answerEnvelopeCodec: Codec<AnswerEnvelope> = messageCodec<AnswerEnv
   isTrimmed: maybe(flag(8)),
   route: maybe(texts(9)),
   rolloutId: maybe(text(12)),
+  session: maybe(text(16)),
+  validMs: maybe(count(17)),
 });

@@ -27,6 +27,10 @@ export interface RequestEnvelope {
   readonly route?: readonly string[];
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
   readonly traceparent?: string;
+  /** The caller keeps the answer, and asks under this name whether it has changed. Absent: it does not. */
+  readonly subscriber?: string;
+  /** The subscriber's number for the answer. */
+  readonly answerId?: number;
 }
 
 /**
@@ -46,6 +50,10 @@ export interface AnswerMetadata {
   readonly isTrimmed?: boolean;
   /** The other datacenters that the answer came through; the last one answered. Absent: none. */
   readonly route?: readonly string[];
+  /** The session in which the server tracks the answer for its subscriber. Absent: it does not. */
+  readonly session?: string;
+  /** For a tracked answer: the time until the caller's token expires. Absent: it never does. */
+  readonly validMs?: number;
 }
 
 /** An answer that one agent sends back to another. */

@@ -44,8 +44,6 @@ export interface ForwarderOptions {
   readonly callTimeoutMs: () => number;
   readonly usesTls: boolean;
   readonly turns: Turns;
-  /** Takes one request from the allowance of a client agent. False: the request is refused. */
-  readonly admit?: () => boolean;
   /** For a client agent that gets its certificate from the servers. */
   readonly admission?: Admission | undefined;
   /**
@@ -110,8 +108,6 @@ export class Forwarder {
    * is safe.
    */
   async toAnyServer(call: Call): Promise<Answer> {
-    if (this.#options.admit?.() === false)
-      throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');
     const { admission } = this.#options;
     if (admission === undefined) return await this.#retrying(call, () => this.#toOwnServers(call));
     const news = new RetryNews(admission.onChanged);

@@ -1,4 +1,7 @@
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
+import type { AnswerBasis, Freshness } from './kept/answer-basis.js';
+
+export type { Freshness };
 
 /** How sure a read must be to see the newest state. */
 export type Consistency =
@@ -30,13 +33,6 @@ export interface RequestOptions {
   readonly onRoute?: (route: readonly string[]) => void;
 }
 
-/** The age of the state that an answer was made from. */
-export interface Freshness {
-  /** Time since the answering server heard from the leader; 0 on the leader. */
-  readonly lastContactMs: number;
-  readonly isLeaderKnown: boolean;
-}
-
 export interface ServeOptions extends RequestOptions {
   /**
    * For endpoints that other servers may answer if there is no leader, or if the caller accepts a
@@ -47,7 +43,19 @@ export interface ServeOptions extends RequestOptions {
   readonly onFreshness?: (freshness: Freshness) => void;
 }
 
-export interface ReadOptions extends RequestOptions {
+/** Options of a read whose caller gives answers again. */
+export interface KeepOptions {
+  /**
+   * Called with the basis of the answer if the answer may be given again. The caller must release
+   * it, even if the read then fails. Blocking queries, consistent reads and reads in other
+   * datacenters have none. Only pass it for endpoints whose access rule ignores the state.
+   */
+  readonly onBasis?: (basis: AnswerBasis) => void;
+  /** The request was already counted against this agent's rate limit. */
+  readonly isAdmitted?: boolean;
+}
+
+export interface ReadOptions extends RequestOptions, KeepOptions {
   readonly consistency?: Consistency;
   /** Wait until the index of the result is greater than this; 0 or absent: answer at once. */
   readonly minIndex?: number;

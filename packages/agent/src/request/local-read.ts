@@ -64,9 +64,9 @@ export async function readLocally<Request, Found>(
   return result;
 }
 
-/** @returns false if the time ran out first. */
-function waitForFire(
-  watch: WaitableWatchSet,
+/** Waits until a watch fires. @returns false if the time ran out first. */
+export function waitForFire(
+  watch: Pick<WaitableWatchSet, 'onFire'>,
   wait: {
     readonly untilMs: number;
     readonly signal: AbortSignal | undefined;

@@ -4,11 +4,15 @@ import type { CommandFailureCode } from '../store/command-failure.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import type { AclVerdict } from './access-rule.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
-import type { Answer, Call } from './call.js';
+import { Answer, type Call, isKeepable } from './call.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerMetadata } from './envelope.js';
 import type { Consistency } from './gateway.js';
-import { readLocally, type WaitingWorld } from './local-read.js';
+import type { AnswerBasis } from './kept/answer-basis.js';
+import { AnswerTracker } from './kept/answer-tracker.js';
+import { answerChanges } from './kept/changes-endpoint.js';
+import { type ReadWatch, readWatched } from './kept/watched-read.js';
+import { readLocally, type StateRead, type WaitingWorld } from './local-read.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
 import type { GlobalOutcome, ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
@@ -25,6 +29,14 @@ const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   AREA_MISSING: 'NOT_FOUND',
 };
 
+export interface LocalServiceOptions {
+  readonly authorizer: Authorizer;
+  readonly parts: PartOptions;
+  readonly tracer?: Tracer | undefined;
+  /** Makes the basis of an answer for a caller in this process. */
+  readonly basisOf: (call: Call, watch: ReadWatch) => AnswerBasis;
+}
+
 /** Answers calls on this server: checks rights, asks the endpoint, and waits for changes. */
 export class LocalService {
   readonly #role: ServerRole;
@@ -32,21 +44,17 @@ export class LocalService {
   readonly #authorizer: Authorizer;
   readonly #parts: PartOptions;
   readonly #tracer: Tracer | undefined;
+  readonly #basisOf: LocalServiceOptions['basisOf'];
+  readonly #tracker: AnswerTracker;
 
-  constructor(
-    role: ServerRole,
-    world: WaitingWorld,
-    options: {
-      readonly authorizer: Authorizer;
-      readonly parts: PartOptions;
-      readonly tracer?: Tracer | undefined;
-    },
-  ) {
+  constructor(role: ServerRole, world: WaitingWorld, options: LocalServiceOptions) {
     this.#role = role;
     this.#world = world;
     this.#authorizer = options.authorizer;
     this.#parts = options.parts;
     this.#tracer = options.tracer;
+    this.#basisOf = options.basisOf;
+    this.#tracker = new AnswerTracker(role, world);
   }
 
   answer(call: Call): Promise<Answer> {
@@ -55,6 +63,10 @@ export class LocalService {
 
   async #answer(call: Call): Promise<Answer> {
     const { endpoint, request } = call;
+    if (endpoint.name === answerChanges.name) {
+      const changes = await this.#tracker.changes(call);
+      return Answer.ofValue(endpoint, changes, this.#metadata(0, 'default'));
+    }
     const may = this.#judge(call);
     const objections = endpoint.rule.objections?.(request, this.#role.state, this.#over(call, may));
     if (objections !== undefined) {
@@ -106,20 +118,41 @@ export class LocalService {
     const { consistency, minIndex, waitMs } = call.options;
     let may = judged;
     if (consistency === 'consistent') await this.#role.verifyLeadership();
-    const { index, value, state } = await readLocally(endpoint, request, {
-      role: this.#role,
-      world: this.#world,
-      minIndex,
-      waitMs,
-      signal,
-      // The token may have ended while the caller waited.
-      onWake: () => {
-        may = this.#judge(call);
-      },
-    });
+    const kept = this.#readToKeep(endpoint, call);
+    const { index, value, state } =
+      kept ??
+      (await readLocally(endpoint, request, {
+        role: this.#role,
+        world: this.#world,
+        minIndex,
+        waitMs,
+        signal,
+        // The token may have ended while the caller waited.
+        onWake: () => {
+          may = this.#judge(call);
+        },
+      }));
     const again = (): unknown => endpoint.read(state, request, ignoredWatches).value;
-    const metadata = this.#metadata(index, consistency);
+    const metadata = { ...this.#metadata(index, consistency), ...kept?.tracking };
     return await showAnswer(call, { value, again, metadata }, { may, parts: this.#parts });
+  }
+
+  /**
+   * Reads for a caller that keeps the answer, and hands the watch on it to that caller or to the
+   * tracker. Undefined: the answer is not kept, and nothing was read.
+   */
+  #readToKeep(
+    endpoint: ReadEndpoint<unknown, unknown>,
+    call: Call,
+  ): (StateRead<unknown> & { readonly tracking?: Partial<AnswerMetadata> }) | undefined {
+    const { onBasis, options } = call;
+    const { watchRights } = this.#authorizer;
+    const isWanted = onBasis !== undefined || Boolean(options.subscriber);
+    if (!isWanted || !isKeepable(call) || watchRights === undefined) return undefined;
+    const read = readWatched(endpoint, call, { role: this.#role, watchRights });
+    if (onBasis === undefined) return { ...read, tracking: this.#tracker.track(call, read.watch) };
+    onBasis(this.#basisOf(call, read.watch));
+    return read;
   }
 
   async #write(

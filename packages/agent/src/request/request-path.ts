@@ -1,7 +1,7 @@
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
-import { type Answer, Call, type LongAnswerUse } from './call.js';
+import { type Answer, Call, isKeepable, isRepeatable, type LongAnswerUse } from './call.js';
 import { Crowd } from './crowd.js';
 import type { Endpoint, ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from './envelope.js';
@@ -14,6 +14,11 @@ import type {
   RequestOptions,
   ServeOptions,
 } from './gateway.js';
+import type { Freshness } from './kept/answer-basis.js';
+import { answerChanges, type Changes, type ChangesRequest } from './kept/changes-endpoint.js';
+import { LocalBasis } from './kept/local-basis.js';
+import { RemoteReads } from './kept/remote-reads.js';
+import type { ReadWatch } from './kept/watched-read.js';
 import { LocalService } from './local-service.js';
 import type { LongAnswer } from './long-answer.js';
 import { type Caller, type RelayRefusal, relayObjection, routeTo } from './relay-rule.js';
@@ -38,9 +43,13 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
    * Takes one request from this server's allowance. Throws a RequestError to refuse the request.
    */
   readonly limit?: (endpoint: Endpoint) => void;
+  /** Takes one request from the allowance of a client agent. False: the request is refused. */
+  readonly admit?: () => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
   readonly waitingCountMax?: number;
 }
+
+type Asked = Pick<Call, 'endpoint' | 'options'>;
 
 /**
  * The one path that every request takes.
@@ -51,12 +60,15 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
  * 3. A stale read, on a server that has ever heard a leader: answered here.
  * 4. Everything else: answered by the leader, which may be this server.
  * 5. A few questions about the servers themselves: answered here if there is no leader.
+ *
+ * A caller that wants to give the answer to a read again gets its basis; see `kept/answer-basis.ts`.
  */
 export class RequestPath implements RequestGateway {
   readonly #options: RequestPathOptions;
   readonly #forwarder: Forwarder;
   readonly #local: LocalService | undefined;
   readonly #waiting: WaitingRoom;
+  readonly #remoteReads: RemoteReads;
 
   constructor(options: RequestPathOptions) {
     this.#options = options;
@@ -66,9 +78,20 @@ export class RequestPath implements RequestGateway {
     this.#local =
       role === undefined
         ? undefined
-        : new LocalService(role, { clock, rng, crowd: new Crowd() }, { authorizer, parts, tracer });
+        : new LocalService(
+            role,
+            { clock, rng, crowd: new Crowd() },
+            {
+              authorizer,
+              parts,
+              tracer,
+              basisOf: (call, watch) => this.#localBasis(role, call, watch),
+            },
+          );
     this.#forwarder = new Forwarder({ ...options, turns });
     this.#waiting = new WaitingRoom(options.waitingCountMax);
+    const ask = this.#askForChanges.bind(this);
+    this.#remoteReads = new RemoteReads({ ask, role, clock, rng });
   }
 
   async read<Request, Response>(
@@ -76,7 +99,10 @@ export class RequestPath implements RequestGateway {
     request: Request,
     options: ReadOptions = {},
   ): Promise<ReadAnswer<Response>> {
-    const answer = await this.#route(Call.ofRequest(endpoint as Endpoint, request, options));
+    const call = Call.ofRequest(endpoint as Endpoint, request, options);
+    const answer = await (options.isAdmitted === true
+      ? this.#sendAdmitted(call)
+      : this.#route(call));
     const { index, lastContactMs, isLeaderKnown, consistency, isTrimmed } = answer.metadata;
     tellRoute(answer, options);
     const { inParts = false } = options;
@@ -147,7 +173,10 @@ export class RequestPath implements RequestGateway {
     const envelope = { ...sent, route: routeTo(datacenter, sent, caller) };
     const problem = routeProblem(envelope.route);
     if (problem !== undefined) this.#refuse('invalid', 'INVALID', `the call came by ${problem}`);
-    const endpoint = this.#options.endpoints.get(envelope.endpoint);
+    const isOwn = envelope.endpoint === answerChanges.name;
+    const endpoint = isOwn
+      ? (answerChanges as Endpoint)
+      : this.#options.endpoints.get(envelope.endpoint);
     if (endpoint === undefined) {
       throw new RequestError('INVALID', `rpc: can't find method ${envelope.endpoint}`);
     }
@@ -177,7 +206,24 @@ export class RequestPath implements RequestGateway {
   }
 
   #route(call: Call): Promise<Answer> {
-    this.#options.limit?.(call.endpoint);
+    // A shared watch stands for requests that were counted already.
+    const isSharedWatch = call.endpoint.name === answerChanges.name && call.options.minIndex > 0;
+    if (!isSharedWatch) this.#admit(call);
+    const answer = this.#sendAdmitted(call);
+    // Also count a write that failed: it may have happened.
+    return isRepeatable(call.endpoint) ? answer : answer.finally(this.#remoteReads.noteWrite);
+  }
+
+  /** Counts a request against this agent's rate limit. @throws RequestError RATE_LIMITED */
+  #admit({ endpoint }: Asked): void {
+    const { limit, admit, role } = this.#options;
+    limit?.(endpoint);
+    if (role === undefined && admit?.() === false) {
+      throw new RequestError('RATE_LIMITED', 'RPC rate limit exceeded');
+    }
+  }
+
+  #sendAdmitted(call: Call): Promise<Answer> {
     const { minIndex } = call.options;
     return minIndex === 0 ? this.#send(call) : this.#waiting.during(() => this.#send(call));
   }
@@ -187,6 +233,14 @@ export class RequestPath implements RequestGateway {
     const isElsewhere = datacenter !== '' && datacenter !== this.#options.datacenter;
     const local = this.#local;
     const { role } = this.#options;
+    if (
+      call.onBasis !== undefined &&
+      !isElsewhere &&
+      isKeepable(call) &&
+      this.#isTrackedElsewhere(call)
+    ) {
+      return this.#remoteReads.read(call, (tracked) => this.#send(tracked), this.#admitter(call));
+    }
     if (local === undefined || role === undefined) return this.#forwarder.toAnyServer(call);
     if (isElsewhere) {
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
@@ -194,11 +248,44 @@ export class RequestPath implements RequestGateway {
     }
     if (mayAnswerHere(call, role)) return local.answer(call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
-    return this.#forwarder.toLeader(call, {
+    // The subscriber of a stale read asks this server for changes, so the leader must not track it.
+    const isStale = call.options.consistency === 'stale' && call.options.subscriber !== undefined;
+    const passed = isStale ? call.with({ subscriber: '' }) : call;
+    return this.#forwarder.toLeader(passed, {
       find: () =>
         role.isReadyLeader ? { answer: local.answer(call) } : { leader: role.leaderEndpoint },
       onChanged: (listener) => role.onLeaderChanged(listener),
     });
+  }
+
+  /** Whether another agent answers a read, and can track its answer for this one. */
+  #isTrackedElsewhere({ options }: Call): boolean {
+    const { role } = this.#options;
+    return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
+  }
+
+  #localBasis(role: ServerRole, { endpoint, options }: Call, watch: ReadWatch): LocalBasis {
+    const asked = { endpoint, options, request: undefined };
+    const mayAnswer = (): boolean => role.isReadyLeader || mayAnswerHere(asked, role);
+    const { clock } = this.#options;
+    return new LocalBasis(watch, { role, clock, mayAnswer, admit: this.#admitter(asked) });
+  }
+
+  /** Takes only two fields of the call, so that a kept answer does not hold on to its first request. */
+  #admitter({ endpoint, options }: Asked): () => void {
+    const asked = { endpoint, options };
+    return () => this.#admit(asked);
+  }
+
+  async #askForChanges(
+    request: ChangesRequest,
+    options: ReadOptions,
+  ): Promise<Changes & Freshness> {
+    const answer = await this.#sendAdmitted(
+      Call.ofRequest(answerChanges as Endpoint, request, options),
+    );
+    const { lastContactMs, isLeaderKnown } = answer.metadata;
+    return { ...((await answer.value()) as Changes), lastContactMs, isLeaderKnown };
   }
 
   /** Asks the leader once, then answers here. A server may not know yet that its leader is gone. */
@@ -233,7 +320,7 @@ async function firstPart(
   return { value, rest: { [Symbol.asyncIterator]: () => parts } };
 }
 
-function mayAnswerHere(call: Call, role: ServerRole): boolean {
+function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): boolean {
   const { endpoint, options } = call;
   if (endpoint.kind === 'write') return false;
   const isOpenToStale = endpoint.kind === 'read' || endpoint.standsIn === 'stale';

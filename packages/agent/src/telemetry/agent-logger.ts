@@ -26,6 +26,8 @@ export interface AgentLogger extends Logger {
    */
   named(name: string): AgentLogger;
   readonly buffer: LogBuffer;
+  /** Whether anybody would read a line of this level. Ask before making a line that costs time. */
+  wants?(level: LogLevel): boolean;
   /** Changes the least severe level that is written, for all parts. */
   setLevel?(level: LogLevel): void;
 }
@@ -55,6 +57,7 @@ function namedLogger(sink: Sink, name: string): AgentLogger {
     warn: at('warn'),
     error: at('error'),
     named: (part) => namedLogger(sink, `${name}.${part}`),
+    wants: (level) => isAtLeast(level, sink.level) || sink.buffer.hasListeners,
     setLevel: (level) => {
       sink.level = level;
     },

@@ -5,7 +5,7 @@ import { type State, treeOf } from '../../store/state.js';
 import { otherPrimary } from '../federation/table.js';
 import { bearerOf, verdictFrom } from './bearer-verdict.js';
 import { anonymousToken } from './built-in.js';
-import { rulesOfToken } from './caller-rules.js';
+import { rulesOfToken, watchRulesOf } from './caller-rules.js';
 import { tokensOf } from './lookup.js';
 import { type AclToken, isExpired } from './model.js';
 import { bootstrapTable, policyTable } from './table.js';
@@ -41,6 +41,13 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     tokenAbroad(secretId) {
       const token = tokensOf(options.state()).bySecret(secretId);
       return token?.isLocal === true ? '' : secretId;
+    },
+    watchRights(secretId, watch) {
+      const state = options.state();
+      const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);
+      if (token === undefined) return Infinity;
+      watchRulesOf(state, token, watch);
+      return token.expirationTimeMs || Infinity;
     },
     verdictOf(secretId) {
       const state = options.state();

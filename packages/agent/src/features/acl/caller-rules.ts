@@ -1,5 +1,6 @@
 import { foldCase } from '../../store/byte-string.js';
 import type { State } from '../../store/state.js';
+import type { WatchSet } from '../../store/watch-set.js';
 import { type NamedLookup, policiesOf, rolesOf } from './lookup.js';
 import type { AclGrants, AclLink, AclPolicy, AclToken } from './model.js';
 import { type PolicyRules, type RulesProblem, readRules } from './rules/read-rules.js';
@@ -42,6 +43,14 @@ export function rulesOfToken(
   byDatacenter.set(datacenter, { policies, roles, rules });
   knownTokens.set(token, byDatacenter);
   return rules;
+}
+
+/** Records in `watch` the roles and policies that a token links to, also those that are missing. */
+export function watchRulesOf(state: State, token: AclToken, watch: WatchSet): void {
+  const policies = policiesOf(state, watch);
+  for (const grants of [token, ...linked(token.roles, rolesOf(state, watch))]) {
+    for (const { id } of grants.policies) policies.byId(id);
+  }
 }
 
 /** The rules of a token as texts, for agents that hold no replicated state. */

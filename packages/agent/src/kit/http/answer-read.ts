@@ -105,6 +105,7 @@ async function answerWith<Request, Response>(
   const options = {
     ...readOptionsOf(request, { ...context.config, maxStaleMs }),
     ...(endpoint.narrow === undefined ? {} : { filter: request.text('filter') }),
+    ...request.keeping,
     inParts: true,
   };
   const cache = isDiscovery && request.isOn('cached') ? context.cachedReads : undefined;
@@ -117,15 +118,20 @@ async function answerWith<Request, Response>(
           // A blocking query waits for a newer result, which only the servers have, not the cache.
           .then((answer) => (cache ? { answer, isHit: false } : { answer }));
   const found: Found<Response> = await reading.catch((error: unknown) => {
-    const failure = toHttpError(error);
-    if (failure === undefined) throw error;
-    throw new HttpError(failure.status, failure.text, { ...FAILED, ...failure.headers });
+    throw failedRead(error);
   });
   const read = found.answer;
   const isOfPeer = route.ofPeer !== undefined && request.text('peer') !== '';
   if (isOfPeer) await forgoRest(read);
   const response = isOfPeer ? json(route.ofPeer) : await route.show(read);
   return withHeaders(response, { ...readHeaders(read, isDiscovery), ...cacheHeaders(found) });
+}
+
+/** The HTTP error of a failed read. @throws the error itself if it is a defect. */
+export function failedRead(error: unknown): HttpError {
+  const failure = toHttpError(error);
+  if (failure === undefined) throw error;
+  return new HttpError(failure.status, failure.text, { ...FAILED, ...failure.headers });
 }
 
 type Found<Response> = Pick<CachedAnswer<Response>, 'answer'> & Partial<CachedAnswer<Response>>;

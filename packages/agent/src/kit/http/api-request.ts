@@ -8,7 +8,12 @@ import {
   unknownRights,
 } from '../../request/access-rule.js';
 import type { AgentAuthorizer } from '../../request/authorizer.js';
-import type { Freshness, RequestOptions, ServeOptions } from '../../request/gateway.js';
+import type {
+  Freshness,
+  KeepOptions,
+  RequestOptions,
+  ServeOptions,
+} from '../../request/gateway.js';
 import { RequestError } from '../../request/request-error.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import { freshnessHeaders } from './freshness-headers.js';
@@ -26,6 +31,8 @@ export interface ApiRequestParts {
   readonly parameters: Readonly<Record<string, string | undefined>>;
   /** Aborted when the client no longer waits for the answer. */
   readonly signal: AbortSignal;
+  /** Options for the read behind the answer, if the listener keeps answers. */
+  readonly keeping?: KeepOptions | undefined;
   /** The token to use if the caller sends none. */
   readonly defaultToken: string;
   /** The address that the connection comes from. */
@@ -182,6 +189,11 @@ export class ApiRequest {
       this.#route = route;
     };
     return { datacenter, token, signal, onPending, onRollout, onTrimmed, onRoute };
+  }
+
+  /** Further options for a read, if the whole answer follows from its result. */
+  get keeping(): KeepOptions | undefined {
+    return this.#parts.keeping;
   }
 
   /** The same options for endpoints that other servers may answer if there is no leader. */

@@ -57,20 +57,30 @@ export function createCatalogBackend(options: CatalogBackendOptions): DnsBackend
   return new CatalogBackend(options);
 }
 
+/** Makes backends that read through other gateways, and share one list of node names. */
+export function catalogBackends(
+  options: CatalogBackendOptions,
+): (gateway: RequestGateway) => DnsBackend {
+  const { branches } = new CatalogBackend(options);
+  return (gateway) => new CatalogBackend({ ...options, gateway }, branches);
+}
+
 class CatalogBackend implements DnsBackend {
   readonly #options: CatalogBackendOptions;
-  readonly #branches: NodeBranches;
+  readonly branches: NodeBranches;
 
-  constructor(options: CatalogBackendOptions) {
+  constructor(options: CatalogBackendOptions, branches?: NodeBranches) {
     this.#options = options;
-    this.#branches = new NodeBranches({
-      clock: options.clock,
-      listNodes: async (datacenter) => {
-        const read = this.#reading(datacenter);
-        const { value } = await options.gateway.read(catalogListNodes, noFilter, read);
-        return value.map(({ node }) => node);
-      },
-    });
+    this.branches =
+      branches ??
+      new NodeBranches({
+        clock: options.clock,
+        listNodes: async (datacenter) => {
+          const read = this.#reading(datacenter);
+          const { value } = await options.gateway.read(catalogListNodes, noFilter, read);
+          return value.map(({ node }) => node);
+        },
+      });
   }
 
   node({
@@ -88,7 +98,7 @@ class CatalogBackend implements DnsBackend {
       await forgoRest(answer);
       const [first] = answer.value;
       if (first?.type === 'node') return found(this.#nodeOf(first.node, family));
-      return (await this.#branches.has(node, datacenter)) ? BRANCH : MISSING;
+      return (await this.branches.has(node, datacenter)) ? BRANCH : MISSING;
     });
   }
 

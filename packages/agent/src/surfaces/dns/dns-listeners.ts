@@ -12,7 +12,8 @@ import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { openListener } from '../../kit/open-listener.js';
 import type { RequestGateway } from '../../request/gateway.js';
-import { createCatalogBackend } from './catalog-backend.js';
+import { catalogBackends } from './catalog-backend.js';
+import { ReadyQuestions } from './ready-questions.js';
 import { DnsRecursor } from './recursor.js';
 import { DnsResolver } from './resolver.js';
 import { DnsServer } from './server.js';
@@ -47,34 +48,46 @@ export function createDnsListeners({
 }: DnsListenersOptions): DnsListeners {
   const { clock, rng, logger, metrics } = context;
   const recursor = createRecursor(config, context);
-  const resolver = new DnsResolver({
-    backend: createCatalogBackend({
-      gateway,
-      clock,
-      datacenter: config.datacenter,
-      nodeName: config.nodeName,
-      segment: config.segment,
-      token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
-      translatesWanAddresses: config.translateWanAddresses,
-      allowStale: config.dns.allowStale,
-      maxStaleMs: config.dns.maxStaleMs,
-      onlyPassing: config.dns.onlyPassing,
-    }),
-    settings: config.dns,
-    domains: config.altDomain === undefined ? [config.domain] : [config.domain, config.altDomain],
+  const backendOver = catalogBackends({
+    gateway,
     clock,
-    rng,
-    hasRecursor: recursor !== undefined,
-    ...(recursor === undefined
-      ? {}
-      : { resolveHost: (name, type) => recursor.resolveHost(name, type) }),
+    datacenter: config.datacenter,
+    nodeName: config.nodeName,
+    segment: config.segment,
+    token: () => config.acl.tokens.dns || config.acl.tokens.default || '',
+    translatesWanAddresses: config.translateWanAddresses,
+    allowStale: config.dns.allowStale,
+    maxStaleMs: config.dns.maxStaleMs,
+    onlyPassing: config.dns.onlyPassing,
   });
+  const resolverOver = (through: RequestGateway, onForeignHost?: () => void): DnsResolver =>
+    new DnsResolver({
+      backend: backendOver(through),
+      settings: config.dns,
+      domains: config.altDomain === undefined ? [config.domain] : [config.domain, config.altDomain],
+      clock,
+      rng,
+      hasRecursor: recursor !== undefined,
+      ...(recursor === undefined
+        ? {}
+        : {
+            resolveHost: (name, type) => {
+              onForeignHost?.();
+              return recursor.resolveHost(name, type);
+            },
+          }),
+    });
+  const resolver = resolverOver(gateway);
+  // Each reload and each change of a token replaces the settings.
+  const configVersion = (): unknown => config.settings;
+  const ready = new ReadyQuestions({ gateway, resolverOver, configVersion, clock, rng });
   const servers = config.listeners.dns.map((endpoint) => ({
     endpoint,
     server: new DnsServer({
       datagrams: createUdpTransport({ ...endpoint, logger, metrics }),
       streams: createTcpTransport({ ...endpoint, metrics }),
       resolver,
+      ready,
       settings: config.dns,
       clock,
       logger,
@@ -85,6 +98,7 @@ export function createDnsListeners({
 
   const stop = async (): Promise<void> => {
     await Promise.all(servers.map(({ server }) => server.stop()));
+    ready.stop();
   };
   return {
     async start(): Promise<void> {

@@ -11,6 +11,7 @@ import {
 import type { DnsSettings } from '../../config/network-settings.js';
 import { encodeResponse } from './message.js';
 import { type DecodedQuery, type DnsQuery, decodeQuery } from './query.js';
+import type { ReadyQuestions } from './ready-questions.js';
 import type { DnsRecursor } from './recursor.js';
 import type { DnsResolver } from './resolver.js';
 import { emptyResponse, RCODE } from './response.js';
@@ -22,6 +23,8 @@ export interface DnsServerOptions {
   readonly datagrams: DatagramTransport;
   readonly streams: StreamTransport;
   readonly resolver: DnsResolver;
+  /** Answers repeated questions from earlier results. Absent: the resolver answers each one. */
+  readonly ready?: ReadyQuestions;
   /** Answers queries for names outside the agent's domains, through other servers. */
   readonly recursor?: DnsRecursor;
   readonly settings: Pick<DnsSettings, 'udpAnswerLimit' | 'enableTruncate' | 'disableCompression'>;
@@ -64,9 +67,11 @@ const REJECTION_CODES = {
 
 type Transport = 'udp' | 'tcp';
 
+const OVER_UDP = { transport: 'udp' };
+
 /**
- * Answers DNS over UDP and TCP. Counts `dns.queries` by transport and type, `dns.dropped` and
- * `dns.rejected` by reason, and samples `dns.query_time`.
+ * Answers DNS over UDP and TCP. Counts `dns.queries` by transport, `dns.ready_answers`,
+ * `dns.dropped` and `dns.rejected` by reason, and samples `dns.query_time`.
  */
 export class DnsServer {
   readonly #options: DnsServerOptions;
@@ -103,9 +108,29 @@ export class DnsServer {
   }
 
   #onDatagram(from: Endpoint, bytes: Uint8Array): void {
+    const ready = this.#readyAnswer(bytes);
+    if (ready !== undefined) {
+      this.#options.datagrams.send(from, ready);
+      return;
+    }
     void this.#answer(bytes, 'udp', from).then((answer) => {
       if (answer !== undefined) this.#options.datagrams.send(from, answer);
     });
+  }
+
+  #readyAnswer(bytes: Uint8Array): Uint8Array | undefined {
+    const { ready, clock } = this.#options;
+    const startedAtMs = clock.nowMs();
+    const answer = ready?.find(bytes, startedAtMs);
+    if (answer === undefined) return undefined;
+    this.#metrics.increment('dns.queries', 1, OVER_UDP);
+    this.#metrics.sample('dns.query_time', clock.nowMs() - startedAtMs, OVER_UDP);
+    if (answer === 'rate-limited') {
+      const decoded = decodeQuery(bytes);
+      return decoded.type === 'query' ? this.#failure(decoded.query, 'udp') : undefined;
+    }
+    this.#metrics.increment('dns.ready_answers');
+    return answer;
   }
 
   #onStream(stream: ByteStream): void {
@@ -182,12 +207,17 @@ export class DnsServer {
     query: DnsQuery,
     asked: { readonly bytes: Uint8Array; readonly transport: Transport; readonly from: Endpoint },
   ): Promise<Uint8Array> {
-    const { resolver, recursor } = this.#options;
+    const { recursor, ready } = this.#options;
     const { transport, from } = asked;
     this.#metrics.increment('dns.queries', 1, { transport });
+    const lookup = ready?.begin();
+    const { resolver } = lookup ?? this.#options;
     const resolution = await resolver.resolve(query, from.host);
     if (resolution.type === 'answered') {
-      return encodeTrimmed(resolution.response, this.#trimSettings(transport));
+      const { response } = resolution;
+      const bytes = encodeTrimmed(response, this.#trimSettings(transport));
+      if (transport === 'udp') lookup?.keep(asked.bytes, { response, bytes });
+      return bytes;
     }
     const answer = await recursor?.forward(asked.bytes, transport);
     return answer ?? this.#failure(query, transport);

@@ -1,5 +1,5 @@
 import { BlockList, isIPv6 } from 'node:net';
-import { type Metrics, silentMetrics } from '@konsul/runtime';
+import { type MetricLabels, type Metrics, silentMetrics } from '@konsul/runtime';
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
 import type { RouteContext } from '../../features/route-context.js';
@@ -29,6 +29,7 @@ export class Dispatcher {
   readonly #metrics: Metrics;
   readonly #audit: Auditor | undefined;
   readonly #siteRule: SiteRule | undefined;
+  readonly #pathLabels = new Map<Route, string>();
   #hasWarnedOfToken = false;
 
   constructor(
@@ -56,12 +57,24 @@ export class Dispatcher {
 
   /** Answers a request. Never rejects. */
   async answer(incoming: Incoming): Promise<ApiResponse> {
-    const note = this.#audit?.(incoming);
+    const note = incoming.isShared === true ? undefined : this.#audit?.(incoming);
     const response = await this.#answerAll(incoming);
     const { status = 200 } = response;
     note?.(status);
     if (status >= 400) this.#metrics.increment('http.errors', 1, { status: String(status) });
     return response;
+  }
+
+  /** The labels of the metric `api.http` for a GET request to a path. */
+  labelsOfRead(path: string): MetricLabels {
+    const route = this.#table.find(path)?.route;
+    return route === undefined ? {} : this.#labelsOf(route, 'GET');
+  }
+
+  #labelsOf(route: Route, method: string): MetricLabels {
+    const path = this.#pathLabels.get(route) ?? route.path.slice(1).replaceAll(/[/:*]+/g, '_');
+    this.#pathLabels.set(route, path);
+    return { method, path };
   }
 
   async #answerAll(incoming: Incoming): Promise<ApiResponse> {
@@ -99,7 +112,7 @@ export class Dispatcher {
 
   async #call(
     { route, parameters }: FoundRoute,
-    { message, target, callerAddress, signal }: Incoming,
+    { message, target, callerAddress, signal, keeping, isShared = false }: Incoming,
   ): Promise<ApiResponse> {
     const { config, clock, local } = this.#context;
     const method = message.method ?? '';
@@ -116,6 +129,7 @@ export class Dispatcher {
       parameters,
       callerAddress,
       signal,
+      keeping,
       defaultToken: defaultTokenOf(config),
       authorizer: local.authorizer,
       rights: route.rights?.[method as HttpMethod] ?? [],
@@ -126,10 +140,8 @@ export class Dispatcher {
     try {
       return withHeaders(await handler(request), request.answerHeaders);
     } finally {
-      this.#metrics.sample('api.http', clock.nowMs() - startedAtMs, {
-        method,
-        path: route.path.slice(1).replaceAll(/[/:*]+/g, '_'),
-      });
+      const tookMs = clock.nowMs() - startedAtMs;
+      if (!isShared) this.#metrics.sample('api.http', tookMs, this.#labelsOf(route, method));
     }
   }
 

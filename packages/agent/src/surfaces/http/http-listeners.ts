@@ -40,7 +40,9 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const trail = config.audit.isEnabled ? createAuditTrail(config.audit, context) : undefined;
   const audit =
     trail && createAuditor({ trail, config, authorizer: local.authorizer, clock: context.clock });
-  const shared = { ...context, config, gateway, local, audit };
+  // Each reload and each change of a token replaces the settings.
+  const configVersion = (): unknown => config.settings;
+  const shared = { ...context, config, configVersion, gateway, local, audit };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));
     await trail?.settled();

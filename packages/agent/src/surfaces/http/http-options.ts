@@ -6,6 +6,7 @@ import type { RequestGateway } from '../../request/gateway.js';
 import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { WAITING_COUNT_MAX } from '../../request/waiting-room.js';
+import type { AgentLogger } from '../../telemetry/agent-logger.js';
 import type { Auditor } from './auditor.js';
 import type { HttpPlace } from './http-place.js';
 
@@ -35,6 +36,8 @@ export interface HttpLimits {
    * min.
    */
   readonly stallTimeoutMs?: number;
+  /** The memory that finished answers may take, to be sent again; 0: none. Default 32 MiB. */
+  readonly readyBytesMax?: number;
   /** The time that running requests have to finish when the server stops. Default 5 s. */
   readonly stopTimeoutMs?: number;
 }
@@ -51,9 +54,11 @@ export interface HttpServerOptions {
   readonly gateway: RequestGateway;
   readonly local: LocalAgent;
   readonly config: HttpConfig;
+  /** Returns another value after each change of the configuration. Absent: it never changes. */
+  readonly configVersion?: () => unknown;
   readonly clock: Clock;
   readonly rng: Rng;
-  readonly logger?: Logger;
+  readonly logger?: Logger & Pick<AgentLogger, 'wants'>;
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;
   readonly limits?: HttpLimits;
@@ -71,5 +76,6 @@ export const DEFAULT_LIMITS: Required<HttpLimits> = {
   requestCountMax: 16_384,
   waitingCountMax: WAITING_COUNT_MAX,
   stallTimeoutMs: 300_000,
+  readyBytesMax: 33_554_432,
   stopTimeoutMs: 5000,
 };

@@ -2,30 +2,32 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { hostOutputs, type Logger, type Metrics, plainAddress } from '@konsul/runtime';
+import { hostOutputs, type Logger, type Metrics } from '@konsul/runtime';
 import { allRoutes } from '../../features/registry.js';
-import { type ApiResponse, text } from '../../kit/http/api-response.js';
-import type { HttpHeaders } from '../../kit/http/http-error.js';
-import type { JsonLayout } from '../../kit/http/json-text.js';
-import type { HttpConfig } from '../../kit/http/route.js';
-import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
+import { text } from '../../kit/http/api-response.js';
+import type { UrlTarget } from '../../kit/http/url-path.js';
 import { openListener } from '../../kit/open-listener.js';
 import { CachedReads } from '../../request/cached-reads.js';
 import { Turns } from '../../request/turns.js';
 import { waitingRefusal } from '../../request/waiting-room.js';
 import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-line.js';
 import { Dispatcher } from './dispatcher.js';
+import { Exchange } from './exchange.js';
 import { DEFAULT_LIMITS, type HttpLimits, type HttpServerOptions } from './http-options.js';
 import { type HttpPlace, listenAt, placeText } from './http-place.js';
 import { readMachineNames } from './machine-names.js';
 import { OpenConnections } from './open-connections.js';
-import { acceptsGzip, writeResponse } from './response-writer.js';
+import { takesGzip } from './question-key.js';
+import type { RenderedResponse } from './rendered-response.js';
+import { type Plan, Responder } from './responder.js';
+import { sendInPieces, sendWhole } from './response-writer.js';
 import { SiteRule } from './site-rule.js';
 import { tracedRoutes } from './traced-routes.js';
 
 /**
  * The HTTP API on one address. Counts `http.connections_refused`, `http.requests_refused`,
- * `http.readers_given_up`, `http.tls_handshakes_failed`, and `http.requests_malformed` by reason.
+ * `http.readers_given_up`, `http.ready_answers`,
+ * `http.tls_handshakes_failed`, and `http.requests_malformed` by reason.
  */
 export interface HttpServer {
   /** Starts the server. Rejects with AgentError LISTEN_FAILED if it cannot use its address. */
@@ -65,31 +67,17 @@ export function createHttpServer(options: HttpServerOptions): HttpServer {
   return new NodeHttpServer(options);
 }
 
-/** A request that is being answered. */
-interface Exchange {
-  readonly message: IncomingMessage;
-  readonly target: UrlTarget;
-  readonly abort: AbortController;
-  /**
-   * Whether the request waits for a change or reads a stream. It may then stay open for long, but
-   * only costs memory.
-   */
-  readonly isWaiting: boolean;
-}
-
 class NodeHttpServer implements HttpServer {
   readonly #options: HttpServerOptions;
   readonly #limits: Required<HttpLimits>;
   readonly #logger: Logger;
   readonly #metrics: Metrics;
   readonly #server: Server;
-  readonly #dispatcher: Dispatcher;
+  readonly #responder: Responder;
   readonly #cachedReads: CachedReads;
   readonly #connections: OpenConnections;
   readonly #exchanges = new Set<Exchange>();
   #waitingCount = 0;
-  readonly #headers: HttpHeaders;
-  readonly #turns: Turns;
   #isStopping = false;
 
   constructor(options: HttpServerOptions) {
@@ -100,23 +88,32 @@ class NodeHttpServer implements HttpServer {
     this.#metrics = metrics;
     const { gateway, local, config, clock, rng } = options;
     this.#cachedReads = new CachedReads(gateway, clock);
-    this.#turns = options.turns ?? new Turns();
+    const { turns = new Turns(), audit, configVersion = () => config } = options;
     const context = {
       ...{ gateway, local, config, clock, rng },
       cachedReads: this.#cachedReads,
-      turns: this.#turns,
+      turns,
       logger: this.#logger,
     };
-    this.#dispatcher = new Dispatcher(context, {
+    const dispatcher = new Dispatcher(context, {
       routes: tracedRoutes(allRoutes(context), options.tracer),
       metrics: this.#metrics,
-      audit: options.audit,
+      audit,
       siteRule: new SiteRule(config, readMachineNames(), isNamedFreely(options)),
     });
     this.#connections = new OpenConnections(
       () => config.limits.httpMaxConnectionsPerClient || Infinity,
     );
-    this.#headers = commonHeaders(config);
+    // Keep no answers while tracing: each request is to show its own way through the cluster.
+    const readyBytesMax = options.tracer === undefined ? this.#limits.readyBytesMax : 0;
+    this.#responder = new Responder({
+      ...context,
+      dispatcher,
+      metrics,
+      audit,
+      configVersion,
+      readyBytesMax,
+    });
     this.#server = this.#createServer();
   }
 
@@ -138,12 +135,14 @@ class NodeHttpServer implements HttpServer {
 
   async stop(): Promise<void> {
     this.#cachedReads.stop();
+    this.#responder.stop();
     if (!this.#server.listening) return;
     this.#isStopping = true;
     const { clock } = this.#options;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     // Cancel reads that wait for a change. A running write may finish.
-    for (const { message, abort } of this.#exchanges) if (message.method === 'GET') abort.abort();
+    for (const exchange of this.#exchanges)
+      if (exchange.message.method === 'GET') exchange.cancel();
     // Wait for one turn of the event loop, so that requests which have already arrived are read and
     // answered. Then close all other connections: Node would not close idle ones, nor those in a
     // TLS handshake.
@@ -181,7 +180,11 @@ class NodeHttpServer implements HttpServer {
       // Listen for errors of the response: if something is written after its end, the error only
       // appears here.
       response.on('error', giveUp);
-      this.#onRequest(message, response).catch(giveUp);
+      try {
+        this.#onRequest(message, response)?.catch(giveUp);
+      } catch (error) {
+        giveUp(error);
+      }
     };
     const server =
       tls === undefined
@@ -211,36 +214,68 @@ class NodeHttpServer implements HttpServer {
     socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`, () => socket.destroy());
   }
 
-  async #onRequest(message: IncomingMessage, response: ServerResponse): Promise<void> {
-    const target = splitTarget(message.url ?? '');
-    const isWaiting = mayWait(target);
-    const exchange: Exchange = { message, target, abort: new AbortController(), isWaiting };
-    const { signal } = exchange.abort;
-    response.once('close', () => {
+  /** Sends a ready answer at once. @returns the work on any other response. */
+  #onRequest(message: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
+    const exchange = new Exchange(message, this.#options.clock.nowMs());
+    if (this.#connections.isSurplus(message.socket)) {
+      const refusal = text(429, TOO_MANY_CONNECTIONS, { Connection: 'close' });
+      return this.#send(exchange, response, this.#responder.render(exchange, refusal));
+    }
+    const plan = this.#responder.plan(exchange);
+    if (plan.type === 'work')
+      return this.#send(exchange, response, this.#run(exchange, response, plan));
+    sendWhole(response, plan);
+    this.#logRequest(exchange);
+    return undefined;
+  }
+
+  /** Makes a response, unless too many requests are running. */
+  #run(
+    exchange: Exchange,
+    response: ServerResponse,
+    { isWaiting, run }: Extract<Plan, { type: 'work' }>,
+  ): Promise<RenderedResponse> {
+    const refusal = this.#refusal(isWaiting);
+    if (refusal !== undefined) {
+      this.#metrics.increment('http.requests_refused');
+      return this.#responder.render(exchange, text(429, refusal));
+    }
+    this.#exchanges.add(exchange);
+    if (isWaiting) this.#waitingCount += 1;
+    response.on('close', () => {
       if (this.#exchanges.delete(exchange) && isWaiting) this.#waitingCount -= 1;
-      // Do not abort after a complete answer: nobody listens for it then, and an abort costs as
+      // Do not cancel after a complete answer: nobody listens for it then, and an abort costs as
       // much as the answer.
-      if (!response.writableFinished) exchange.abort.abort();
+      if (!response.writableFinished) exchange.cancel();
     });
-    const startedAtMs = this.#options.clock.nowMs();
+    return run();
+  }
+
+  async #send(
+    exchange: Exchange,
+    response: ServerResponse,
+    making: Promise<RenderedResponse>,
+  ): Promise<void> {
     try {
-      const answer = await this.#answer(exchange);
+      const rendered = await making;
       if (response.destroyed) return;
-      await writeResponse(response, this.#unlessStopped(answer, signal), {
-        headers: this.#isStopping ? { ...this.#headers, Connection: 'close' } : this.#headers,
-        layout: layoutOf(target, this.#options.config),
-        acceptsGzip: acceptsGzip(String(message.headers['accept-encoding'] ?? '')),
-        signal,
-        turns: this.#turns,
+      if (this.#isStopping) response.setHeader('Connection', 'close');
+      if (rendered.type === 'whole') return sendWhole(response, rendered);
+      await sendInPieces(response, rendered, {
+        acceptsGzip: takesGzip(exchange.message),
+        signal: exchange.signal,
         stallTimeoutMs: this.#limits.stallTimeoutMs,
         onStalled: () => this.#metrics.increment('http.readers_given_up'),
       });
     } finally {
-      this.#logRequest(exchange, startedAtMs);
+      this.#logRequest(exchange);
     }
   }
 
-  #logRequest({ message, target }: Exchange, startedAtMs: number): void {
+  #logRequest(exchange: Exchange): void {
+    // Make the text only if somebody reads it: it costs as much as a ready answer.
+    if (this.#options.logger?.wants?.('debug') === false) return;
+    const { message, target, startedAtMs } = exchange;
     this.#logger.debug('request', {
       method: message.method,
       url: shownInLogs(target),
@@ -249,39 +284,17 @@ class NodeHttpServer implements HttpServer {
     });
   }
 
-  #answer(exchange: Exchange): Promise<ApiResponse> | ApiResponse {
-    if (this.#connections.isSurplus(exchange.message.socket)) {
-      return text(429, TOO_MANY_CONNECTIONS, { Connection: 'close' });
-    }
-    const refusal = this.#refusal(exchange);
-    if (refusal !== undefined) {
-      this.#metrics.increment('http.requests_refused');
-      return text(429, refusal);
-    }
-    this.#exchanges.add(exchange);
-    if (exchange.isWaiting) this.#waitingCount += 1;
-    const { message, target, abort } = exchange;
-    const callerAddress = plainAddress(message.socket.remoteAddress ?? '');
-    return this.#dispatcher.answer({ message, target, callerAddress, signal: abort.signal });
-  }
-
   /**
    * Why a request is refused because too many are running; undefined: it is not. Waiting requests
    * and others have separate limits, so that they do not block each other.
    */
-  #refusal({ isWaiting }: Exchange): string | undefined {
+  #refusal(isWaiting: boolean): string | undefined {
     const { requestCountMax, waitingCountMax } = this.#limits;
     if (isWaiting) {
       return this.#waitingCount < waitingCountMax ? undefined : waitingRefusal(waitingCountMax);
     }
     if (this.#exchanges.size - this.#waitingCount < requestCountMax) return undefined;
     return 'rate limit exceeded, try again later or against a different server';
-  }
-
-  /** If the server stops while a request is running, replaces the answer by one that says so. */
-  #unlessStopped(answer: ApiResponse, signal: AbortSignal): ApiResponse {
-    const isCut = this.#isStopping && signal.aborted && answer.status === 500;
-    return isCut ? text(500, 'the agent is shutting down') : answer;
   }
 }
 
@@ -291,29 +304,6 @@ class NodeHttpServer implements HttpServer {
  */
 function isNamedFreely({ tls, listen }: HttpServerOptions): boolean {
   return tls === undefined && !('path' in listen);
-}
-
-function commonHeaders({ acl, translateWanAddresses, http }: HttpConfig): HttpHeaders {
-  return {
-    Vary: 'Accept-Encoding',
-    'X-Consul-Default-Acl-Policy': acl.isEnabled ? acl.defaultPolicy : 'allow',
-    ...(translateWanAddresses ? { 'X-Consul-Translate-Addresses': 'true' } : {}),
-    ...http.responseHeaders,
-  };
-}
-
-/**
- * Whether a request may wait for a change of the state (`index`), of a service (`hash`), or for log
- * lines.
- */
-function mayWait({ path, query }: UrlTarget): boolean {
-  const index = query.get('index') ?? '';
-  return /[1-9]/.test(index) || (query.get('hash') ?? '') !== '' || path === '/v1/agent/monitor';
-}
-
-function layoutOf(target: UrlTarget, config: HttpConfig): JsonLayout {
-  if (target.query.has('pretty')) return 'pretty';
-  return config.isDev ? 'indented' : 'compact';
 }
 
 function shownInLogs(target: UrlTarget): string {

@@ -1,100 +1,41 @@
 import type { ServerResponse } from 'node:http';
-import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
-import type { ApiResponse, StreamSink } from '../../kit/http/api-response.js';
-import type { HttpHeaders } from '../../kit/http/http-error.js';
-import {
-  isHeavy,
-  type JsonLayout,
-  jsonListPieces,
-  jsonPieces,
-  jsonText,
-  partsOf,
-} from '../../kit/http/json-text.js';
-import type { Turns } from '../../request/turns.js';
-import { COMPRESSION_LEVEL, writeText } from './text-writer.js';
+import type { StreamSink } from '../../kit/http/api-response.js';
+import type { LongResponse, RenderedResponse, WholeResponse } from './rendered-response.js';
+import { type TextWriteOptions, writeText } from './text-writer.js';
 
-const compress = promisify(gzip);
-
-/** Smaller bodies are not compressed, since they fit into a single packet anyway. */
-const COMPRESSED_BYTES_MIN = 1400;
-
-/** Options for writing an answer. */
-export interface WriteOptions {
-  /** Headers that every answer gets. Headers of the answer itself win over them. */
-  readonly headers: HttpHeaders;
-  readonly layout: JsonLayout;
-  readonly acceptsGzip: boolean;
-  /** Aborted when the client has disconnected. */
-  readonly signal: AbortSignal;
-  /** Limits how long all long-running work together keeps the event loop busy. */
-  readonly turns: Turns;
-  /** If a client accepts no data of a long answer for this long, the connection is closed. */
-  readonly stallTimeoutMs: number;
-  readonly onStalled: () => void;
+/** Sends a response whose bytes are complete. */
+export function sendWhole(target: ServerResponse, { status, head, body }: WholeResponse): void {
+  target.writeHead(status, head);
+  target.end(body, 'latin1');
 }
 
-/** Writes an answer. Resolves once all of it was passed to the socket. */
-export async function writeResponse(
+/** Sends a long response or a stream. Resolves once all of it was passed to the socket. */
+export async function sendInPieces(
   target: ServerResponse,
-  response: ApiResponse,
-  options: WriteOptions,
+  response: Exclude<RenderedResponse, WholeResponse>,
+  options: TextWriteOptions,
 ): Promise<void> {
-  target.statusCode = response.status ?? 200;
-  for (const [name, value] of Object.entries({ ...options.headers, ...response.headers })) {
-    target.setHeader(name, value);
+  const { status, head } = response;
+  target.statusCode = status;
+  for (let at = 0; at < head.length; at += 2) {
+    target.setHeader(head[at] as string, head[at + 1] as string);
   }
-  switch (response.type) {
-    case 'empty':
-      target.end();
-      return;
-    case 'json': {
-      target.setHeader('Content-Type', 'application/json');
-      const { value, rest, frame } = response;
-      if (rest !== undefined && Array.isArray(value)) {
-        const parts = partsOf(value, rest(options.turns));
-        await writeText(target, jsonListPieces(parts, options.layout, frame), options);
-      } else if (isHeavy(value)) {
-        await writeText(target, inTurns(jsonPieces(value, options.layout), options.turns), options);
-      } else {
-        await endWith(target, Buffer.from(jsonText(value, options.layout)), options);
-      }
-      return;
-    }
-    case 'bytes':
-      target.setHeader('Content-Type', response.contentType);
-      await endWith(target, response.bytes, options);
-      return;
-    case 'stream':
-      target.setHeader('Content-Type', response.contentType);
-      target.flushHeaders();
-      await response.produce(sinkOf(target, options.signal));
-      target.end();
-      return;
-  }
-}
-
-async function* inTurns(pieces: Iterable<string>, turns: Turns): AsyncGenerator<string> {
-  for (const piece of pieces) {
-    yield piece;
-    await turns.next();
-  }
-}
-
-async function endWith(
-  target: ServerResponse,
-  body: Uint8Array,
-  { acceptsGzip }: WriteOptions,
-): Promise<void> {
-  if (!acceptsGzip || body.length < COMPRESSED_BYTES_MIN) {
-    target.setHeader('Content-Length', body.length);
-    target.end(body);
+  if (response.type === 'long') {
+    await writeText(target, textOf(response), options);
     return;
   }
-  const compressed = await compress(body, { level: COMPRESSION_LEVEL });
-  target.setHeader('Content-Encoding', 'gzip');
-  target.setHeader('Content-Length', compressed.length);
-  target.end(compressed);
+  target.flushHeaders();
+  await response.produce(sinkOf(target, options.signal));
+  target.end();
+}
+
+async function* textOf({ start, rest }: LongResponse): AsyncGenerator<string> {
+  try {
+    yield start;
+    yield* rest;
+  } finally {
+    await rest.return(undefined);
+  }
 }
 
 function sinkOf(target: ServerResponse, signal: AbortSignal): StreamSink {

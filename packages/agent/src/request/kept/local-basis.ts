@@ -1,0 +1,52 @@
+import type { Clock } from '@konsul/runtime';
+import type { ServerRole } from '../server-role.js';
+import type { AnswerBasis, Freshness, Validity } from './answer-basis.js';
+import type { ReadWatch } from './watched-read.js';
+
+/** The parts of a server that decide whether it still gives an answer. */
+export interface LocalBasisOptions {
+  readonly role: ServerRole;
+  readonly clock: Clock;
+  /** Whether this server would answer the same read from its own state now. */
+  readonly mayAnswer: () => boolean;
+  readonly admit: () => void;
+}
+
+/** The basis of an answer that this server read from its own state. */
+export class LocalBasis implements AnswerBasis {
+  readonly validity: Validity;
+  readonly admit: () => void;
+  readonly #watch: ReadWatch;
+  readonly #options: LocalBasisOptions;
+
+  constructor(watch: ReadWatch, options: LocalBasisOptions) {
+    this.validity = watch.validity;
+    this.admit = options.admit;
+    this.#watch = watch;
+    this.#options = options;
+  }
+
+  check(): Freshness | undefined {
+    const { role, clock, mayAnswer } = this.#options;
+    if (this.validity.standing !== 'current' || !mayAnswer()) return undefined;
+    const { expiresAtWallMs } = this.#watch;
+    if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
+    return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
+  }
+
+  confirm(): Promise<Freshness | undefined> {
+    return Promise.resolve(this.check());
+  }
+
+  follow(): () => void {
+    const { role, mayAnswer } = this.#options;
+    // Wake the waiting requests of a leader that was replaced, so that they ask the new one.
+    return role.onLeaderChanged(() => {
+      if (!mayAnswer()) this.release();
+    });
+  }
+
+  release(): void {
+    this.#watch.release();
+  }
+}

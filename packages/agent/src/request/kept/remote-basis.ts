@@ -1,0 +1,87 @@
+import type { AnswerMetadata } from '../envelope.js';
+import { type AnswerBasis, type Freshness, Validity } from './answer-basis.js';
+import type { Confirmation, Moment, Subscription } from './subscription.js';
+
+/** How long after a confirmation a stale read is answered without asking a server again. */
+export const STALE_LEASE_MS = 1000;
+
+export interface RemoteBasisOptions {
+  readonly subscription: Subscription;
+  /** The `max_stale` of a stale read; 0: no limit. */
+  readonly maxStaleMs: number;
+  readonly now: () => Moment;
+  readonly admit: () => void;
+}
+
+/**
+ * The basis of an answer that another agent made, and that a server tracks for this one.
+ *
+ * A default read is confirmed by the leader each time, so it is as new as one that the leader
+ * answers. A stale read relies on the shared watch for a short time, but not after a write through
+ * this agent.
+ */
+export class RemoteBasis implements AnswerBasis {
+  readonly validity: Validity = new Validity();
+  readonly id: number;
+  readonly admit: () => void;
+  readonly #options: RemoteBasisOptions;
+  /** The read itself is the first confirmation of its answer. */
+  #read: Confirmation;
+  #expiresAtMs = Infinity;
+
+  /** Make it just before the read is sent. */
+  constructor(options: RemoteBasisOptions) {
+    this.#options = options;
+    this.admit = options.admit;
+    this.id = options.subscription.add(this.validity);
+    this.#read = { ...options.now(), lastContactMs: 0, isLeaderKnown: false };
+  }
+
+  /** Takes note of the answer to the read. @returns whether a server tracks it. */
+  accept({ session, validMs = Infinity, lastContactMs, isLeaderKnown }: AnswerMetadata): boolean {
+    this.#read = { ...this.#read, lastContactMs, isLeaderKnown };
+    // Count from the sending of the read, so that the token expires here no later than at the server.
+    this.#expiresAtMs = this.#read.atMs + validMs;
+    return session !== undefined && this.#options.subscription.accept(session);
+  }
+
+  check(): Freshness | 'unconfirmed' | undefined {
+    const { subscription, now } = this.#options;
+    const { atMs, writeCount } = now();
+    if (!this.#holdsAt(atMs)) return undefined;
+    if (!subscription.isStale) return 'unconfirmed';
+    subscription.noteUse();
+    const { confirmation = this.#read } = subscription;
+    const last = confirmation.atMs >= this.#read.atMs ? confirmation : this.#read;
+    const ageMs = atMs - last.atMs;
+    const lastContactMs = last.lastContactMs + ageMs;
+    const isTrusted = ageMs <= STALE_LEASE_MS && last.writeCount === writeCount;
+    if (!isTrusted || !this.#allows(lastContactMs)) return 'unconfirmed';
+    return { lastContactMs, isLeaderKnown: last.isLeaderKnown };
+  }
+
+  async confirm(): Promise<Freshness | undefined> {
+    const { subscription, now } = this.#options;
+    const confirmation = await subscription.confirm();
+    if (confirmation === undefined || !this.#holdsAt(now().atMs)) return undefined;
+    return this.#allows(confirmation.lastContactMs) ? confirmation : undefined;
+  }
+
+  follow(): () => void {
+    return this.#options.subscription.follow();
+  }
+
+  release(): void {
+    this.#options.subscription.forget(this.id);
+    this.validity.report('changed');
+  }
+
+  #holdsAt(nowMs: number): boolean {
+    return this.validity.standing === 'current' && nowMs < this.#expiresAtMs;
+  }
+
+  #allows(lastContactMs: number): boolean {
+    const { maxStaleMs } = this.#options;
+    return maxStaleMs === 0 || lastContactMs <= maxStaleMs;
+  }
+}

@@ -1,0 +1,56 @@
+import type { IncomingMessage } from 'node:http';
+import { plainAddress } from '@konsul/runtime';
+import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
+import type { Incoming } from './incoming.js';
+
+/** A request that is being answered. Its parts are only made when they are needed. */
+export class Exchange {
+  readonly message: IncomingMessage;
+  readonly startedAtMs: number;
+  /** Called when the request is cancelled. It costs less than a listener on the signal. */
+  onCancel: (() => void) | undefined;
+  #target: UrlTarget | undefined;
+  #abort: AbortController | undefined;
+
+  constructor(message: IncomingMessage, startedAtMs: number) {
+    this.message = message;
+    this.startedAtMs = startedAtMs;
+  }
+
+  get target(): UrlTarget {
+    this.#target ??= splitTarget(this.message.url ?? '');
+    return this.#target;
+  }
+
+  /** Aborted when the client has disconnected or the listener stops. */
+  get signal(): AbortSignal {
+    this.#abort ??= new AbortController();
+    return this.#abort.signal;
+  }
+
+  get isCancelled(): boolean {
+    return this.#abort?.signal.aborted === true;
+  }
+
+  /** The request as the dispatcher takes it. */
+  get incoming(): Incoming {
+    const { message, target, signal } = this;
+    const callerAddress = plainAddress(message.socket.remoteAddress ?? '');
+    return { message, target, callerAddress, signal };
+  }
+
+  cancel(): void {
+    this.#abort ??= new AbortController();
+    this.#abort.abort();
+    this.onCancel?.();
+  }
+}
+
+/**
+ * Whether a request may wait for a change of the state (`index`), of a service (`hash`), or for log
+ * lines. It may then stay open for long, but only costs memory.
+ */
+export function mayWait({ path, query }: UrlTarget): boolean {
+  const index = query.get('index') ?? '';
+  return /[1-9]/.test(index) || (query.get('hash') ?? '') !== '' || path === '/v1/agent/monitor';
+}

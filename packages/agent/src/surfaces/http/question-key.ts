@@ -1,0 +1,56 @@
+import type { IncomingMessage } from 'node:http';
+import { acceptsGzip } from './response-writer.js';
+
+/**
+ * The routes whose answers are kept. Each answer follows from one read of the state, and from
+ * nothing else than the parts of the key.
+ */
+const KEPT_PATHS = /^\/v1\/(?:kv|catalog|health)\//;
+/**
+ * Parameters that keep an answer from being kept: distances change without waking a watch, `cached`
+ * has a cache with other rules, and `consistent` needs a quorum each time.
+ */
+const UNKEPT_PARAMETERS = ['near', 'cached', 'consistent'];
+const KEY_LENGTH_MAX = 4096;
+
+/** The last value of `Accept-Encoding` and its meaning. Most requests have the same value. */
+let lastOffer = { text: '', takesGzip: false };
+
+/** Whether the sender of a request accepts gzip. */
+export function takesGzip({ headers }: IncomingMessage): boolean {
+  const text = headers['accept-encoding'];
+  if (text === undefined) return false;
+  if (text !== lastOffer.text) lastOffer = { text, takesGzip: acceptsGzip(text) };
+  return lastOffer.takesGzip;
+}
+
+/**
+ * Joins everything of a request that the answer to a read depends on. The host is a part of it,
+ * because the agent refuses foreign host names.
+ *
+ * @returns undefined if the answer is not kept.
+ */
+export function keyOf(message: IncomingMessage, url: string): string | undefined {
+  if (message.method !== 'GET' || !KEPT_PATHS.test(url)) return undefined;
+  const { headers } = message;
+  const { host = '', authorization = '', 'x-consul-token': token = '' } = headers;
+  const { 'x-consul-namespace': namespace = '', 'x-consul-partition': partition = '' } = headers;
+  const coding = takesGzip(message) ? 'z' : '';
+  // Neither a URL nor a header can contain a line end.
+  const key = `${url}\n${host}\n${token}\n${authorization}\n${namespace}\n${partition}\n${coding}`;
+  return key.length > KEY_LENGTH_MAX ? undefined : key;
+}
+
+/** Whether the answer to a request with this query may be kept. */
+export function isKeptQuery(query: URLSearchParams, datacenter: string): boolean {
+  const asked = (query.get('datacenter') || query.get('dc') || datacenter).toLowerCase();
+  return asked === datacenter && !UNKEPT_PARAMETERS.some((name) => query.has(name));
+}
+
+/** The URL of a blocking query without the parameters that make it wait. */
+export function withoutWaiting(url: string): string {
+  const at = url.indexOf('?');
+  const parameters = url.slice(at + 1).split('&');
+  const others = parameters.filter((part) => !/^(?:index|wait)=/.test(part));
+  return others.length === 0 ? url.slice(0, at) : `${url.slice(0, at)}?${others.join('&')}`;
+}

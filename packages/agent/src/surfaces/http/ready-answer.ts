@@ -1,0 +1,61 @@
+import type { MetricLabels } from '@konsul/runtime';
+import type { AnswerBasis, Freshness } from '../../request/kept/answer-basis.js';
+import type { Keepable } from '../../request/kept/kept-answers.js';
+import type { WholeResponse } from './rendered-response.js';
+
+/** The memory that a kept answer takes besides its body: its headers, watches and entries in maps. */
+const OVERHEAD_BYTES = 3000;
+
+/** The origin of a {@link ReadyAnswer}. */
+export interface AnswerOrigin {
+  readonly key: string;
+  readonly basis: AnswerBasis;
+  /** The configuration under which its request began. */
+  readonly configVersion: unknown;
+  /** The labels of its route in the metric `api.http`. */
+  readonly labels: MetricLabels;
+}
+
+/** A finished response to a read, which is sent to every request with the same key while it holds. */
+export class ReadyAnswer implements Keepable {
+  readonly response: WholeResponse;
+  readonly basis: AnswerBasis;
+  readonly configVersion: unknown;
+  readonly labels: MetricLabels;
+  readonly index: number;
+  readonly bytes: number;
+  readonly #lastContactAt: number;
+  readonly #knownLeaderAt: number;
+
+  constructor(response: WholeResponse, { key, basis, configVersion, labels }: AnswerOrigin) {
+    const { head, body } = response;
+    const placeOf = (name: string): number =>
+      head.findIndex((text, at) => at % 2 === 0 && text === name) + 1;
+    this.response = response;
+    this.basis = basis;
+    this.configVersion = configVersion;
+    this.labels = labels;
+    this.index = Number(head[placeOf('X-Consul-Index')]);
+    this.bytes = OVERHEAD_BYTES + key.length + body.length;
+    this.#lastContactAt = placeOf('X-Consul-Lastcontact');
+    this.#knownLeaderAt = placeOf('X-Consul-Knownleader');
+  }
+
+  /** Writes the present age of the data into the headers. */
+  stamp({ lastContactMs, isLeaderKnown }: Freshness): void {
+    const { head } = this.response;
+    head[this.#lastContactAt] = String(Math.round(lastContactMs));
+    head[this.#knownLeaderAt] = isLeaderKnown ? 'true' : 'false';
+  }
+
+  hasContentOf({ response: other }: ReadyAnswer): boolean {
+    const { status, body } = this.response;
+    if (status !== other.status) return false;
+    if (typeof body === 'string' || typeof other.body === 'string') return body === other.body;
+    return Buffer.compare(body, other.body) === 0;
+  }
+
+  release(): void {
+    this.basis.release();
+  }
+}

@@ -1,0 +1,86 @@
+import type { AnswerBasis } from '../../request/kept/answer-basis.js';
+import { KeptAnswers } from '../../request/kept/kept-answers.js';
+import type { Dispatcher } from './dispatcher.js';
+import type { Incoming } from './incoming.js';
+import { ReadyAnswer } from './ready-answer.js';
+import { type RenderedResponse, type RenderOptions, render } from './rendered-response.js';
+
+/** Longer answers are not kept, but sent in pieces while they are read. */
+const ANSWER_BYTES_MAX = 524_288;
+
+export interface ReadyAnswersOptions {
+  readonly dispatcher: Dispatcher;
+  /** The memory that all kept answers may take. */
+  readonly bytesMax: number;
+  /** Returns another value after each change of the configuration. */
+  readonly configVersion: () => unknown;
+  /** Called when a kept or held answer has changed. */
+  readonly onChanged: (key: string, answer: ReadyAnswer) => void;
+}
+
+/** The result of a request that took the usual way through its route. */
+export interface MadeAnswer {
+  readonly response: RenderedResponse;
+  /** The same response, if it could be kept. Its data may have changed meanwhile. */
+  readonly ready?: ReadyAnswer;
+}
+
+/** The finished responses of one listener, by the keys of their requests. */
+export class ReadyAnswers {
+  readonly kept: KeptAnswers<ReadyAnswer>;
+  readonly #options: ReadyAnswersOptions;
+  #isStopped = false;
+
+  constructor(options: ReadyAnswersOptions) {
+    this.#options = options;
+    this.kept = new KeptAnswers(options.bytesMax);
+  }
+
+  /** The answer that was made for a key under the present configuration. Check its basis before use. */
+  find(key: string): ReadyAnswer | undefined {
+    const answer = this.kept.find(key);
+    return answer?.configVersion === this.#options.configVersion() ? answer : undefined;
+  }
+
+  /** Answers a request by its route, and keeps the response if the read allows it. */
+  async make(key: string, incoming: Incoming, form: RenderOptions): Promise<MadeAnswer> {
+    const { dispatcher } = this.#options;
+    const configVersion = this.#options.configVersion();
+    const bases: AnswerBasis[] = [];
+    const keeping = { ...incoming.keeping, onBasis: (basis: AnswerBasis) => bases.push(basis) };
+    try {
+      const answer = await dispatcher.answer({ ...incoming, keeping });
+      const { status = 200 } = answer;
+      const isKeepable = bases.length === 1 && (status === 200 || status === 404);
+      const response = await render(answer, form, isKeepable ? ANSWER_BYTES_MAX : 0);
+      if (!isKeepable || response.type !== 'whole' || this.#isStopped) return { response };
+      if (response.body.length > ANSWER_BYTES_MAX) return { response };
+      const basis = bases.pop() as AnswerBasis;
+      const labels = dispatcher.labelsOfRead(incoming.target.path);
+      const ready = new ReadyAnswer(response, { key, basis, configVersion, labels });
+      return this.#keep(key, ready) ? { response, ready } : { response };
+    } finally {
+      for (const basis of bases) basis.release();
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.kept.clear();
+  }
+
+  /** @returns false if there is no room. */
+  #keep(key: string, answer: ReadyAnswer): boolean {
+    const { validity } = answer.basis;
+    if (validity.standing === 'changed') {
+      answer.release();
+      return true;
+    }
+    validity.listener = () => {
+      if (validity.standing !== 'changed') return;
+      this.#options.onChanged(key, answer);
+      this.kept.drop(key, answer);
+    };
+    return this.kept.keep(key, answer);
+  }
+}

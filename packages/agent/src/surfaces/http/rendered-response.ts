@@ -1,0 +1,139 @@
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import type { ApiResponse } from '../../kit/http/api-response.js';
+import type { HttpHeaders } from '../../kit/http/http-error.js';
+import {
+  isHeavy,
+  type JsonLayout,
+  jsonListPieces,
+  jsonPieces,
+  jsonText,
+  partsOf,
+} from '../../kit/http/json-text.js';
+import type { Turns } from '../../request/turns.js';
+import { COMPRESSION_LEVEL } from './text-writer.js';
+
+const compress = promisify(gzip);
+
+/** Smaller bodies are not compressed, since they fit into a single packet anyway. */
+const COMPRESSED_BYTES_MIN = 1400;
+/** Smaller bodies are held as text, which Node sends together with the headers in one write. */
+const TEXT_BYTES_MAX = 16_384;
+
+/** Responses with these statuses have no body, and so no length. Source: RFC 9110 section 8.6. */
+const BODILESS_STATUSES = [204, 304];
+
+/** The form in which a client wants its response. */
+export interface RenderOptions {
+  /** Headers that every response gets. Headers of the response itself win over them. */
+  readonly headers: HttpHeaders;
+  readonly layout: JsonLayout;
+  readonly acceptsGzip: boolean;
+  /** Limits how long all long-running work together keeps the event loop busy. */
+  readonly turns: Turns;
+}
+
+/** A response whose bytes are complete. */
+export interface WholeResponse {
+  readonly type: 'whole';
+  readonly status: number;
+  /** Names and values of the headers, alternating. */
+  readonly head: string[];
+  /** The bytes; a text has one character for each byte. */
+  readonly body: string | Uint8Array;
+}
+
+/** A response of JSON that is too long to be held at once. */
+export interface LongResponse {
+  readonly type: 'long';
+  readonly status: number;
+  readonly head: string[];
+  /** The first part of the text, and the pieces after it. */
+  readonly start: string;
+  readonly rest: AsyncGenerator<string>;
+}
+
+/** A response as it is sent. */
+export type RenderedResponse =
+  | WholeResponse
+  | LongResponse
+  | (Pick<Extract<ApiResponse, { type: 'stream' }>, 'type' | 'produce'> &
+      Pick<WholeResponse, 'status' | 'head'>);
+
+/**
+ * Turns the answer of a route into headers and bytes.
+ *
+ * @param gatheredBytesMax - a long list up to this size is gathered into a whole response.
+ */
+export async function render(
+  response: ApiResponse,
+  options: RenderOptions,
+  gatheredBytesMax = 0,
+): Promise<RenderedResponse> {
+  const { status = 200 } = response;
+  const head = headOf(response, options.headers);
+  if (response.type === 'stream')
+    return { type: 'stream', status, head, produce: response.produce };
+  const whole = { status, head, acceptsGzip: options.acceptsGzip };
+  if (response.type === 'empty') return await wholeOf(new Uint8Array(0), whole);
+  if (response.type === 'bytes') return await wholeOf(response.bytes, whole);
+  const rest = piecesOf(response, options);
+  if (rest === undefined) {
+    return await wholeOf(Buffer.from(jsonText(response.value, options.layout)), whole);
+  }
+  let start = '';
+  while (start.length < gatheredBytesMax) {
+    const next = await rest.next();
+    if (next.done === true) return await wholeOf(Buffer.from(start), whole);
+    start += next.value;
+  }
+  return { type: 'long', status, head, start, rest };
+}
+
+function headOf(response: ApiResponse, common: HttpHeaders): string[] {
+  const head: string[] = [];
+  const names: string[] = [];
+  const set = (name: string, value: string): void => {
+    const known = names.indexOf(name.toLowerCase());
+    const at = known < 0 ? names.push(name.toLowerCase()) - 1 : known;
+    head[2 * at] = name;
+    head[2 * at + 1] = value;
+  };
+  for (const name in common) set(name, common[name] as string);
+  for (const name in response.headers) set(name, response.headers[name] as string);
+  if (response.type === 'json') set('Content-Type', 'application/json');
+  else if (response.type !== 'empty') set('Content-Type', response.contentType);
+  return head;
+}
+
+async function wholeOf(
+  plain: Uint8Array,
+  { status, head, acceptsGzip }: Pick<WholeResponse, 'status' | 'head'> & { acceptsGzip: boolean },
+): Promise<WholeResponse> {
+  const isCompressed = acceptsGzip && plain.length >= COMPRESSED_BYTES_MIN;
+  const bytes = isCompressed ? await compress(plain, { level: COMPRESSION_LEVEL }) : plain;
+  if (isCompressed) head.push('Content-Encoding', 'gzip');
+  if (!BODILESS_STATUSES.includes(status)) head.push('Content-Length', String(bytes.length));
+  const { buffer, byteOffset, length } = bytes;
+  const body =
+    length > TEXT_BYTES_MAX ? bytes : Buffer.from(buffer, byteOffset, length).toString('latin1');
+  return { type: 'whole', status, head, body };
+}
+
+/** The JSON of a response in pieces; undefined: it is short enough to be written at once. */
+function piecesOf(
+  { value, rest, frame }: Extract<ApiResponse, { type: 'json' }>,
+  { layout, turns }: RenderOptions,
+): AsyncGenerator<string> | undefined {
+  if (rest !== undefined && Array.isArray(value)) {
+    return jsonListPieces(partsOf(value, rest(turns)), layout, frame);
+  }
+  return isHeavy(value) ? inTurns(jsonPieces(value, layout), turns) : undefined;
+}
+
+async function* inTurns(pieces: Iterable<string>, turns: Turns): AsyncGenerator<string> {
+  for (const piece of pieces) {
+    yield piece;
+    await turns.next();
+  }
+}

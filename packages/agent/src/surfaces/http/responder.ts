@@ -1,0 +1,242 @@
+import { type Clock, type Metrics, parseGoDurationMs, type Rng } from '@konsul/runtime';
+import { failedRead } from '../../kit/http/answer-read.js';
+import { type ApiResponse, text } from '../../kit/http/api-response.js';
+import type { HttpHeaders } from '../../kit/http/http-error.js';
+import { parseWait } from '../../kit/http/read-options.js';
+import type { HttpConfig } from '../../kit/http/route.js';
+import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
+import type { Turns } from '../../request/turns.js';
+import { jitteredWaitMs } from '../../request/wait-time.js';
+import type { Auditor } from './auditor.js';
+import type { Dispatcher } from './dispatcher.js';
+import { type Exchange, mayWait } from './exchange.js';
+import type { Incoming } from './incoming.js';
+import { isKeptQuery, keyOf, takesGzip, withoutWaiting } from './question-key.js';
+import type { ReadyAnswer } from './ready-answer.js';
+import { ReadyAnswers } from './ready-answers.js';
+import {
+  type RenderedResponse,
+  type RenderOptions,
+  render,
+  type WholeResponse,
+} from './rendered-response.js';
+import { type SharedRead, SharedWaits, type WaitingRequest } from './shared-waits.js';
+
+export interface ResponderOptions {
+  readonly dispatcher: Dispatcher;
+  readonly config: HttpConfig;
+  readonly configVersion: () => unknown;
+  /** The memory that kept answers may take; 0: none are kept. */
+  readonly readyBytesMax: number;
+  readonly audit: Auditor | undefined;
+  readonly turns: Turns;
+  readonly metrics: Metrics;
+  readonly clock: Clock;
+  readonly rng: Rng;
+}
+
+/** The response to a request, or a function that makes it once the request is counted as running. */
+export type Plan =
+  | WholeResponse
+  | {
+      readonly type: 'work';
+      readonly isWaiting: boolean;
+      readonly run: () => Promise<RenderedResponse>;
+    };
+
+/**
+ * Chooses the cheapest way to the right response: a ready answer, a wait that is shared with other
+ * blocking queries, or the route of the request.
+ */
+export class Responder {
+  readonly #options: ResponderOptions;
+  readonly #headers: HttpHeaders;
+  readonly #ready: ReadyAnswers;
+  readonly #waits: SharedWaits;
+  /** Cancels the reads that are made for groups of blocking queries. */
+  readonly #sharedReads = new Set<AbortController>();
+  #isStopping = false;
+
+  constructor(options: ResponderOptions) {
+    const { config, clock } = options;
+    this.#options = options;
+    this.#headers = commonHeaders(config);
+    this.#ready = new ReadyAnswers({
+      ...options,
+      bytesMax: options.readyBytesMax,
+      onChanged: (key, answer) => this.#waits.onChanged(key, answer),
+    });
+    const find = (key: string): ReadyAnswer | undefined => this.#ready.find(key);
+    this.#waits = new SharedWaits({ find, kept: this.#ready.kept, clock });
+  }
+
+  plan(exchange: Exchange): Plan {
+    const key = this.#keyOf(exchange, exchange.message.url ?? '');
+    const ready = key === undefined ? undefined : this.#ready.find(key);
+    const checked = ready?.basis.check();
+    if (ready === undefined || checked === undefined) {
+      const isWaiting = mayWait(exchange.target);
+      const run = (): Promise<RenderedResponse> =>
+        isWaiting ? this.#wait(exchange) : this.#byRoute(exchange, key);
+      return { type: 'work', isWaiting, run };
+    }
+    try {
+      ready.basis.admit();
+    } catch (error) {
+      return { type: 'work', isWaiting: false, run: () => this.#refuse(exchange, error) };
+    }
+    if (checked === 'unconfirmed') {
+      return { type: 'work', isWaiting: false, run: () => this.#confirm(exchange, ready, key) };
+    }
+    ready.stamp(checked);
+    return this.#use(exchange, ready);
+  }
+
+  /** Renders an answer that no route has made. */
+  render(exchange: Exchange, answer: ApiResponse): Promise<RenderedResponse> {
+    return render(answer, this.#formOf(exchange));
+  }
+
+  stop(): void {
+    this.#isStopping = true;
+    this.#ready.stop();
+    for (const read of this.#sharedReads) read.abort();
+  }
+
+  #keyOf({ message }: Exchange, url: string): string | undefined {
+    return this.#isStopping || this.#options.readyBytesMax === 0 ? undefined : keyOf(message, url);
+  }
+
+  async #confirm(exchange: Exchange, ready: ReadyAnswer, key?: string): Promise<RenderedResponse> {
+    const freshness = await ready.basis.confirm();
+    if (freshness === undefined) return await this.#byRoute(exchange, key, { isAdmitted: true });
+    ready.stamp(freshness);
+    return this.#use(exchange, ready);
+  }
+
+  /** Records the request as its route would have. */
+  #use(exchange: Exchange, { response, labels }: ReadyAnswer): WholeResponse {
+    const { metrics, audit, clock } = this.#options;
+    metrics.sample('api.http', clock.nowMs() - exchange.startedAtMs, labels);
+    metrics.increment('http.ready_answers');
+    audit?.(exchange.incoming)(response.status);
+    return response;
+  }
+
+  async #refuse(exchange: Exchange, error: unknown): Promise<RenderedResponse> {
+    const { status, text: reason, headers } = failedRead(error);
+    this.#options.audit?.(exchange.incoming)(status);
+    return await this.render(exchange, text(status, reason, headers));
+  }
+
+  async #byRoute(
+    exchange: Exchange,
+    key: string | undefined,
+    { isAdmitted = false, target = exchange.target } = {},
+  ): Promise<RenderedResponse> {
+    const { dispatcher, config } = this.#options;
+    const incoming: Incoming = { ...exchange.incoming, target, keeping: { isAdmitted } };
+    const isKept = key !== undefined && isKeptQuery(target.query, config.datacenter);
+    if (isKept && this.#ready.kept.isRepeated(key)) {
+      return (await this.#ready.make(key, incoming, this.#formOf(exchange))).response;
+    }
+    const answer = await dispatcher.answer(incoming);
+    const isCut = this.#isStopping && exchange.isCancelled && answer.status === 500;
+    return await this.render(exchange, isCut ? text(500, 'the agent is shutting down') : answer);
+  }
+
+  async #wait(exchange: Exchange): Promise<RenderedResponse> {
+    const request = this.#waitingRequestOf(exchange);
+    if (request === undefined) return await this.#byRoute(exchange, undefined);
+    exchange.onCancel = () => {
+      request.isCancelled = true;
+      request.wake?.(undefined);
+    };
+    try {
+      const ready = await this.#waits.wait(request);
+      if (ready !== undefined) return this.#use(exchange, ready);
+    } catch (error) {
+      return await this.#refuse(exchange, error);
+    }
+    const target = this.#withTimeLeft(exchange);
+    return await this.#byRoute(exchange, undefined, { isAdmitted: request.isAdmitted, target });
+  }
+
+  /** Undefined: the request cannot wait together with others, or its route must refuse it. */
+  #waitingRequestOf(exchange: Exchange): WaitingRequest | undefined {
+    const { config, rng } = this.#options;
+    const { query } = exchange.target;
+    const index = query.get('index') ?? '';
+    const wait = query.get('wait') ?? '';
+    const isValid =
+      /^\d{1,15}$/.test(index) && (wait === '' || parseGoDurationMs(wait) !== undefined);
+    if (!isValid || !isKeptQuery(query, config.datacenter)) return undefined;
+    const url = withoutWaiting(exchange.message.url ?? '');
+    const key = this.#keyOf(exchange, url);
+    // A parameter that makes the request wait is still there if its name is percent-encoded.
+    if (
+      key === undefined ||
+      query.has('hash') ||
+      (url.includes('%') && mayWait(splitTarget(url)))
+    ) {
+      return undefined;
+    }
+    return {
+      key,
+      minIndex: Number(index),
+      untilMs: exchange.startedAtMs + jitteredWaitMs(parseWait(wait, config), rng),
+      read: this.#sharedRead(exchange, { key, url }),
+      isAdmitted: false,
+      isCancelled: false,
+    };
+  }
+
+  #sharedRead(exchange: Exchange, { key, url }: { key: string; url: string }): SharedRead {
+    return async (isAdmitted) => {
+      if (this.#isStopping) return undefined;
+      const abort = new AbortController();
+      const incoming: Incoming = {
+        message: exchange.message,
+        target: splitTarget(url),
+        callerAddress: '',
+        signal: abort.signal,
+        keeping: { isAdmitted },
+        isShared: true,
+      };
+      this.#sharedReads.add(abort);
+      // If the read fails, each request repeats it and reports the failure.
+      const made = await this.#ready
+        .make(key, incoming, this.#formOf(exchange))
+        .catch(() => undefined);
+      this.#sharedReads.delete(abort);
+      // Tell the sender of a long answer that the rest is not wanted.
+      if (made?.response.type !== 'whole') abort.abort();
+      return made?.ready;
+    };
+  }
+
+  /** The target of a blocking query, with the part of its waiting time that has not passed yet. */
+  #withTimeLeft({ target, startedAtMs }: Exchange): UrlTarget {
+    const { config, clock } = this.#options;
+    const query = new URLSearchParams(target.query);
+    const leftMs = parseWait(query.get('wait') ?? '', config) - (clock.nowMs() - startedAtMs);
+    query.set('wait', `${Math.max(1, Math.ceil(leftMs))}ms`);
+    return { ...target, query };
+  }
+
+  #formOf({ message, target }: Exchange): RenderOptions {
+    const { config, turns } = this.#options;
+    const plain = config.isDev ? 'indented' : 'compact';
+    const layout = target.query.has('pretty') ? 'pretty' : plain;
+    return { headers: this.#headers, layout, acceptsGzip: takesGzip(message), turns };
+  }
+}
+
+function commonHeaders({ acl, translateWanAddresses, http }: HttpConfig): HttpHeaders {
+  return {
+    Vary: 'Accept-Encoding',
+    'X-Consul-Default-Acl-Policy': acl.isEnabled ? acl.defaultPolicy : 'allow',
+    ...(translateWanAddresses ? { 'X-Consul-Translate-Addresses': 'true' } : {}),
+    ...http.responseHeaders,
+  };
+}

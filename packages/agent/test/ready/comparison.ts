@@ -1,0 +1,219 @@
+import { silentMetrics } from '@konsul/runtime';
+import { expect } from 'vitest';
+import { kvApply } from '../../src/features/kv/endpoints.js';
+import { STALE_LEASE_MS } from '../../src/request/kept/remote-basis.js';
+import { type Command, encodeCommand } from '../support/commands.js';
+import { firstCommands, put, SECRETS } from './commands.js';
+import { type AgentName, type ClusterChanges, SmallCluster, settle } from './small-cluster.js';
+import { type HttpResult, type Reloadable, Surfaces } from './surfaces.js';
+
+/** A read that an application repeats. */
+export type Question =
+  | {
+      readonly type: 'http';
+      readonly agent: AgentName;
+      readonly path: string;
+      readonly mode: '' | 'stale' | 'max_stale=700ms' | 'consistent';
+      readonly token: string;
+      readonly takesGzip: boolean;
+    }
+  | {
+      readonly type: 'dns';
+      readonly agent: AgentName;
+      readonly name: string;
+      readonly record: 'A' | 'AAAA' | 'SRV';
+    };
+
+/** Something that happens between two rounds of reads. */
+export type Event =
+  | { readonly type: 'commit'; readonly command: Command }
+  /** The command is committed while the answers to one round of reads are on their way. */
+  | { readonly type: 'race'; readonly command: Command }
+  | { readonly type: 'put-by-client'; readonly key: string; readonly value: string }
+  | { readonly type: 'time'; readonly durationMs: number }
+  | { readonly type: 'leader'; readonly isTold: boolean }
+  | { readonly type: 'lag' | 'catch-up' | 'hold-watches' | 'deliver-watches' | 'watch' }
+  | { readonly type: 'reload'; readonly defaultToken: string };
+
+export interface Mistakes extends ClusterChanges {
+  readonly isReloadForgotten?: boolean;
+}
+
+/** A blocking query, sent once with and once without kept answers. */
+interface Watch {
+  readonly question: Question;
+  kept?: HttpResult;
+  anew?: HttpResult;
+}
+
+/** DNS repeats a response only when it has several, so a question is asked more often than that. */
+const DNS_REPEAT_COUNT = 12;
+
+/** Asks agents that keep answers, and compares each answer with one that the same agent makes anew. */
+export class Comparison {
+  /** How many responses were sent again, by metric. */
+  readonly readyCounts: Record<string, number> = {};
+  readonly #cluster: SmallCluster;
+  readonly #mistakes: Mistakes;
+  readonly #questions: readonly Question[];
+  readonly #settings: Reloadable = { defaultToken: SECRETS.direct, version: 0 };
+  readonly #surfaces = new Map<AgentName, { readonly kept: Surfaces; readonly anew: Surfaces }>();
+  #watches: Watch[] = [];
+  #areWatchesHeld = false;
+  /** Until then, a stale read at the client may lack a change, because its watch is held back. */
+  #mayBeOldUntilMs = -1;
+
+  constructor(questions: readonly Question[], mistakes: Mistakes = {}) {
+    this.#cluster = new SmallCluster(mistakes);
+    this.#mistakes = mistakes;
+    this.#questions = questions;
+    for (const command of firstCommands(this.#cluster.clock.wallMs())) this.#commit(command);
+  }
+
+  async run(events: readonly Event[]): Promise<void> {
+    await this.#compareAll();
+    for (const event of events) {
+      await this.#compareAll();
+      await this.#happen(event);
+      await settle();
+      this.#compareWatches();
+      await this.#compareAll();
+    }
+  }
+
+  async #happen(event: Event): Promise<void> {
+    const cluster = this.#cluster;
+    if (this.#areWatchesHeld && event.type !== 'time') {
+      this.#mayBeOldUntilMs = cluster.clock.nowMs() + STALE_LEASE_MS;
+    }
+    switch (event.type) {
+      case 'commit':
+        return this.#commit(event.command);
+      case 'race':
+        return await this.#race(event.command);
+      case 'put-by-client':
+        await cluster.paths.client.write(kvApply, put(event.key, event.value), {
+          token: SECRETS.root,
+        });
+        this.#mayBeOldUntilMs = -1;
+        return;
+      case 'time':
+        return cluster.clock.advanceBy(event.durationMs);
+      case 'leader':
+        return cluster.changeLeader(event.isTold);
+      case 'lag':
+        return cluster.lag();
+      case 'catch-up':
+        return cluster.catchUp();
+      case 'hold-watches':
+        this.#areWatchesHeld = true;
+        return cluster.hold('waiting');
+      case 'deliver-watches':
+        this.#areWatchesHeld = false;
+        this.#mayBeOldUntilMs = -1;
+        return cluster.deliver('waiting');
+      case 'watch':
+        return await this.#startWatches();
+      case 'reload':
+        this.#settings.defaultToken = event.defaultToken;
+        if (this.#mistakes.isReloadForgotten !== true) this.#settings.version += 1;
+        // A waiting request keeps the default token that it began with, or takes the new one.
+        this.#watches = [];
+        return;
+    }
+  }
+
+  #commit(command: Command): void {
+    this.#cluster.commit(encodeCommand(command));
+  }
+
+  /** Reads that begin after the command must show it, although older answers arrive after them. */
+  async #race(command: Command): Promise<void> {
+    const cluster = this.#cluster;
+    cluster.hold('plain');
+    const early = this.#questions.map((question) => this.#ask(question, 'kept'));
+    await settle();
+    this.#commit(command);
+    await settle();
+    const late = this.#questions.map((question) => this.#compare(question));
+    await settle();
+    cluster.deliver('plain');
+    await Promise.all([...early, ...late]);
+  }
+
+  async #compareAll(): Promise<void> {
+    for (const question of this.#questions) await this.#compare(question);
+  }
+
+  async #compare(question: Question): Promise<void> {
+    const isStaleAtClient = question.agent === 'client' && isStale(question);
+    const repeatCount = question.type === 'dns' ? DNS_REPEAT_COUNT : 1;
+    const kept: unknown[] = [];
+    while (kept.length < repeatCount) kept.push(await this.#ask(question, 'kept'));
+    if (isStaleAtClient && this.#cluster.clock.nowMs() <= this.#mayBeOldUntilMs) return;
+    const anew = await this.#ask(question, 'anew');
+    if (question.type === 'http' && isStaleAtClient) {
+      // A client adds the time since its last confirmation, so it may only report a higher age.
+      const [ours, theirs] = [kept[0], anew].map((result) => splitAge(result as HttpResult));
+      expect(ours?.rest, JSON.stringify(question)).toEqual(theirs?.rest);
+      expect(ours?.ageMs).toBeGreaterThanOrEqual(theirs?.ageMs ?? 0);
+    } else for (const one of kept) expect(one, JSON.stringify(question)).toEqual(anew);
+  }
+
+  async #startWatches(): Promise<void> {
+    for (const question of this.#questions) {
+      if (question.type !== 'http') continue;
+      const { headers } = (await this.#ask(question, 'anew')) as HttpResult;
+      const waiting = `&index=${headers['X-Consul-Index']}&wait=10m`;
+      const watch: Watch = { question };
+      this.#watches.push(watch);
+      for (const side of ['kept', 'anew'] as const) {
+        void this.#ask(question, side, waiting).then((result) => {
+          watch[side] = result as HttpResult;
+        });
+      }
+    }
+  }
+
+  /** A blocking query that waits with others returns no later than one that waits alone. */
+  #compareWatches(): void {
+    if (this.#areWatchesHeld) return;
+    for (const { question, kept, anew } of this.#watches) {
+      if (anew?.status === 200) expect(kept, `watch of ${JSON.stringify(question)}`).toBeDefined();
+    }
+    this.#watches = this.#watches.filter(({ kept }) => kept === undefined);
+  }
+
+  #ask(question: Question, side: 'kept' | 'anew', waiting = ''): Promise<unknown> {
+    const surfaces = this.#surfacesOf(question.agent)[side];
+    if (question.type === 'dns') return surfaces.dig(question.name, question.record);
+    const { path, mode, token, takesGzip } = question;
+    return surfaces.get(`${path}${path.includes('?') ? '&' : '?'}${mode || 'leader'}${waiting}`, {
+      'x-consul-token': token,
+      'accept-encoding': takesGzip ? 'gzip' : 'identity',
+    });
+  }
+
+  #surfacesOf(agent: AgentName): { readonly kept: Surfaces; readonly anew: Surfaces } {
+    const settings = this.#settings;
+    const increment = (name: string): void => {
+      this.readyCounts[name] = (this.readyCounts[name] ?? 0) + 1;
+    };
+    const metrics = { ...silentMetrics, increment };
+    const surfaces = this.#surfaces.get(agent) ?? {
+      kept: new Surfaces(this.#cluster, agent, { settings, metrics, readyBytesMax: 1_000_000 }),
+      anew: new Surfaces(this.#cluster, agent, { settings, readyBytesMax: 0 }),
+    };
+    this.#surfaces.set(agent, surfaces);
+    return surfaces;
+  }
+}
+
+function isStale(question: Question): boolean {
+  return question.type === 'dns' || question.mode.includes('stale');
+}
+
+function splitAge({ headers, ...others }: HttpResult): { ageMs: number; rest: unknown } {
+  const { 'X-Consul-Lastcontact': age, ...rest } = headers;
+  return { ageMs: Number(age), rest: { ...others, headers: rest } };
+}
