@@ -14,7 +14,7 @@ else
   command -v serf >/dev/null || missing+=(serf)
   command -v dig >/dev/null || missing+=(dnsutils)
   command -v zsh >/dev/null || missing+=(zsh)
-  command -v chromium >/dev/null || missing+=(chromium)
+  command -v chromium >/dev/null || missing+=(chromium fonts-inter)
   command -v buildah >/dev/null || missing+=(buildah)
   command -v systemd-analyze >/dev/null || missing+=(systemd)
   command -v ip >/dev/null || missing+=(iproute2)

@@ -1,109 +1,135 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { storedToken, storeToken } from './api';
-import { Changes } from './changes';
-import { KeyEditor } from './key-editor';
-import { Keys } from './keys';
-import { LogIn } from './log-in';
-import { FederationMap } from './map';
-import { Now } from './now';
-import { Servers } from './servers';
-import { Service } from './service';
-import { Services } from './services';
-
-interface View {
-  readonly name: string;
-  readonly title: string;
-  readonly show: (rest: string) => JSX.Element;
-}
-
-const views: readonly View[] = [
-  { name: 'now', title: 'Now', show: () => <Now /> },
-  { name: 'changes', title: 'Changes', show: (about) => <Changes about={about} /> },
-  {
-    name: 'services',
-    title: 'Services',
-    show: (service) => (service === '' ? <Services /> : <Service name={service} />),
-  },
-  { name: 'servers', title: 'Servers', show: () => <Servers /> },
-  {
-    name: 'keys',
-    title: 'Keys',
-    show: (key) => (key === '' ? <Keys /> : <KeyEditor name={key} />),
-  },
-  { name: 'map', title: 'Federation', show: () => <FederationMap /> },
-];
-
-/** The place in the interface, from the part of the address behind `#/`. */
-function usePlace(): string {
-  const [place, setPlace] = useState(location.hash.slice(2));
-  useEffect(() => {
-    const turn = (): void => {
-      setPlace(location.hash.slice(2));
-      scrollTo(0, 0);
-    };
-    addEventListener('hashchange', turn);
-    return () => removeEventListener('hashchange', turn);
-  }, []);
-  return place;
-}
+import { LogIn } from './access/log-in';
+import { askJson, storedToken, storeToken } from './data/api';
+import { useOnce } from './data/once';
+import { chosenDatacenter, linkTo, type Place, usePlace } from './data/place';
+import { Empty, Facts } from './parts/page';
+import { useShortcuts } from './parts/shortcuts';
+import { menu, views } from './views';
 
 /** The whole interface: the menu and the view that the address names. */
 export function App(): JSX.Element {
-  const place = usePlace();
+  const { view, name } = usePlace();
+  const place = { view: view || 'now', name };
   const [token, setToken] = useState(storedToken());
-  const [name = '', ...rest] = place.split('/');
-  const useToken = (secret: string): void => {
+  const keepToken = (secret: string): void => {
     storeToken(secret);
     setToken(secret);
   };
-  const view = views.find((one) => one.name === name) ?? views[0];
-  const isLogIn = name === 'log-in';
+  useShortcuts(views);
   useEffect(() => {
-    document.title = `${isLogIn ? 'Log in' : view?.title} · Konsul`;
-  }, [isLogIn, view]);
+    const title = views.find((one) => one.name === place.view)?.title;
+    document.title = [name, title, 'Konsul'].filter(Boolean).join(' · ');
+  }, [place.view, name]);
   return (
     <>
-      <button class="skip" type="button" onClick={focusMain}>
+      <button class="skip" type="button" onClick={() => document.getElementById('main')?.focus()}>
         Skip the menu
       </button>
       <header>
-        <a class="brand" href="#/now">
+        <a class="brand" href={linkTo('now')}>
           Konsul
         </a>
-        <nav aria-label="Views">
-          {views.map((one) => (
-            <a
-              key={one.name}
-              href={`#/${one.name}`}
-              aria-current={one === view && !isLogIn ? 'page' : undefined}
-            >
-              {one.title}
-            </a>
-          ))}
-        </nav>
-        {token === '' ? (
-          <a class="account" href="#/log-in" aria-current={isLogIn ? 'page' : undefined}>
-            Log in
-          </a>
-        ) : (
-          <button class="account" type="button" onClick={() => useToken('')}>
-            Log out
-          </button>
-        )}
+        <Datacenters view={place.view} />
+        <Menu current={place.view} />
+        <div class="account">
+          <a href={linkTo('keyboard')}>Keyboard</a>
+          {token === '' ? (
+            <a href={linkTo('log-in')}>Log in</a>
+          ) : (
+            <button type="button" onClick={() => keepToken('')}>
+              Log out
+            </button>
+          )}
+        </div>
       </header>
-      {/* Another token may see other things: begin every view anew. */}
-      <main id="main" key={token} tabIndex={-1}>
-        {isLogIn ? (
-          <LogIn onToken={useToken} />
-        ) : (
-          view?.show(rest.map(decodeURIComponent).join('/'))
-        )}
+      <main id="main" tabIndex={-1}>
+        {/* The key discards the state of a page when the place or the token changes. */}
+        <Page key={`${token}/${view}/${name}`} place={place} onToken={keepToken} />
       </main>
     </>
   );
 }
 
-function focusMain(): void {
-  document.getElementById('main')?.focus();
+function Page({
+  place,
+  onToken,
+}: {
+  readonly place: Place;
+  readonly onToken: (secret: string) => void;
+}): JSX.Element {
+  if (place.view === 'log-in') return <LogIn onToken={onToken} />;
+  if (place.view === 'keyboard') return <Keyboard />;
+  const view = views.find(({ name }) => name === place.view);
+  if (view === undefined) {
+    return (
+      <>
+        <h1>No such page</h1>
+        <Empty>The interface has no view named {place.view}.</Empty>
+      </>
+    );
+  }
+  const Shown = place.name === '' ? view.List : (view.One ?? view.List);
+  return <Shown name={place.name} />;
+}
+
+function Menu({ current }: { readonly current: string }): JSX.Element {
+  return (
+    <nav aria-label="Views">
+      {Object.entries(menu).map(([group, entries]) => (
+        <ul key={group} aria-label={group}>
+          {entries.map(({ name, title }) => (
+            <li key={name}>
+              <a href={linkTo(name)} aria-current={name === current ? 'page' : undefined}>
+                {title}
+              </a>
+            </li>
+          ))}
+        </ul>
+      ))}
+    </nav>
+  );
+}
+
+function askOwnDatacenter(path: string, options: { signal: AbortSignal }): Promise<string[]> {
+  return askJson(path, { ...options, datacenter: '' });
+}
+
+/** The choice of the datacenter that all views show. The agent lists its own one first. */
+function Datacenters({ view }: { readonly view: string }): JSX.Element | null {
+  const { value = [] } = useOnce('catalog/datacenters', view, askOwnDatacenter);
+  const chosen = chosenDatacenter() || value[0];
+  const names = [...new Set(chosen === undefined ? value : [...value, chosen])];
+  if (names.length < 2) return null;
+  return (
+    <select
+      aria-label="Datacenter"
+      value={chosen}
+      onChange={({ currentTarget: { value: name } }) => {
+        location.search = name === value[0] ? '' : `?dc=${encodeURIComponent(name)}`;
+      }}
+    >
+      {names.map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}
+
+function Keyboard(): JSX.Element {
+  return (
+    <>
+      <h1>Keyboard</h1>
+      <Facts
+        facts={{
+          '/': 'Search in this view',
+          Enter: 'Open the first result of the search',
+          'Ctrl + Enter': 'Save in the editor',
+          ...Object.fromEntries(views.map(({ letter, title }) => [`g, then ${letter}`, title])),
+          '?': 'This page',
+        }}
+      />
+    </>
+  );
 }

@@ -1,7 +1,11 @@
 import { render } from 'preact';
 import { App } from './app';
-import './style.css';
-import './lists.css';
+import './styles/base.css';
+import './styles/frame.css';
+import './styles/controls.css';
+import './styles/lists.css';
+import './styles/keys.css';
+import './styles/map.css';
 
 const root = document.getElementById('app');
 if (root !== null) render(<App />, root);

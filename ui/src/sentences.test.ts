@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
-import { sentenceOf } from './changes';
-import { globalSentence } from './map';
-import { extentOf } from './now';
-import { type Instance, reasonsOf, workingText } from './service';
-import { matching } from './services';
+import type { Instance } from './catalog/instances';
+import { reasonsOf, workingText } from './catalog/service';
+import { type CountedService, troubledFirst } from './catalog/services';
+import { sentenceOf } from './cluster/changes';
+import { globalSentence } from './cluster/global-data';
+import { extentOf } from './cluster/troubles';
 
 const change = { Time: '', Service: '', Node: '', Before: '', Detail: '' };
 const cause = {
@@ -15,6 +16,8 @@ const cause = {
   Nodes: ['a'],
   Services: ['web', 'api'],
   InstanceCount: 3,
+  Since: null,
+  JustBefore: null,
 };
 
 test('changes are told in words', () => {
@@ -23,14 +26,14 @@ test('changes are told in words', () => {
     'web on a: HTTP is critical, was passing',
   );
   expect(sentenceOf({ ...change, Kind: 'leader', Subject: 's1', After: 'elected' })).toBe(
-    's1 leads',
+    's1 became the leader',
   );
   expect(sentenceOf({ ...change, Kind: 'member', Subject: 'a', After: 'failed' })).toBe('a failed');
 });
 
 test('a cause says what callers lose', () => {
   expect(extentOf(cause)).toBe(
-    'Serf Health Status: callers no longer get 3 instances of web, api.',
+    'Its agent does not answer. Callers are not sent to its 3 instances of web, api.',
   );
   expect(extentOf({ ...cause, Service: 'web', InstanceCount: 1 })).toBe(
     'Serf Health Status: 1 instance on a.',
@@ -53,6 +56,7 @@ test('the number of working instances is told in words', () => {
 
 test('instances that fail alike share a reason', () => {
   const failing = (node: string, changes: Partial<Instance> = {}): Instance => ({
+    Service: 'web',
     Node: node,
     ID: 'web',
     Address: '10.0.0.1',
@@ -71,7 +75,7 @@ test('instances that fail alike share a reason', () => {
 });
 
 test('services in trouble come first', () => {
-  const service = (name: string, critical: number): Parameters<typeof matching>[0][number] => ({
+  const service = (name: string, critical: number): CountedService => ({
     Name: name,
     InstanceCount: 3,
     InstancesPassing: 3 - critical,
@@ -79,6 +83,5 @@ test('services in trouble come first', () => {
     InstancesCritical: critical,
   });
   const all = [service('api', 0), service('web', 2), service('db', 0)];
-  expect(matching(all, '').map(({ Name }) => Name)).toEqual(['web', 'api', 'db']);
-  expect(matching(all, ' A').map(({ Name }) => Name)).toEqual(['api']);
+  expect(all.sort(troubledFirst).map(({ Name }) => Name)).toEqual(['web', 'api', 'db']);
 });

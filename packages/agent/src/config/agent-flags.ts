@@ -79,7 +79,7 @@ export const agentFlags: readonly AgentFlag[] = [
     ['serf-lan-bind', 'serf_lan', 'Address for LAN gossip.'],
     ['serf-wan-bind', 'serf_wan', 'Address for WAN gossip.'],
     ['ui-content-path', 'ui_config.content_path', 'Path of the web interface.'],
-    ['ui-dir', 'ui_dir', 'Serve these files as web interface.'],
+    ['ui-dir', 'ui_dir', 'No effect: the pages are part of the agent.'],
   ]),
   ...flags('list', [
     ['allow-write-http-from', 'http_config.allow_write_http_from', 'Network that may write.'],

@@ -48,6 +48,19 @@ test('other paths lead to the interface, and none of them hides the API', async 
   expect(await api.get('/v1/status')).toMatchObject({ status: 404 });
 });
 
+test('a search covers all keys, and its answer stays short', async () => {
+  for (let at = 0; at < 1003; at += 1) await api.put(`/v1/kv/app/${at}/Port`, `${8000 + at}`);
+  const all = parse(await api.get('/v1/internal/ui/keys?search=port'));
+  expect(all).toMatchObject({ Count: 1003, Keys: { length: 1000 } });
+  expect(parse(await api.get('/v1/internal/ui/keys?search=9002&values'))).toEqual({
+    Count: 1,
+    Keys: [{ Key: 'app/1002/Port', Size: 4, Locked: false, Excerpt: '9002' }],
+  });
+  expect(await api.get(`/v1/internal/ui/keys?search=${'x'.repeat(1001)}`)).toMatchObject({
+    status: 400,
+  });
+});
+
 test('the state of the cluster is also answered when nobody leads', async () => {
   api.gateway.served.set('Status.Leader', () => '');
   api.gateway.served.set(autopilotState.name, () => {

@@ -53,6 +53,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   node: 'Only nodes whose name matches this regular expression.',
   'node-meta': 'Only nodes with this `key:value`; repeatable.',
   note: 'The output of the check.',
+  'of-node': 'Only changes of the node with this name.',
+  'of-service': 'Only changes of the service with this name.',
   passing: 'Only instances whose checks all pass.',
   peer: 'A peer to ask; there are none, so the answer is empty.',
   policy: 'Only objects with the policy of this id.',
@@ -64,6 +66,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   release: 'Unlock the key. The answer is false if this session does not have the lock.',
   'replace-existing-checks': 'Remove checks of the service that are missing in the body.',
   role: 'Only tokens with the role of this id.',
+  search: 'Only keys that contain this text, in any letter case.',
   segment: 'Only this network segment.',
   separator:
     'Cut each key after the first such text below the prefix, and list equal results once.',
@@ -73,6 +76,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   servicename: 'Only tokens with the service identity of this name.',
   tag: 'Only instances with this tag; repeatable. For events, a regular expression.',
   'up-to': 'The last index to forget.',
+  values: 'Search the first 512 KiB of each value, too.',
   wan: 'Use the WAN pool instead of the LAN pool.',
   without: 'Members that the promotion may go on without: `nobody`, `silent` or `unmerged`.',
 };

@@ -6,6 +6,7 @@ import {
   listCodec,
   many,
   mappedCodec,
+  maybeDecimal,
   messageCodec,
   text,
   texts,
@@ -18,6 +19,8 @@ export interface ReachedDatacenter {
   readonly route: readonly string[];
   /** Estimated round trip in milliseconds; 0 if the datacenter is not reached. */
   readonly rttMs: number;
+  /** The time since the first datacenter of the route last answered; without a route, this one. */
+  readonly silenceMs?: number | undefined;
   /** Why servers of the datacenter cannot be called directly. */
   readonly failures: readonly WayFailure[];
 }
@@ -57,5 +60,6 @@ export const reachedDatacentersCodec: Codec<readonly ReachedDatacenter[]> = list
     route: texts(2),
     rttMs: decimal(3),
     failures: many(4, failureCodec),
+    silenceMs: maybeDecimal(15),
   }),
 );

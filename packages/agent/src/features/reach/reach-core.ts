@@ -135,6 +135,14 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     });
   }
 
+  /** When a server of a neighbouring datacenter last answered; undefined: none ever did. */
+  heardAtMsOf(datacenter: string): number | undefined {
+    const times = [...this.#peers.values()]
+      .filter((peer) => peer.neighbour.server.datacenter === datacenter && peer.rttMs !== undefined)
+      .map(({ heardAtMs }) => heardAtMs);
+    return times.length === 0 ? undefined : Math.max(...times);
+  }
+
   /** The datacenters that a neighbour may reach through this one. */
   advertsFor(neighbour: string): readonly Advert[] {
     const { mayRelay } = this.#options;

@@ -1,11 +1,27 @@
 import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../test/support/definitions.js';
 import { StateLog } from '../../../test/support/state-log.js';
+import type { AclVerdict } from '../../request/access-rule.js';
 import { tableKey } from '../../store/byte-string.js';
+import { allOf } from '../../store/sifted.js';
 import { ignoredWatches } from '../../store/watch-set.js';
+import { certificateHealth } from '../authority/server/certificate-health.js';
 import { causesOf } from './causes.js';
 import { countServices } from './counted-services.js';
-import { changesOfEntry, RecentChanges } from './recent-changes.js';
+import { uiChanges } from './endpoints.js';
+import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
+import { uiNode, uiNodes } from './nodes.js';
+import {
+  changeOf,
+  changesOfEntry,
+  changesOfWays,
+  historyOfService,
+  RecentChanges,
+  sinceOf,
+} from './recent-changes.js';
+
+const mayReadWeb: AclVerdict = ({ resource, name }) =>
+  resource === 'node' || (resource === 'service' && name === 'web');
 
 /**
  * Three nodes with an instance of `web` and `api` each. Node `c` is down, `api` fails on `a` and
@@ -60,10 +76,92 @@ test('a check that turns critical is remembered once, and one that begins well i
   expect(found).toMatchObject([
     { node: 'a', before: 'passing', after: 'critical', detail: 'gone' },
   ]);
+});
+
+test('a flapping check does not push an election out of the memory', () => {
   const recent = new RecentChanges();
-  for (let at = 0; at < 600; at += 1) recent.add(found, at);
-  expect(recent.newestFirst).toHaveLength(500);
-  expect(recent.newestFirst[0]).toMatchObject({ atMs: 599 });
+  recent.add([changeOf('leader', 'a', 'elected')], 0);
+  for (let at = 1; at <= 600; at += 1) recent.add([changeOf('check', 'HTTP', 'critical')], at);
+  expect(recent.newestFirst).toHaveLength(201);
+  expect(recent.newestFirst[0]).toMatchObject({ atMs: 600 });
+  expect(recent.newestFirst.at(-1)).toMatchObject({ kind: 'leader' });
+});
+
+test('links that break, return or take a detour are changes, and unchanged ones are not', () => {
+  const way = (...path: string[]) => ({ datacenter: path.at(-1) ?? '', path });
+  const before = [way('hub'), way('dc2'), way('dc3')];
+  const after = [way('hub'), way('hub', 'dc3'), way('dc4')];
+  expect(changesOfWays(before, after, (lost) => `${lost} refuses`)).toMatchObject([
+    { subject: 'dc2', after: 'lost', detail: 'dc2 refuses' },
+    { subject: 'dc3', after: 'reached', detail: 'through hub' },
+    { subject: 'dc4', after: 'reached', detail: '' },
+  ]);
+});
+
+test('a failure begins with its first node, and a global key just before it is a suspect', () => {
+  const check = (node: string, after: string, atMs: number) => ({
+    ...changeOf('check', 'HTTP', after),
+    ...{ node, service: 'web', atMs },
+  });
+  const key = (name: string, atMs: number) => ({ ...changeOf('key', name, 'changed'), atMs });
+  const changes = [
+    key('global/later', 103_000),
+    check('b', 'critical', 102_000),
+    check('a', 'critical', 101_000),
+    key('global/suspect', 100_000),
+    check('a', 'passing', 90_000),
+    check('a', 'critical', 80_000),
+    key('global/old', 1000),
+  ];
+  const cause = { status: 'critical', service: 'web', checkName: 'HTTP', nodes: ['a', 'b'] };
+  expect(sinceOf(changes, cause)).toBe(101_000);
+  expect(sinceOf(changes, { ...cause, nodes: ['c'] })).toBeUndefined();
+  const keys = historyOfService(changes, 'Web').filter(({ kind }) => kind === 'key');
+  expect(keys).toMatchObject([{ subject: 'global/suspect' }]);
+});
+
+test('callers learn only of changes whose subject they may read', () => {
+  const changes = [
+    { ...changeOf('check', 'HTTP', 'critical'), node: 'a', service: 'web' },
+    { ...changeOf('check', 'HTTP', 'critical'), node: 'a', service: 'db' },
+    { ...changeOf('entry', 'service-defaults', 'changed'), service: 'web' },
+    { ...changeOf('entry', 'service-intentions', 'changed'), service: 'web' },
+    changeOf('key', 'global/secret', 'changed'),
+    changeOf('link', 'dc2', 'lost'),
+  ].map((change) => ({ ...change, atMs: 1 }));
+  expect(uiChanges.rule.show(changes, mayReadWeb).value).toEqual([changes[0], changes[2]]);
+});
+
+test('a node shows its own health, and only the instances that the caller may read', () => {
+  const { state } = troubledState();
+  expect(allOf(uiNodes.read(state, {}, ignoredWatches).value)).toMatchObject([
+    { node: 'a', status: 'passing', instanceCount: 2 },
+    { node: 'b', status: 'passing' },
+    { node: 'c', status: 'critical' },
+  ]);
+  const { value } = uiNode.read(state, { name: 'C' }, ignoredWatches);
+  expect(uiNode.rule.show(value, mayReadWeb)).toMatchObject({
+    isTrimmed: true,
+    value: { checks: [{ id: 'host' }], instances: [{ service: 'web', isOfNode: true }] },
+  });
+});
+
+test('expiring certificates are found in the output of their check, behind many valid ones', () => {
+  const valid = { name: 'certificate of service web', notBeforeMs: 0, notAfterMs: 1e9 };
+  const late = { name: 'tls.https.cert_file', notBeforeMs: 0, notAfterMs: 100_000 };
+  const expired = { name: 'root of services', notBeforeMs: 0, notAfterMs: 1000 };
+  const report = certificateHealth([...Array(20).fill(valid), late, expired], 90_000);
+  const log = new StateLog();
+  log.apply({
+    type: 'register',
+    node: { node: 'a', id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+    skipNodeUpdate: false,
+    checks: [checkWith({ checkId: CERTIFICATE_CHECK_ID, ...report })],
+  });
+  expect(causesOf(log.state, ignoredWatches).value.flatMap(certificatesOf)).toEqual([
+    { name: late.name, expires: '1970-01-01T00:01:40.000Z', nodes: ['a'] },
+    { name: expired.name, expires: '1970-01-01T00:00:01.000Z', nodes: ['a'] },
+  ]);
 });
 
 test('instances are counted by the worst check of them and of their node', () => {

@@ -3,10 +3,10 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../store/s
 import type { WatchSet } from '../../store/watch-set.js';
 import type { CheckStatus, HealthCheck } from '../catalog/model.js';
 import { checkTable, serviceTable } from '../catalog/table.js';
+import { CERTIFICATE_CHECK_ID, lateLinesOf } from './expiring-certificates.js';
 import type { Cause } from './messages.js';
+import { outputOf } from './short-instances.js';
 
-/** Longer outputs are cut: the page of the service has the rest. */
-const OUTPUT_LENGTH_MAX = 400;
 /** The longest list of names in a cause. */
 const NAME_COUNT_MAX = 8;
 /** Nobody reads more causes than these; the ones that concern most instances come first. */
@@ -59,7 +59,9 @@ function causeOnNode(state: State, check: HealthCheck): Cause {
 function sharedCauses(checks: readonly HealthCheck[]): Cause[] {
   const groups = new Map<string, HealthCheck[]>();
   for (const check of checks) {
-    const key = tableKey(check.serviceName, check.name);
+    // Nodes share a warning about certificates only if these expire at the same time.
+    const expiry = check.checkId === CERTIFICATE_CHECK_ID ? lateLinesOf(check.output) : '';
+    const key = tableKey(check.serviceName, check.name, expiry);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [check]);
     else group.push(check);
@@ -79,6 +81,10 @@ function told(check: HealthCheck): Pick<Cause, 'status' | 'checkId' | 'checkName
     status: check.status,
     checkId: check.checkId,
     checkName: check.name,
-    output: check.output.slice(0, OUTPUT_LENGTH_MAX),
+    output: outputOf(
+      check.checkId === CERTIFICATE_CHECK_ID
+        ? { ...check, output: lateLinesOf(check.output) }
+        : check,
+    ),
   };
 }

@@ -1,8 +1,11 @@
 import { type NoRequest, noRequestCodec } from '../../kit/plain-codecs.js';
-import { type AclVerdict, listOf } from '../../request/access-rule.js';
+import { type AclDemand, type AclVerdict, listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../request/endpoint.js';
+import { toByteString } from '../../store/byte-string.js';
+import { listCodec } from '../../store/message.js';
 import type { Sifted } from '../../store/sifted.js';
 import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
+import { kindNamed } from '../config-entries/kinds.js';
 import { causesOf } from './causes.js';
 import { countServices } from './counted-services.js';
 import {
@@ -13,7 +16,7 @@ import {
   changesCodec,
   countedServicesCodec,
   type ShortInstance,
-  shortInstancesCodec,
+  shortInstanceCodec,
 } from './messages.js';
 import { shortInstances } from './short-instances.js';
 
@@ -41,7 +44,7 @@ export const uiInstances: ReadEndpoint<
       may({ resource: 'service', name: service, access: 'read' }),
   ),
   request: nameRequestCodec,
-  response: shortInstancesCodec,
+  response: listCodec(shortInstanceCodec),
   read: (state, { name }, watch) => shortInstances(state, name, watch),
 };
 
@@ -78,7 +81,7 @@ function visibleCause(cause: Cause, may: AclVerdict): readonly Cause[] {
 export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   name: 'Ui.Changes',
   kind: 'server',
-  rule: listOf(maySeeChange),
+  rule: listOf((change, may) => demandsFor(change).every((demand) => may(demand))),
   request: noRequestCodec,
   response: changesCodec,
   isLeaderOnly: true,
@@ -86,10 +89,25 @@ export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   isRepeatable: true,
 };
 
-function maySeeChange({ kind, subject, node, service }: Change, may: AclVerdict): boolean {
-  if (kind === 'key') return may({ resource: 'key', name: subject, access: 'read' });
-  const isOfCheck = kind === 'check';
-  const maySeeNode = may({ resource: 'node', name: isOfCheck ? node : subject, access: 'read' });
-  if (!isOfCheck || service === '') return maySeeNode;
-  return maySeeNode && may({ resource: 'service', name: service, access: 'read' });
+/** The rights that a caller needs to learn of a change: those to read its subject. */
+function demandsFor({ kind, subject, node, service }: Change): readonly AclDemand[] {
+  const read = (resource: AclDemand['resource'], name: string): AclDemand => ({
+    resource,
+    name,
+    access: 'read',
+  });
+  switch (kind) {
+    case 'check':
+    case 'service':
+      return [read('node', node), ...(service === '' ? [] : [read('service', service)])];
+    case 'member':
+    case 'leader':
+      return [read('node', subject)];
+    case 'key':
+      return [read('key', toByteString(subject))];
+    case 'entry':
+      return kindNamed(subject)?.read(service) ?? [read('operator', '')];
+    default:
+      return [read('operator', '')];
+  }
 }

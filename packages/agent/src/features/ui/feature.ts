@@ -1,13 +1,26 @@
 import { defineFeature, type Feature } from '../feature.js';
+import { clusterRoutes } from './cluster-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
-import { nowRoutes } from './now-routes.js';
+import { uiKeys } from './key-search.js';
+import { listRoutes } from './list-routes.js';
+import { uiNode, uiNodes } from './nodes.js';
+import { statusOpinion, uiOpinions } from './opinions.js';
 import { pageRoutes } from './page-routes.js';
-import { changeWatch } from './server/change-watch.js';
-import { serviceRoutes } from './service-routes.js';
+import { uiServer } from './server/ui-server.js';
 
 /** The web interface: its pages, and the short answers that they need. */
 export const ui: Feature = defineFeature({
-  endpoints: [uiServices, uiInstances, uiCauses, uiChanges],
-  server: changeWatch,
-  routes: (context) => [...pageRoutes(context), ...nowRoutes(context), ...serviceRoutes(context)],
+  endpoints: [
+    uiServices,
+    uiInstances,
+    uiNodes,
+    uiNode,
+    uiKeys,
+    uiCauses,
+    uiChanges,
+    statusOpinion,
+    uiOpinions,
+  ],
+  server: uiServer,
+  routes: (context) => [...pageRoutes(context), ...clusterRoutes(context), ...listRoutes(context)],
 });

@@ -70,32 +70,30 @@ export interface ShortInstance {
   readonly isOfNode: boolean;
 }
 
-/** Codec of a list of {@link ShortInstance}. */
-export const shortInstancesCodec: Codec<readonly ShortInstance[]> = listCodec(
-  messageCodec<ShortInstance>({
-    node: text(1),
-    id: text(2),
-    address: text(3),
-    port: count(4),
-    status: text(5),
-    checkName: text(6),
-    output: text(7),
-    isOfNode: flag(8),
-    service: text(9),
-  }),
-);
+/** Codec of a {@link ShortInstance}. */
+export const shortInstanceCodec: Codec<ShortInstance> = messageCodec<ShortInstance>({
+  node: text(1),
+  id: text(2),
+  address: text(3),
+  port: count(4),
+  status: text(5),
+  checkName: text(6),
+  output: text(7),
+  isOfNode: flag(8),
+  service: text(9),
+});
 
 /** Something that happened in the cluster. */
 export interface Change {
   /** Milliseconds since 1970, on the clock of the server that noticed it. */
   readonly atMs: number;
-  /** `check`, `member`, `leader` or `key`. */
+  /** `check`, `service`, `member`, `leader`, `link`, `key` or `entry`. */
   readonly kind: string;
-  /** The name of the check, member, leader or key. */
+  /** The name of the check, service, member, leader, datacenter or key; the kind of a config entry. */
   readonly subject: string;
-  /** The node of a check. */
+  /** The node of a check, or of a service's last instance. */
   readonly node: string;
-  /** The service of a check; empty: the check tests a node. */
+  /** The service of a check, or the name of a config entry; empty: the check tests a node. */
   readonly service: string;
   readonly before: string;
   readonly after: string;

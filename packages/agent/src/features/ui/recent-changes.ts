@@ -1,38 +1,61 @@
-import { fromByteString } from '../../store/byte-string.js';
+import { type ByteString, foldCase, fromByteString, tableKey } from '../../store/byte-string.js';
 import { type State, treeOf } from '../../store/state.js';
 import type { TouchedKeys } from '../../store/watch-set.js';
-import type { HealthCheck } from '../catalog/model.js';
-import { checkTable } from '../catalog/table.js';
+import { checkTable, serviceTable } from '../catalog/table.js';
+import { configTable } from '../config-entries/table.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
 import { kvTable } from '../kv/table.js';
 import type { Change } from './messages.js';
+import { outputOf } from './short-instances.js';
 
 /** A change without its time. */
 export type Untimed = Omit<Change, 'atMs'>;
 
-/** A server remembers this many changes. */
-const CHANGE_COUNT_MAX = 500;
-/** One log entry adds at most this many, since it may change thousands of checks. */
+/** A server remembers this many changes of each kind, so that a flapping check cannot push out an election. */
+const KIND_COUNT_MAX = 200;
+/** One log entry adds at most this many changes, since it may change thousands of checks. */
 const PER_ENTRY_MAX = 50;
 const OUTPUT_LENGTH_MAX = 200;
+const SUSPECT_MS = 60_000;
 
 /** The last changes that matter to operators, in the memory of one server. */
 export class RecentChanges {
-  readonly #changes: Change[] = [];
+  readonly #byKind = new Map<string, { readonly number: number; readonly change: Change }[]>();
+  #count = 0;
 
   add(changes: readonly Untimed[], atMs: number): void {
-    this.#changes.push(...changes.map((change) => ({ atMs, ...change })));
-    const surplus = this.#changes.length - CHANGE_COUNT_MAX;
-    if (surplus > 0) this.#changes.splice(0, surplus);
+    for (const change of changes) {
+      const ring = this.#byKind.get(change.kind) ?? [];
+      this.#byKind.set(change.kind, ring);
+      this.#count += 1;
+      ring.push({ number: this.#count, change: { atMs: Math.round(atMs), ...change } });
+      if (ring.length > KIND_COUNT_MAX) ring.shift();
+    }
   }
 
   /** The changes, the newest first. */
   get newestFirst(): readonly Change[] {
-    return [...this.#changes].reverse();
+    const all = [...this.#byKind.values()].flat();
+    return all.sort((left, right) => right.number - left.number).map(({ change }) => change);
   }
 }
 
-/** The changes of a log entry: checks with another status, and global keys. */
+/** A change without further details. */
+export function changeOf(kind: string, subject: string, after: string): Untimed {
+  return { kind, subject, node: '', service: '', before: '', after, detail: '' };
+}
+
+/** Describes the change of one row; undefined: operators need not know of it. */
+type Describe = (before: State, after: State, key: ByteString) => Untimed | undefined;
+
+const describers: ReadonlyMap<string, Describe> = new Map([
+  [checkTable.name, checkChange],
+  [serviceTable.name, serviceChange],
+  [kvTable.name, keyChange],
+  [configTable.name, entryChange],
+]);
+
+/** The changes of a log entry: checks, services that are gone, global keys and config entries. */
 export function changesOfEntry(
   before: State,
   after: State,
@@ -40,48 +63,136 @@ export function changesOfEntry(
 ): readonly Untimed[] {
   const found: Untimed[] = [];
   for (const { table, keys } of touched) {
-    if (table !== checkTable.name && table !== kvTable.name) continue;
+    const describe = describers.get(table);
+    if (describe === undefined) continue;
     for (const key of keys) {
       if (found.length === PER_ENTRY_MAX) return found;
-      if (table === kvTable.name) {
-        if (key.startsWith(GLOBAL_PREFIX)) found.push(keyChange(before, after, key));
-        continue;
-      }
-      const was = treeOf(before, checkTable).get(key);
-      const is = treeOf(after, checkTable).get(key);
-      if (is !== undefined && isNews(was, is)) found.push(checkChange(was, is));
+      const change = describe(before, after, key);
+      if (change !== undefined) found.push(change);
     }
   }
   return found;
 }
 
-/** A new check is only worth a line if something is wrong. */
-function isNews(was: HealthCheck | undefined, is: HealthCheck): boolean {
-  return was === undefined ? is.status !== 'passing' : was.status !== is.status;
-}
-
-function checkChange(was: HealthCheck | undefined, is: HealthCheck): Untimed {
+/** A check with another status. A new check only counts if it does not pass. */
+function checkChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const was = treeOf(before, checkTable).get(key);
+  const is = treeOf(after, checkTable).get(key);
+  if (is === undefined) {
+    // The end of maintenance removes a critical check.
+    if (was === undefined || was.status === 'passing') return undefined;
+    const { name, node, serviceName: service, status } = was;
+    return { ...changeOf('check', name, 'removed'), node, service, before: status };
+  }
+  if (is.status === (was?.status ?? 'passing')) return undefined;
   return {
-    kind: 'check',
-    subject: is.name,
+    ...changeOf('check', is.name, is.status),
     node: is.node,
     service: is.serviceName,
     before: was?.status ?? '',
-    after: is.status,
-    detail: is.output.slice(0, OUTPUT_LENGTH_MAX),
+    detail: outputOf(is).slice(0, OUTPUT_LENGTH_MAX),
   };
 }
 
-function keyChange(before: State, after: State, key: string): Untimed {
-  const existed = treeOf(before, kvTable).get(key) !== undefined;
-  const exists = treeOf(after, kvTable).get(key) !== undefined;
-  return {
-    kind: 'key',
-    subject: fromByteString(key),
-    node: '',
-    service: '',
-    before: existed ? 'present' : '',
-    after: exists ? (existed ? 'changed' : 'created') : 'deleted',
-    detail: '',
-  };
+/** A service that lost its last instance. No check turns critical then, so nothing else shows it. */
+function serviceChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const was = treeOf(before, serviceTable).get(key);
+  if (was === undefined) return undefined;
+  const { node, service } = was;
+  if (treeOf(after, serviceTable, 'service').count(tableKey(service)) > 0) return undefined;
+  return { ...changeOf('service', service, 'gone'), node, service };
+}
+
+function keyChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  if (!key.startsWith(GLOBAL_PREFIX)) return undefined;
+  const [was, is] = [before, after].map((state) => treeOf(state, kvTable).get(key));
+  return was === is ? undefined : changeOf('key', fromByteString(key), verbOf(was, is));
+}
+
+function entryChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const [was, is] = [before, after].map((state) => treeOf(state, configTable).get(key));
+  const entry = is ?? was;
+  if (entry === undefined || was === is) return undefined;
+  return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name };
+}
+
+function verbOf(was: object | undefined, is: object | undefined): string {
+  if (is === undefined) return 'deleted';
+  return was === undefined ? 'created' : 'changed';
+}
+
+/** The best way to another datacenter: the datacenters that calls go through, with the target last. */
+interface BestWay {
+  readonly datacenter: string;
+  readonly path: readonly string[];
+}
+
+/** The datacenters that are lost, reached again, or reached through others than before. */
+export function changesOfWays(
+  before: readonly BestWay[],
+  after: readonly BestWay[],
+  reasonOf: (lost: string) => string,
+): readonly Untimed[] {
+  const pathIn = (ways: readonly BestWay[], name: string): string | undefined =>
+    ways.find(({ datacenter }) => datacenter === name)?.path.join(' ');
+  const lost = before.filter(({ datacenter }) => pathIn(after, datacenter) === undefined);
+  const found = after.filter(
+    ({ datacenter, path }) => pathIn(before, datacenter) !== path.join(' '),
+  );
+  return [
+    ...lost.map(({ datacenter }) => ({
+      ...changeOf('link', datacenter, 'lost'),
+      detail: reasonOf(datacenter),
+    })),
+    ...found.map(({ datacenter, path }) => ({
+      ...changeOf('link', datacenter, 'reached'),
+      detail: path.length > 1 ? `through ${path.slice(0, -1).join(', ')}` : '',
+    })),
+  ];
+}
+
+/** When the checks of a cause got their status, at the earliest; undefined: before the remembered changes. */
+export function sinceOf(
+  changes: readonly Change[],
+  cause: {
+    readonly status: string;
+    readonly service: string;
+    readonly checkName: string;
+    readonly nodes: readonly string[];
+  },
+): number | undefined {
+  const ofCheck = changes.filter(
+    ({ kind, subject, service }) =>
+      kind === 'check' && subject === cause.checkName && service === cause.service,
+  );
+  const times = cause.nodes
+    .flatMap((name) => ofCheck.find(({ node }) => node === name) ?? [])
+    .filter(({ after }) => after === cause.status)
+    .map(({ atMs }) => atMs);
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+/** The last change of a global key or a config entry in the minute before a failure: a likely cause. */
+export function suspectBefore(changes: readonly Change[], failedAtMs: number): Change | undefined {
+  return changes.find(
+    ({ kind, atMs }) =>
+      (kind === 'key' || kind === 'entry') && atMs <= failedAtMs && failedAtMs - atMs <= SUSPECT_MS,
+  );
+}
+
+/** The changes of a service, with the changes of global data that came just before its failures. */
+export function historyOfService(changes: readonly Change[], name: string): readonly Change[] {
+  const own = changes.filter(({ service }) => foldCase(service) === foldCase(name));
+  const suspects = own
+    .filter(({ after }) => after === 'critical')
+    .map(({ atMs }) => suspectBefore(changes, atMs));
+  const wanted = new Set([...own, ...suspects]);
+  return changes.filter((change) => wanted.has(change));
+}
+
+/** The changes of a node: as a member, and of the checks on it. */
+export function historyOfNode(changes: readonly Change[], name: string): readonly Change[] {
+  return changes.filter(
+    ({ kind, subject, node }) => foldCase(kind === 'member' ? subject : node) === foldCase(name),
+  );
 }

@@ -2,6 +2,7 @@ import type { Sifted } from '../../store/sifted.js';
 import { sift } from '../../store/sifted.js';
 import type { QueryAnswer, State } from '../../store/state.js';
 import type { WatchSet } from '../../store/watch-set.js';
+import type { HealthCheck } from '../catalog/model.js';
 import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
 import { instancesOfService, withChecks } from '../catalog/services.js';
 import type { ShortInstance } from './messages.js';
@@ -15,21 +16,32 @@ export function shortInstances(
   watch: WatchSet,
 ): QueryAnswer<Sifted<ShortInstance>> {
   const { index, value } = instancesOfService(state, { service }, watch);
-  return { index, value: sift(withChecks(state, value), shortened) };
+  return { index, value: sift(withChecks(state, value), shortInstance) };
 }
 
-function shortened({ node, service, checks }: ServiceHealth): ShortInstance {
+/** The first check with the worst status; undefined if all pass. */
+export function decidingCheck(checks: readonly HealthCheck[]): HealthCheck | undefined {
   const status = worstOf(checks);
-  const worst = status === 'passing' ? undefined : checks.find((check) => check.status === status);
+  return status === 'passing' ? undefined : checks.find((check) => check.status === status);
+}
+
+/** The beginning of a check's output. Maintenance has no output: its reason is in the notes. */
+export function outputOf({ output, notes }: HealthCheck): string {
+  return (output || notes).slice(0, OUTPUT_LENGTH_MAX);
+}
+
+/** An instance with only the check that decides its health. */
+export function shortInstance({ node, service, checks }: ServiceHealth): ShortInstance {
+  const worst = decidingCheck(checks);
   return {
     service: service.service,
     node: node.node,
     id: service.id,
     address: service.address || node.address,
     port: service.port,
-    status,
+    status: worst?.status ?? 'passing',
     checkName: worst?.name ?? '',
-    output: worst?.output.slice(0, OUTPUT_LENGTH_MAX) ?? '',
+    output: worst === undefined ? '' : outputOf(worst),
     isOfNode: worst?.serviceId === '',
   };
 }

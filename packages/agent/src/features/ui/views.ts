@@ -1,6 +1,14 @@
+import { fromByteString } from '../../store/byte-string.js';
 import type { AutopilotReport } from '../autopilot/endpoints.js';
 import type { FederationReport } from '../federation/messages.js';
+import type { ReachedDatacenter } from '../reach/messages.js';
+import { reachedDatacenterView } from '../reach/views.js';
+import type { ExpiringCertificate } from './expiring-certificates.js';
+import type { FoundKey } from './key-search.js';
 import type { Cause, Change, CountedService, ShortInstance } from './messages.js';
+import type { NodeDetail, ShortNode } from './nodes.js';
+import type { Opinion } from './opinions.js';
+import { sinceOf, suspectBefore } from './recent-changes.js';
 
 type View = Readonly<Record<string, unknown>>;
 
@@ -18,6 +26,7 @@ export function countedServiceView({ service, passing, warning, critical }: Coun
 /** An instance of a service. */
 export function shortInstanceView(instance: ShortInstance): View {
   return {
+    Service: instance.service,
     Node: instance.node,
     ID: instance.id,
     Address: instance.address,
@@ -26,6 +35,64 @@ export function shortInstanceView(instance: ShortInstance): View {
     CheckName: instance.checkName,
     Output: instance.output,
     IsOfNode: instance.isOfNode,
+  };
+}
+
+/** A node in the list of all nodes. */
+export function shortNodeView(node: ShortNode): View {
+  return {
+    Node: node.node,
+    Address: node.address,
+    Status: node.status,
+    CheckName: node.checkName,
+    InstanceCount: node.instanceCount,
+  };
+}
+
+/** A node on its own page. */
+export function nodeDetailView({ node, address, checks, instances }: NodeDetail): View {
+  return {
+    Node: node,
+    Address: address,
+    Checks: checks.map(({ id, name, status, output }) => ({
+      CheckID: id,
+      Name: name,
+      Status: status,
+      Output: output,
+    })),
+    Instances: instances.map(shortInstanceView),
+  };
+}
+
+/** A key that matches a search. */
+export function foundKeyView({ key, valueBytes, isLocked, excerpt }: FoundKey): View {
+  return { Key: fromByteString(key), Size: valueBytes, Locked: isLocked, Excerpt: excerpt };
+}
+
+/** A certificate that expires soon. */
+export function certificateView({ name, expires, nodes }: ExpiringCertificate): View {
+  return { Name: name, Expires: expires, Nodes: nodes };
+}
+
+/** The way to another datacenter, with the age of the last answer on it. */
+export function wayView(reached: ReachedDatacenter): View {
+  const { silenceMs } = reached;
+  const AgeMs = silenceMs === undefined ? null : Math.round(silenceMs);
+  return { ...reachedDatacenterView(reached), AgeMs };
+}
+
+/** One server's view of the others. */
+export function opinionView({ observer, error, leader, others }: Opinion): View {
+  return {
+    Observer: observer,
+    Error: error,
+    Leader: leader,
+    Others: others.map(({ name, gossip, callMs }) => ({
+      Name: name,
+      Gossip: gossip,
+      Answers: callMs !== undefined,
+      CallMs: callMs ?? null,
+    })),
   };
 }
 
@@ -53,9 +120,15 @@ export function changeView({ atMs, ...change }: Change): View {
   };
 }
 
-/** A reason why checks are critical. */
-export function causeView(cause: Cause): View {
+/** A reason why checks are critical, with its beginning according to the recent changes. */
+export function causeView(cause: Cause, changes: readonly Change[]): View {
+  const sinceMs = sinceOf(changes, cause);
+  // A change of data cannot stop a machine, so only failures of services have a suspect.
+  const suspect =
+    sinceMs === undefined || cause.service === '' ? undefined : suspectBefore(changes, sinceMs);
   return {
+    JustBefore: suspect === undefined ? null : changeView(suspect),
+    Since: sinceMs === undefined ? null : new Date(sinceMs).toISOString(),
     Status: cause.status,
     Service: cause.service,
     CheckID: cause.checkId,

@@ -13,6 +13,8 @@ const RESTLESS: ReadonlySet<string> = new Set([
   'LastIndex',
   'StableSince',
   'RTT',
+  'AgeMs',
+  'CallMs',
   'LagSeconds',
   'Since',
 ]);

@@ -40,7 +40,9 @@ export function reachServer({ context, router, connections, holder }: ServerPart
       .map((datacenter) => {
         const way = ways.get(datacenter);
         const failures = reach.failuresOf(datacenter);
-        return { datacenter, route: way?.path ?? [], rttMs: way?.costMs ?? 0, failures };
+        const route = way?.path ?? [];
+        const silenceMs = reach.silenceMsOf(route[0] ?? datacenter);
+        return { datacenter, route, rttMs: way?.costMs ?? 0, silenceMs, failures };
       });
   };
   const datacenters = (): readonly string[] => {

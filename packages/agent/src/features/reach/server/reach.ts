@@ -124,6 +124,12 @@ export class Reach implements Relays {
     return this.#core.waysTo(datacenter).some(({ path }) => path[0] === neighbour);
   }
 
+  /** The time since a linked datacenter last answered; undefined: it never did. */
+  silenceMsOf(datacenter: string): number | undefined {
+    const heardAtMs = this.#core.heardAtMsOf(datacenter);
+    return heardAtMs === undefined ? undefined : this.#parts.context.clock.nowMs() - heardAtMs;
+  }
+
   /** Why servers of a linked datacenter cannot be called. */
   failuresOf(datacenter: string): readonly WayFailure[] {
     const { clock } = this.#parts.context;

@@ -1,0 +1,97 @@
+// Steps in which something fails, and the pages must say why.
+import assert from 'node:assert/strict';
+import { ROOT } from './cluster.mjs';
+
+/** A text that would start a script if the page took it for HTML. */
+export const MARKUP = '<img src="x" onerror="document.title=1">';
+const OUTPUT = 'HTTP GET http://10.0.0.7/health: 503 Service Unavailable';
+
+/** A service turns critical after a global key changed. One click leads from the first page to the cause. */
+export async function findCause(visitor, { servers }) {
+  const [agent] = servers;
+  await visitor.turnTo('now');
+  await visitor.sees('No check is critical.');
+  const Check = { Name: 'Health page', TTL: '1h', Status: 'passing' };
+  for (const server of servers) {
+    await server.put('/v1/agent/service/register', { Name: 'web', Port: 80, Check });
+  }
+  await agent.put('/v1/kv/global/web/pool-size', '0');
+  await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: OUTPUT });
+  await visitor.sees('Possible cause: Global key global/web/pool-size was created');
+  await visitor.follow('Service web has a critical check');
+  await visitor.sees('2 of 3 instances work.');
+  await visitor.page.locator('.explanation').getByText(OUTPUT).waitFor();
+  await visitor.sees('Health page is critical, was passing');
+  await visitor.takePicture('web-service');
+}
+
+/** Markup in the names and the output of a check stays text, on every page that shows them. */
+export async function showMarkup(visitor, { servers: [agent] }) {
+  const Check = { Name: MARKUP, TTL: '1h', Status: 'passing' };
+  await agent.put('/v1/agent/service/register', { ID: 'odd', Name: MARKUP, Check });
+  await agent.put('/v1/agent/check/update/service:odd', { Status: 'critical', Output: MARKUP });
+  for (const view of [
+    'now',
+    'changes',
+    'nodes/server-1',
+    `services/${encodeURIComponent(MARKUP)}`,
+  ]) {
+    await visitor.turnTo(view);
+    await visitor.sees(MARKUP);
+    assert.equal(await visitor.page.locator('img').count(), 0);
+  }
+  await agent.put('/v1/agent/service/deregister/odd');
+  await visitor.sees('Callers get no address');
+}
+
+/** An agent with an old certificate joins; the first page warns of it. */
+export async function noticeCertificate(visitor, { client }) {
+  await client.start();
+  await visitor.turnTo('now');
+  await visitor.sees('A certificate of edge-1 expires in 3 days');
+}
+
+/** A node dies, is explained, and is removed. */
+export async function loseNode(visitor, { client }) {
+  await visitor.turnTo('now');
+  await client.stop('SIGKILL');
+  await visitor.follow('Node edge-1 is down');
+  await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();
+  await visitor.press('Remove this node');
+  await visitor.press('Remove this node');
+  await visitor.sees('The catalogue has no node of this name.');
+}
+
+/** Another datacenter is shown, and then lost. The map gives the reason, and the changes the time. */
+export async function loseDatacenter(visitor, { far }) {
+  await visitor.turnTo('map');
+  await visitor.sees('dc1 reaches 2 of 2 other datacenters.');
+  await visitor.sees(/dc2 last answered .* ago/);
+  await far[0].stop('SIGKILL');
+  await visitor.sees('dc2 is not reached');
+  await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();
+  await visitor.takePicture('web-federation');
+  await visitor.turnTo('changes');
+  await visitor.sees('The link to dc2 broke');
+  await visitor.takePicture('web-changes');
+  await visitor.turnTo('servers');
+  await visitor.sees('How they see each other');
+  await visitor.takePicture('web-servers');
+}
+
+/** Two of three servers die. The page of the last one says so and what to do, and keys can still be read. */
+export async function loseMajority(visitor, { servers: [, ...others] }) {
+  await visitor.turnTo('now');
+  await visitor.sees('1 more server may fail.');
+  await Promise.all(others.map((agent) => agent.stop('SIGKILL')));
+  await visitor.sees('Start these servers again: server-2, server-3.');
+  await visitor.logIn(ROOT);
+  await visitor.page.getByRole('heading', { name: 'Nothing can be written' }).waitFor();
+  await visitor.page.locator('.explanation').getByText('has no leader').waitFor();
+  await visitor.takePicture('web-now');
+  await visitor.turnTo('servers');
+  await visitor.sees('cannot be asked');
+  await visitor.turnTo('keys/motd');
+  await visitor.sees('There is no leader.');
+  await visitor.sees('the last word');
+}

@@ -1,0 +1,96 @@
+// Steps that check rules for all views: accessibility, width, size and the number of requests.
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { eventually } from '../releases/agent-process.mjs';
+import { DESKTOP } from './visitor.mjs';
+
+const VIEWS = [
+  ...['now', 'changes', 'services', 'services/web', 'servers', 'map', 'nodes', 'nodes/server-1'],
+  ...['keys', 'keys/motd', 'sessions', 'intentions', 'tokens', 'log-in', 'keyboard'],
+];
+const INSTANCE_COUNT = 10_000;
+const PER_NODE = 100;
+
+/** Every view passes the rules of axe in light and in dark, fits on a phone, and explains its red marks. */
+export async function checkLooks(visitor) {
+  const { page } = visitor;
+  const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+  // The page's own policy does not hold for this call.
+  await page.evaluate(axe);
+  for (const view of VIEWS) {
+    const name = view.replace('/', '-');
+    await visitor.turnTo(view);
+    for (const colorScheme of ['dark', 'light']) {
+      await page.emulateMedia({ colorScheme });
+      const { violations } = await page.evaluate(() => globalThis.axe.run());
+      const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+      assert.deepEqual(found, [], `${view}, ${colorScheme}`);
+      await visitor.takePicture(`${name}-${colorScheme}`);
+    }
+    const isExplained = (await page.locator('.explanation').count()) > 0;
+    const unlinked = await page.locator('span.mark.bad').allTextContents();
+    assert(isExplained || unlinked.length === 0, `${view} does not explain: ${unlinked}`);
+    await page.setViewportSize({ width: 375, height: 740 });
+    const surplus = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+    assert(surplus <= 0, `${view} is too wide for a phone by ${surplus} pixels`);
+    await visitor.takePicture(`${name}-phone`);
+    await page.setViewportSize(DESKTOP);
+    assert(waitingCount(visitor) <= 1, `${view} has several requests that wait`);
+  }
+}
+
+function waitingCount({ pending }) {
+  return [...pending].filter((request) => request.url().includes('wait=')).length;
+}
+
+/** A hidden tab ends its waiting request, and catches up when it is shown again. */
+export async function hideTab(visitor, { servers: [agent] }) {
+  // A browser without a window never hides a tab by itself.
+  const setHidden = (value) =>
+    visitor.page.evaluate((hidden) => {
+      Object.defineProperty(document, 'hidden', { value: hidden, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+  await visitor.turnTo('keys');
+  await eventually('a request waits', () => assert.equal(waitingCount(visitor), 1), 20_000);
+  await setHidden(true);
+  await eventually('no request waits', () => assert.equal(waitingCount(visitor), 0), 20_000);
+  await agent.put('/v1/kv/while-hidden', 'x');
+  await setHidden(false);
+  await visitor.sees('while-hidden');
+}
+
+/** A service grows to 10,000 instances while its page is open. The page stays small, and asks once a second. */
+export async function showManyInstances(visitor, { servers: [agent] }) {
+  const { page } = visitor;
+  let readCount = 0;
+  page.on('request', (request) => {
+    if (request.url().includes('/instances/')) readCount += 1;
+  });
+  const beganAtMs = performance.now();
+  await visitor.turnTo('services/worker');
+  for (let at = 0; at < INSTANCE_COUNT / PER_NODE; at += 1) {
+    const Node = `rack-${String(at).padStart(2, '0')}`;
+    const services = Array.from({ length: PER_NODE }, (_, slot) => {
+      const Service = {
+        ID: `worker-${at * PER_NODE + slot}`,
+        Service: 'worker',
+        Port: 9000 + slot,
+      };
+      return { Service: { Verb: 'set', Node, Service } };
+    });
+    const node = { Node: { Verb: 'set', Node: { Node, Address: `10.1.0.${at + 1}` } } };
+    await agent.put('/v1/txn', [node, ...services]);
+  }
+  await visitor.sees('All 10,000 instances work.');
+  const seconds = (performance.now() - beganAtMs) / 1000;
+  assert(readCount <= seconds + 1, `${readCount} reads in ${seconds} s`);
+  await page.keyboard.press('End');
+  await visitor.sees('worker-9999');
+  const elementCount = await page.locator('*').count();
+  assert(elementCount < 1000, `the page has ${elementCount} elements`);
+  await visitor.fill('Search instances', 'worker-4711');
+  await visitor.sees('10.1.0.48:9011');
+  console.log(`    ${readCount} reads in ${seconds.toFixed(1)} s, ${elementCount} elements`);
+}

@@ -1,0 +1,78 @@
+// A person with a browser, and a record of everything that the pages did wrong meanwhile.
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+
+export const DESKTOP = { width: 1280, height: 800 };
+
+export class Visitor {
+  /** Errors of scripts, messages on the console, and requests to other addresses. */
+  complaints = [];
+  /** The requests that have not ended. */
+  pending = new Set();
+  #pictureFolder;
+
+  /** Opens the interface of an agent. Pictures are saved only if there is a folder for them. */
+  static async open(browser, { address }, pictureFolder) {
+    const visitor = new Visitor();
+    const { complaints, pending } = visitor;
+    const page = await (await browser.newContext({ viewport: DESKTOP })).newPage();
+    visitor.page = page;
+    visitor.#pictureFolder = pictureFolder;
+    page.setDefaultTimeout(40_000);
+    page.on('pageerror', (error) => complaints.push(String(error)));
+    page.on('console', (message) => {
+      // The browser also reports refused requests, which some steps provoke.
+      if (!message.text().startsWith('Failed to load resource')) complaints.push(message.text());
+    });
+    page.on('request', (request) => {
+      pending.add(request);
+      if (!request.url().startsWith(`http://${address}/`)) complaints.push(request.url());
+    });
+    for (const end of ['requestfinished', 'requestfailed']) {
+      page.on(end, (request) => pending.delete(request));
+    }
+    await page.goto(`http://${address}/ui/`);
+    return visitor;
+  }
+
+  /** Opens a view, and waits until it has its data. */
+  async turnTo(view) {
+    await this.page.evaluate(async (place) => {
+      location.hash = `#/${place}`;
+      for (let count = 0; count < 2; count += 1) await new Promise(requestAnimationFrame);
+    }, view);
+    await this.page.locator('.waiting').first().waitFor({ state: 'detached' });
+  }
+
+  sees(text) {
+    return this.page.getByText(text).first().waitFor();
+  }
+
+  /** Clicks a button. If a dialog is open, its button is meant. */
+  press(name) {
+    return this.page.getByRole('button', { name, exact: true }).last().click();
+  }
+
+  follow(name) {
+    return this.page.getByRole('link', { name }).first().click();
+  }
+
+  fill(label, text) {
+    return this.page.getByLabel(label, { exact: true }).fill(text);
+  }
+
+  async logIn(secret) {
+    const logOut = this.page.getByRole('button', { name: 'Log out' });
+    if (await logOut.isVisible()) await logOut.click();
+    await this.follow('Log in');
+    await this.fill('Token', secret);
+    await this.press('Log in');
+    await logOut.waitFor();
+  }
+
+  async takePicture(name) {
+    if (this.#pictureFolder === undefined) return;
+    await mkdir(this.#pictureFolder, { recursive: true });
+    await this.page.screenshot({ path: join(this.#pictureFolder, `${name}.png`) });
+  }
+}

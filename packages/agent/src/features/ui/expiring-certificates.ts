@@ -1,0 +1,29 @@
+import type { Cause } from './messages.js';
+
+/** The check by which every agent reports the certificates that it uses. */
+export const CERTIFICATE_CHECK_ID = 'konsul-certificates';
+
+/** A line of that check's output about a certificate that should have been renewed already. */
+const LATE_LINE = /^(.+) (?:has expired on|expires soon, on) (\S+)$/gm;
+
+/** A certificate that has expired or will expire soon, and the nodes that use it. */
+export interface ExpiringCertificate {
+  /** The configuration key that names its file, or a description. */
+  readonly name: string;
+  /** An ISO 8601 time. */
+  readonly expires: string;
+  readonly nodes: readonly string[];
+}
+
+/** The lines of the check's output about certificates that expire soon. */
+export function lateLinesOf(output: string): string {
+  return output.match(LATE_LINE)?.join('\n') ?? output;
+}
+
+/** The certificates that a cause warns of; none if it is about another check. */
+export function certificatesOf({ checkId, output, nodes }: Cause): readonly ExpiringCertificate[] {
+  if (checkId !== CERTIFICATE_CHECK_ID) return [];
+  return [...output.matchAll(LATE_LINE)]
+    .map(([, name = '', expires = '']) => ({ name, expires, nodes }))
+    .filter(({ expires }) => expires.endsWith('Z'));
+}

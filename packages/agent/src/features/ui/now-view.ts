@@ -1,0 +1,72 @@
+import type { ApiRequest } from '../../kit/http/api-request.js';
+import { autopilotState } from '../autopilot/endpoints.js';
+import { federationStatus } from '../federation/endpoints.js';
+import { statusLeader } from '../operator/endpoints.js';
+import { reachList } from '../reach/endpoints.js';
+import type { RouteContext } from '../route-context.js';
+import { uiCauses, uiChanges } from './endpoints.js';
+import { certificatesOf } from './expiring-certificates.js';
+import { mapPart, part, partOptions } from './parts.js';
+import {
+  causeView,
+  certificateView,
+  changeView,
+  globalDataView,
+  serversView,
+  wayView,
+} from './views.js';
+
+/** The longest list of failed members. */
+const FAILED_COUNT_MAX = 50;
+const CHANGE_COUNT_MAX = 6;
+
+/** Everything that the first page shows. Each part comes from its own request, and may be missing. */
+export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
+  const { gateway, config, local } = context;
+  const options = partOptions(request);
+  const datacenter = request.datacenter || config.datacenter;
+  const [leader, servers, causes, changes, reached, globalData, members] = await Promise.all([
+    part(gateway.serve(statusLeader, {}, options)),
+    part(gateway.serve(autopilotState, {}, options).then(serversView)),
+    part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
+    part(gateway.serve(uiChanges, {}, options)),
+    part(gateway.serve(reachList, {}, options)),
+    part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
+    // This agent gossips only with the members of its own datacenter.
+    datacenter === config.datacenter ? part(membersView(context, request)) : null,
+  ]);
+  return {
+    Datacenter: datacenter,
+    Node: config.nodeName,
+    Version: local.control.self().version,
+    Leader: leader,
+    Raft: servers,
+    Members: members,
+    Causes: mapPart(causes, ({ value }) =>
+      value
+        .filter((cause) => certificatesOf(cause).length === 0)
+        .map((cause) => causeView(cause, changes.Value ?? [])),
+    ),
+    Certificates: (causes.Value?.value ?? []).flatMap(certificatesOf).map(certificateView),
+    Reached: mapPart(reached, (all) => all.map(wayView)),
+    GlobalData: globalData,
+    Changes: mapPart(changes, (all) => all.slice(0, CHANGE_COUNT_MAX).map(changeView)),
+  };
+}
+
+async function membersView({ local }: RouteContext, request: ApiRequest): Promise<object> {
+  const members = local.control.members({ isWan: false }) ?? [];
+  const visible = await request.visible(members, ({ name }) => ({
+    resource: 'node',
+    name,
+    access: 'read',
+  }));
+  const failed = visible.filter(({ status }) => status === 'failed');
+  return {
+    Alive: visible.filter(({ status }) => status === 'alive').length,
+    FailedCount: failed.length,
+    Failed: failed
+      .slice(0, FAILED_COUNT_MAX)
+      .map(({ name, endpoint }) => ({ Name: name, Address: endpoint.host })),
+  };
+}

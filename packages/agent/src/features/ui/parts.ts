@@ -1,0 +1,34 @@
+import type { ApiRequest } from '../../kit/http/api-request.js';
+import { toHttpError } from '../../kit/http/http-error.js';
+import type { RequestOptions } from '../../request/gateway.js';
+
+/** A part that takes longer is reported as missing: the page must work in an outage. */
+const PART_TIMEOUT_MS = 2500;
+
+/** A part of an answer, or the reason why it is missing. */
+export interface Part<Value> {
+  readonly Value: Value | null;
+  readonly Error: string;
+  /** Whether the caller lacks the right to see it. */
+  readonly Denied: boolean;
+}
+
+/** Waits for a part of an answer. Never rejects. */
+export async function part<Value>(reading: Promise<Value>): Promise<Part<Value>> {
+  try {
+    return { Value: await reading, Error: '', Denied: false };
+  } catch (error) {
+    const { status = 500, text = 'no answer' } = toHttpError(error) ?? {};
+    return { Value: null, Error: text, Denied: status === 403 };
+  }
+}
+
+/** The part with its value in another form. */
+export function mapPart<From, To>(given: Part<From>, convert: (value: From) => To): Part<To> {
+  return { ...given, Value: given.Value === null ? null : convert(given.Value) };
+}
+
+/** The options for the requests that fetch parts: those of the caller, with a timeout. */
+export function partOptions({ options, signal }: ApiRequest): RequestOptions {
+  return { ...options, signal: AbortSignal.any([signal, AbortSignal.timeout(PART_TIMEOUT_MS)]) };
+}

@@ -1,0 +1,36 @@
+import type { JSX } from 'preact';
+import { askJson } from '../data/api';
+import { useOnce } from '../data/once';
+
+/** The datacenters in which a service is found while it has no working instance here. */
+export interface Detours {
+  /** Those that its `failover` block leads to. */
+  readonly failover: readonly string[];
+  /** All others with working instances, the nearest first. */
+  readonly working: readonly string[];
+}
+
+async function readDetours(path: string, { signal }: { signal: AbortSignal }): Promise<Detours> {
+  const datacentersAt = async (query: string): Promise<readonly string[]> => {
+    const options = { signal, datacenter: '' };
+    const found = await askJson<{ Node: { Datacenter: string } }[]>(`${path}&${query}`, options);
+    return [...new Set(found.map(({ Node }) => Node.Datacenter))];
+  };
+  const [failover, working] = await Promise.all([datacentersAt('failover'), datacentersAt('dc=*')]);
+  return { failover, working };
+}
+
+/** Where the callers of a service without a working instance are sent, in words. */
+export function detourText(name: string, { failover, working }: Detours): string {
+  if (failover.length > 0) return `Callers are sent to ${failover.join(', ')} meanwhile.`;
+  if (working.length === 0)
+    return 'Callers get no address: no other datacenter has a working instance.';
+  return `Callers get no address here. Those who ask for its global name are sent to ${working.join(', ')}; a failover block in the definition of ${name} sends all callers there.`;
+}
+
+/** Tells where callers go while a service has no working instance in the agent's datacenter. */
+export function Elsewhere({ name }: { readonly name: string }): JSX.Element | null {
+  const path = `health/service/${encodeURIComponent(name)}?passing&stale`;
+  const { value } = useOnce(path, 0, readDetours);
+  return value === undefined ? null : <p>{detourText(name, value)}</p>;
+}

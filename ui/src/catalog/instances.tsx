@@ -1,0 +1,76 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { linkTo } from '../data/place';
+import { matching } from '../data/words';
+import { Search } from '../parts/controls';
+import { Mark, toneOf, worstFirst } from '../parts/mark';
+import { Rows } from '../parts/rows';
+
+export interface Instance {
+  readonly Service: string;
+  readonly Node: string;
+  readonly ID: string;
+  readonly Address: string;
+  readonly Port: number;
+  readonly Status: string;
+  readonly CheckName: string;
+  readonly Output: string;
+  readonly IsOfNode: boolean;
+}
+
+interface InstancesProps {
+  readonly instances: readonly Instance[];
+  /** The first column. */
+  readonly by: 'Node' | 'Service';
+}
+
+/** A table of instances, those in trouble first. */
+export function Instances({ instances, by }: InstancesProps): JSX.Element | null {
+  const [sought, setSought] = useState('');
+  if (instances.length === 0) return null;
+  const found = matching(
+    instances,
+    sought,
+    (one) => `${one[by]} ${one.ID} ${addressOf(one)} ${one.Status}`,
+  );
+  return (
+    <section>
+      <h2>Instances</h2>
+      <Search label="Search instances" value={sought} onChange={setSought} />
+      <Rows
+        label="Instances"
+        items={found.sort(worstFirst)}
+        keyOf={({ Node, ID }) => `${Node}/${ID}`}
+        columns={[
+          {
+            title: by,
+            cell: (one) => (
+              <a href={linkTo(by === 'Node' ? 'nodes' : 'services', one[by])}>{one[by]}</a>
+            ),
+          },
+          { title: 'Health', cell: (one) => <Health instance={one} /> },
+          { title: 'ID', cell: ({ ID }) => ID, isExtra: true },
+          { title: 'Address', cell: addressOf, isExtra: true },
+        ]}
+      />
+    </section>
+  );
+}
+
+function Health({ instance }: { readonly instance: Instance }): JSX.Element {
+  const { Service, Node, Status, CheckName, IsOfNode } = instance;
+  if (Status === 'passing') return <Mark tone="good">works</Mark>;
+  return (
+    <Mark
+      tone={toneOf(Status)}
+      href={IsOfNode ? linkTo('nodes', Node) : linkTo('services', Service)}
+    >
+      {CheckName}
+    </Mark>
+  );
+}
+
+function addressOf({ Address, Port }: Instance): string {
+  if (Port === 0) return Address;
+  return Address.includes(':') ? `[${Address}]:${Port}` : `${Address}:${Port}`;
+}

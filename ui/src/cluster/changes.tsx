@@ -1,0 +1,176 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { useLive } from '../data/follow';
+import { useOnce } from '../data/once';
+import { linkTo } from '../data/place';
+import { matching, momentOf } from '../data/words';
+import { Search } from '../parts/controls';
+import { Mark, type Tone } from '../parts/mark';
+import { Empty, Head } from '../parts/page';
+
+export interface Change {
+  readonly Time: string;
+  readonly Kind: string;
+  readonly Subject: string;
+  readonly Node: string;
+  readonly Service: string;
+  readonly Before: string;
+  readonly After: string;
+  readonly Detail: string;
+}
+
+const TONES: Readonly<Record<string, Tone>> = {
+  critical: 'bad',
+  failed: 'bad',
+  lost: 'bad',
+  warning: 'warning',
+  gone: 'warning',
+  passing: 'good',
+  alive: 'good',
+  elected: 'good',
+  reached: 'good',
+};
+
+const KINDS: Readonly<Record<string, readonly string[]>> = {
+  Checks: ['check', 'service'],
+  Members: ['member'],
+  Leaders: ['leader'],
+  Links: ['link'],
+  'Global data': ['key', 'entry'],
+};
+
+/** The latest changes, the newest first. `name` begins the search. */
+export function Changes({ name }: { readonly name: string }): JSX.Element {
+  const live = useLive<readonly Change[]>('internal/ui/changes');
+  const [sought, setSought] = useState(name);
+  const [group, setGroup] = useState('All');
+  const all = live.value ?? [];
+  const found = matching(
+    all.filter(({ Kind }) => KINDS[group]?.includes(Kind) ?? true),
+    sought,
+    (change) => `${momentOf(change.Time)} ${sentenceOf(change)} ${change.Detail}`,
+  );
+  return (
+    <>
+      <Head title="What changed" live={live}>
+        Checks, members, leaders, links and global data, the newest first.
+      </Head>
+      {live.value?.length === 0 && <Empty>Nothing has changed since the leader started.</Empty>}
+      {all.length > 0 && (
+        <div class="tools">
+          <Search label="Search changes" value={sought} onChange={setSought} />
+          {['All', ...Object.keys(KINDS)].map((one) => (
+            <button
+              key={one}
+              type="button"
+              class="chip"
+              aria-pressed={one === group}
+              onClick={() => setGroup(one)}
+            >
+              {one}
+            </button>
+          ))}
+        </div>
+      )}
+      {all.length > 0 && found.length === 0 && <Empty>No change matches.</Empty>}
+      <ChangeList changes={found} />
+    </>
+  );
+}
+
+const HISTORY_COUNT_MAX = 6;
+
+interface HistoryProps {
+  readonly of: 'service' | 'node';
+  readonly name: string;
+  /** The changes are read again when this changes. */
+  readonly version: unknown;
+}
+
+/** The last changes of one service or node: since when it fails, and how often it did before. */
+export function History({ of, name, version }: HistoryProps): JSX.Element | null {
+  const path = `internal/ui/changes?of-${of}=${encodeURIComponent(name)}`;
+  return <LatestChanges changes={useOnce<Change[]>(path, version).value ?? []} about={name} />;
+}
+
+/** A section with the first few of these changes, and a link to all. */
+export function LatestChanges({
+  changes,
+  about = '',
+}: {
+  readonly changes: readonly Change[];
+  readonly about?: string;
+}): JSX.Element | null {
+  if (changes.length === 0) return null;
+  return (
+    <section>
+      <h2>
+        Latest changes <a href={linkTo('changes', about)}>Show all</a>
+      </h2>
+      <ChangeList changes={changes.slice(0, HISTORY_COUNT_MAX)} />
+    </section>
+  );
+}
+
+function ChangeList({ changes }: { readonly changes: readonly Change[] }): JSX.Element {
+  return (
+    <ol class="changes">
+      {changes.map((change, at) => (
+        <li key={`${change.Time}/${changes.length - at}`}>
+          <time dateTime={change.Time}>{momentOf(change.Time)}</time>
+          <div>
+            <Mark tone={TONES[change.After] ?? 'quiet'} href={pageOf(change)}>
+              {sentenceOf(change)}
+            </Mark>
+            {change.Detail !== '' && <p class="small">{change.Detail}</p>}
+          </div>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** The page of the thing that changed. */
+export function pageOf({ Kind, Subject, Node, Service }: Change): string {
+  switch (Kind) {
+    case 'leader':
+      return linkTo('servers');
+    case 'member':
+      return linkTo('nodes', Subject);
+    case 'link':
+      return linkTo('map', Subject);
+    case 'key':
+      return linkTo('keys', Subject);
+    case 'entry':
+      return Subject === 'service-intentions'
+        ? linkTo('intentions', Service)
+        : linkTo('services', Service);
+    default:
+      return Service === '' ? linkTo('nodes', Node) : linkTo('services', Service);
+  }
+}
+
+/** A change in words. */
+export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: Change): string {
+  switch (Kind) {
+    case 'leader':
+      return After === 'lost' ? 'The datacenter lost its leader' : `${Subject} became the leader`;
+    case 'member':
+      return After === 'alive' ? `${Subject} joined` : `${Subject} ${After}`;
+    case 'link':
+      return After === 'lost' ? `The link to ${Subject} broke` : `${Subject} is reached`;
+    case 'key':
+      return `Global key ${Subject} was ${After}`;
+    case 'entry':
+      return Subject === 'service-intentions'
+        ? `The intentions of ${Service} were ${After}`
+        : `Config entry ${Subject}/${Service} was ${After}`;
+    case 'service':
+      return `${Service} lost its last instance, on ${Node}`;
+    default: {
+      const place = Service === '' ? `Node ${Node}` : `${Service} on ${Node}`;
+      if (After === 'removed') return `${place}: ${Subject} was removed`;
+      return `${place}: ${Subject} is ${After}${Before === '' ? '' : `, was ${Before}`}`;
+    }
+  }
+}

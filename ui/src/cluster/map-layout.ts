@@ -1,0 +1,88 @@
+import { shortTimeOf } from '../data/words';
+
+/** Another datacenter, as the API describes it. */
+export interface Reached {
+  readonly Datacenter: string;
+  /** The datacenters that calls go through, with this one last. Empty if there is no route. */
+  readonly Route: readonly string[];
+  /** In nanoseconds; -1 if there is no route. */
+  readonly RTT: number;
+  /** The time since the last answer on the route; null: there never was one. */
+  readonly AgeMs: number | null;
+  readonly Failures: readonly Failure[];
+}
+
+export interface Failure {
+  readonly Type: string;
+  readonly Server: string;
+  readonly Since: string | null;
+  readonly Reason: string;
+}
+
+export interface Place {
+  readonly name: string;
+  readonly x: number;
+  readonly y: number;
+  readonly state: 'own' | 'direct' | 'behind' | 'lost';
+}
+
+export interface Link {
+  readonly from: Place;
+  readonly to: Place;
+  readonly isLost: boolean;
+  readonly label: string;
+}
+
+export interface MapLayout {
+  readonly width: number;
+  readonly height: number;
+  readonly places: readonly Place[];
+  readonly links: readonly Link[];
+}
+
+export const BOX: { readonly width: number; readonly height: number } = { width: 168, height: 52 };
+const STEP_X = 360;
+const STEP_Y = 92;
+
+/**
+ * Places our own datacenter at the left, and every other one a column further right for each hop of
+ * its route. Unreachable ones stand in the column next to ours, since a link to them is missing.
+ */
+export function layOut(own: string, reached: readonly Reached[]): MapLayout {
+  // The first column is that of our own datacenter.
+  const columns: Reached[][] = [[]];
+  for (const one of [...reached].sort((a, b) => (a.Datacenter < b.Datacenter ? -1 : 1))) {
+    const column = Math.max(1, one.Route.length);
+    while (columns.length <= column) columns.push([]);
+    columns[column]?.push(one);
+  }
+  const rowCount = Math.max(1, ...columns.map(({ length }) => length));
+  const height = rowCount * STEP_Y;
+  const center: Place = { name: own, x: 0, y: (height - BOX.height) / 2, state: 'own' };
+  const places = new Map<string, Place>([[own, center]]);
+  columns.forEach((column, at) => {
+    const top = (height - column.length * STEP_Y) / 2 + (STEP_Y - BOX.height) / 2;
+    column.forEach(({ Datacenter, Route }, row) => {
+      const state = Route.length === 0 ? 'lost' : Route.length === 1 ? 'direct' : 'behind';
+      places.set(Datacenter, {
+        name: Datacenter,
+        x: at * STEP_X,
+        y: top + row * STEP_Y,
+        state,
+      });
+    });
+  });
+  const links = reached.flatMap((one): Link[] => {
+    const to = places.get(one.Datacenter);
+    const from = places.get(one.Route.at(-2) ?? own);
+    if (to === undefined || from === undefined) return [];
+    return [{ from, to, isLost: to.state === 'lost', label: roundTripOf(one) }];
+  });
+  const width = Math.max(0, columns.length - 1) * STEP_X + BOX.width;
+  return { width, height, places: [...places.values()], links };
+}
+
+/** The network round-trip time of a call to the datacenter. */
+export function roundTripOf({ RTT }: Pick<Reached, 'RTT'>): string {
+  return RTT < 0 ? 'broken' : shortTimeOf(RTT / 1e6);
+}

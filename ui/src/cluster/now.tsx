@@ -1,0 +1,122 @@
+import type { JSX } from 'preact';
+import { useLive } from '../data/follow';
+import { linkTo } from '../data/place';
+import { countOf, momentOf, shortTimeOf } from '../data/words';
+import { Explain } from '../parts/explain';
+import { Mark, type Tone } from '../parts/mark';
+import { Denied, Empty, Freshness, Head } from '../parts/page';
+import { LatestChanges, pageOf, sentenceOf } from './changes';
+import type { NowAnswer } from './now-answer';
+import { type Trouble, troublesOf } from './troubles';
+import { judge, type Verdict } from './verdict';
+
+/** The first page: whether the cluster works, what to do, and why things are critical. */
+export function Now(): JSX.Element {
+  // The wait is short, so that a frozen agent is noticed soon.
+  const live = useLive<NowAnswer>('internal/ui/now', 5);
+  const { value } = live;
+  if (value === undefined) return <Head title="Now" live={live} />;
+  const troubles = troublesOf(value, live.asOfMs);
+  // A caller that sees no agents sees no checks either: an empty list would look like good news.
+  const mayLook = value.Members === null || (value.Members.Value?.Alive ?? 0) > 0;
+  return (
+    <>
+      <p class="place">
+        {value.Datacenter}, seen from {value.Node}
+      </p>
+      {live.error === undefined ? (
+        <Headline verdict={judge(value)} />
+      ) : (
+        <h1>The state is unknown</h1>
+      )}
+      <Freshness live={live} />
+      {value.Raft.Denied && live.caveat !== 'anonymous' && <Denied reason={value.Raft.Error} />}
+      <Figures now={value} />
+      {(mayLook || troubles.length > 0) && (
+        <section>
+          <h2>Needs attention</h2>
+          {troubles.length === 0 && <Empty>Nothing. No check is critical.</Empty>}
+          <ol class="causes">
+            {troubles.map((trouble) => (
+              <OneTrouble key={`${trouble.title}/${trouble.text}`} trouble={trouble} />
+            ))}
+          </ol>
+        </section>
+      )}
+      <LatestChanges changes={value.Changes.Value ?? []} />
+    </>
+  );
+}
+
+function Headline({ verdict }: { readonly verdict: Verdict }): JSX.Element {
+  const { tone, title, detail, steps } = verdict;
+  return (
+    <section class={`headline headline-${tone}`} aria-live="polite">
+      <h1>{title}</h1>
+      <p class="lead">{detail}</p>
+      {steps.length > 0 && (
+        <ul class="steps" aria-label="What to do">
+          {steps.map(({ text, command }) => (
+            <li key={text}>
+              {text}
+              {command !== undefined && <code>{command}</code>}
+            </li>
+          ))}
+        </ul>
+      )}
+      {tone === 'bad' && <Explain name="" version={detail} />}
+    </section>
+  );
+}
+
+/** How many servers, agents and datacenters answer. */
+function Figures({ now }: { readonly now: NowAnswer }): JSX.Element {
+  const servers = now.Raft.Value?.Servers ?? [];
+  const { Alive = 0, FailedCount = 0 } = now.Members?.Value ?? {};
+  const others = now.Reached.Value ?? [];
+  const upCount = servers.filter(({ Status }) => Status === 'alive').length;
+  const reachedCount = others.filter(({ Route }) => Route.length > 0).length;
+  const figures = [
+    ['servers', 'server', 'up', upCount, servers.length],
+    ['nodes', 'agent', 'up', Alive, Alive + FailedCount],
+    ['map', 'other datacenter', 'reached', reachedCount, others.length],
+  ] as const;
+  return (
+    <ul class="figures">
+      {figures
+        .filter(([, , , , all]) => all > 0)
+        .map(([view, noun, state, well, all]) => {
+          const tone: Tone = well === all ? 'good' : 'warning';
+          return (
+            <li key={view}>
+              <Mark tone={tone} href={linkTo(view)}>
+                {well.toLocaleString('en')} of {countOf(all, noun)} {state}
+              </Mark>
+            </li>
+          );
+        })}
+    </ul>
+  );
+}
+
+function OneTrouble({ trouble }: { readonly trouble: Trouble }): JSX.Element {
+  const { tone, title, href, since, suspect, text, output = '' } = trouble;
+  return (
+    <li>
+      <h3>
+        <Mark tone={tone} href={href}>
+          {title}
+        </Mark>
+        {since && <time dateTime={since}>since {momentOf(since)}</time>}
+      </h3>
+      <p>{text}</p>
+      {output !== '' && <pre>{output}</pre>}
+      {since && suspect && (
+        <div class="suspect">
+          Possible cause: <a href={pageOf(suspect)}>{sentenceOf(suspect)}</a>{' '}
+          {shortTimeOf(Date.parse(since) - Date.parse(suspect.Time))} earlier.
+        </div>
+      )}
+    </li>
+  );
+}

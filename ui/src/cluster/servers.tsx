@@ -1,0 +1,101 @@
+import type { JSX } from 'preact';
+import { useLive } from '../data/follow';
+import { linkTo } from '../data/place';
+import { momentOf, shortTimeOf } from '../data/words';
+import { Mark } from '../parts/mark';
+import { Empty, Head } from '../parts/page';
+import { Rows } from '../parts/rows';
+import type { NowAnswer, RaftServer } from './now-answer';
+import { type Opinion, Opinions } from './opinions';
+import { judge } from './verdict';
+
+interface ServersAnswer extends Pick<NowAnswer, 'Leader' | 'Raft'> {
+  readonly Opinions: readonly Opinion[];
+}
+
+/** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
+export function Servers(): JSX.Element {
+  // Progress alone does not end a wait, so wait only briefly.
+  const live = useLive<ServersAnswer>('internal/ui/servers', 2);
+  const { value } = live;
+  const servers = value?.Raft.Value?.Servers ?? [];
+  const hasLeader = servers.some(({ Leader }) => Leader);
+  const newest = Math.max(0, ...servers.map(({ LastIndex }) => LastIndex));
+  const verdict = value && judge(value);
+  return (
+    <>
+      <Head title="Servers" live={live}>
+        {verdict && `${verdict.title}. ${verdict.detail}`}
+      </Head>
+      {value !== undefined && servers.length === 0 && (
+        <Empty>No server reports on the Raft group. {value.Raft.Error}</Empty>
+      )}
+      {servers.length > 0 && (
+        <Rows
+          label="Servers"
+          items={[...servers].sort(byName)}
+          keyOf={({ Address }) => Address}
+          columns={[
+            {
+              title: 'Server',
+              cell: ({ Name, Address }) =>
+                Name ? <a href={linkTo('nodes', Name)}>{Name}</a> : Address,
+            },
+            {
+              title: 'State',
+              cell: (server) => <State server={server} hasLeader={hasLeader} />,
+              isWide: true,
+            },
+            { title: 'Log', cell: (server) => logOf(server, newest), isNumber: true },
+            {
+              title: 'Last contact',
+              cell: ({ Leader, LastContactMs }) =>
+                Leader || !hasLeader || LastContactMs === null
+                  ? '–'
+                  : `${shortTimeOf(LastContactMs)} ago`,
+              isNumber: true,
+              isExtra: true,
+            },
+            {
+              title: 'Since',
+              cell: ({ StableSince }) => (hasLeader ? momentOf(StableSince) : '–'),
+              isNumber: true,
+              isExtra: true,
+            },
+            { title: 'Release', cell: ({ Version }) => Version, isNumber: true, isExtra: true },
+          ]}
+        />
+      )}
+      {value !== undefined && value.Opinions.length > 1 && <Opinions opinions={value.Opinions} />}
+    </>
+  );
+}
+
+function State({
+  server,
+  hasLeader,
+}: {
+  readonly server: RaftServer;
+  readonly hasLeader: boolean;
+}): JSX.Element {
+  const { Name, Leader, Status, Healthy, Voter } = server;
+  if (Leader) return <Mark tone="good">leads</Mark>;
+  if (Status !== 'alive')
+    return (
+      <Mark tone="bad" href={linkTo('nodes', Name)}>
+        {Status}
+      </Mark>
+    );
+  if (!hasLeader) return <Mark tone="warning">waits for a leader</Mark>;
+  if (!Healthy) return <Mark tone="warning">does not keep up</Mark>;
+  return <Mark tone="good">{Voter ? 'follows' : 'copies, no vote'}</Mark>;
+}
+
+function logOf({ LastIndex }: RaftServer, newest: number): string {
+  if (LastIndex === 0) return 'unknown';
+  return LastIndex === newest ? 'complete' : `${(newest - LastIndex).toLocaleString('en')} behind`;
+}
+
+function byName(left: RaftServer, right: RaftServer): number {
+  return left.Name < right.Name ? -1 : 1;
+}

@@ -1,0 +1,133 @@
+import { linkTo } from '../data/place';
+import { countOf, momentOf, spanOf } from '../data/words';
+import type { Change } from './changes';
+import { globalSentence, isGlobalDataWell } from './global-data';
+import type { Reached } from './map-layout';
+import type { Cause, Certificate, NowAnswer } from './now-answer';
+
+/** Something that needs the attention of an operator. */
+export interface Trouble {
+  readonly tone: 'bad' | 'warning';
+  readonly title: string;
+  /** The page that explains it. */
+  readonly href: string;
+  readonly text: string;
+  readonly output?: string;
+  readonly since?: string | null;
+  /** A change that may have caused it. */
+  readonly suspect?: Change | null;
+}
+
+/** The check by which servers report that an agent does not answer gossip. */
+const GOSSIP_CHECK = 'serfHealth';
+const MAINTENANCE_CHECK = /^_(node|service)_maintenance/;
+
+/** Everything that is wrong, the worst first. */
+export function troublesOf(now: NowAnswer, nowMs: number): readonly Trouble[] {
+  const all = [
+    ...(now.Reached.Value ?? []).flatMap((other) => ofLink(now.Datacenter, other)),
+    ...ofFailedAgents(now),
+    ...now.Certificates.map((certificate) => ofCertificate(certificate, nowMs)),
+    ...(now.Causes.Value ?? []).map(ofCause),
+    ...ofServers(now),
+    ...ofGlobalData(now),
+  ];
+  if (now.Causes.Error !== '') {
+    const title = 'The checks could not be read';
+    all.push({ tone: 'warning', title, href: linkTo('servers'), text: now.Causes.Error });
+  }
+  return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone !== 'bad')];
+}
+
+function ofLink(own: string, { Datacenter, Route, Failures }: Reached): readonly Trouble[] {
+  if (Route.length > 0) return [];
+  const [failure] = Failures;
+  return [
+    {
+      tone: 'bad',
+      title: `Datacenter ${Datacenter} is not reached`,
+      href: linkTo('map', Datacenter),
+      text: `Requests from ${own} to ${Datacenter} fail.`,
+      output: failure === undefined ? '' : `${failure.Server}: ${failure.Reason}`,
+      since: failure?.Since ?? null,
+    },
+  ];
+}
+
+/** Failed agents that no check reports. Only a leader writes that check, so an outage has none. */
+function ofFailedAgents({ Members, Causes }: NowAnswer): readonly Trouble[] {
+  const reported = (Causes.Value ?? []).filter(({ CheckID }) => CheckID === GOSSIP_CHECK);
+  return (Members?.Value?.Failed ?? [])
+    .filter(({ Name }) => !reported.some(({ Nodes }) => Nodes.includes(Name)))
+    .map(({ Name, Address }) => ({
+      tone: 'bad',
+      title: `Node ${Name} is down`,
+      href: linkTo('nodes', Name),
+      text: `Its agent at ${Address} does not answer.`,
+    }));
+}
+
+function ofCertificate({ Name, Expires, Nodes }: Certificate, nowMs: number): Trouble {
+  const leftMs = Date.parse(Expires) - nowMs;
+  const when = leftMs > 0 ? `expires in ${spanOf(leftMs)}` : `expired ${spanOf(-leftMs)} ago`;
+  const cure = Name.startsWith('tls.')
+    ? 'Replace the file and reload the agent.'
+    : 'It should have been renewed by itself; the log of the agent says why it was not.';
+  return {
+    tone: leftMs > 0 ? 'warning' : 'bad',
+    title: `A certificate of ${Nodes.join(', ')} ${when}`,
+    href: linkTo('nodes', Nodes[0]),
+    text: `${Name} is valid until ${momentOf(Expires)}. ${cure}`,
+  };
+}
+
+function ofCause(cause: Cause): Trouble {
+  const { Status, Service, CheckID, Output, Nodes, Since } = cause;
+  const isMaintenance = MAINTENANCE_CHECK.test(CheckID);
+  const subject = Service === '' ? `Node ${Nodes.join(', ')}` : `Service ${Service}`;
+  const failure = Status === 'critical' ? 'has a critical check' : 'has a warning';
+  const state =
+    CheckID === GOSSIP_CHECK ? 'is down' : isMaintenance ? 'is in maintenance' : failure;
+  return {
+    tone: Status === 'critical' && !isMaintenance ? 'bad' : 'warning',
+    title: `${subject} ${state}`,
+    href: Service === '' ? linkTo('nodes', Nodes[0]) : linkTo('services', Service),
+    text: extentOf(cause),
+    output: CheckID === GOSSIP_CHECK ? '' : Output,
+    since: Since,
+    suspect: isMaintenance ? null : cause.JustBefore,
+  };
+}
+
+/** The meaning of a failed check for callers, in words. */
+export function extentOf(cause: Cause): string {
+  const { Status, Service, CheckID, CheckName, Nodes, Services, InstanceCount } = cause;
+  const instances = countOf(InstanceCount, 'instance');
+  if (Service !== '') return `${CheckName}: ${instances} on ${Nodes.join(', ')}.`;
+  const what = CheckID === GOSSIP_CHECK ? 'Its agent does not answer.' : `${CheckName}.`;
+  if (Status !== 'critical' || Services.length === 0) return what;
+  return `${what} Callers are not sent to its ${instances} of ${Services.join(', ')}.`;
+}
+
+/** Servers that answer gossip but do not follow the leader, and problems of the whole Raft group. */
+function ofServers({ Raft, Leader }: NowAnswer): readonly Trouble[] {
+  const { Servers = [], Warnings = [] } = Raft.Value ?? {};
+  const common = { tone: 'warning', href: linkTo('servers') } as const;
+  const trailing = Servers.filter(({ Status, Healthy }) => Status === 'alive' && !Healthy);
+  return [
+    ...(Leader.Value ? trailing : []).map(({ Name, StableSince }) => ({
+      ...common,
+      title: `Server ${Name} does not keep up with the leader`,
+      text: 'It answers gossip, but the leader does not hear from it in time, or its log is behind.',
+      since: StableSince,
+    })),
+    ...Warnings.map((text) => ({ ...common, title: 'The leader changes often', text })),
+  ];
+}
+
+function ofGlobalData({ Datacenter, GlobalData: { Value: data } }: NowAnswer): readonly Trouble[] {
+  if (data === null || data.State === 'leaderless' || isGlobalDataWell(data)) return [];
+  const text = globalSentence(Datacenter, data);
+  const title = 'Global data is not current';
+  return [{ tone: 'warning', title, href: linkTo('map'), text, output: data.Reason }];
+}

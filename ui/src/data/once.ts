@@ -1,0 +1,53 @@
+import { useEffect, useState } from 'preact/hooks';
+import { askJson, reasonOf } from './api';
+
+/** The result of a request that does not wait for a change. Both fields are undefined until it ends. */
+export interface Once<T> {
+  readonly value?: T;
+  readonly error?: Error;
+}
+
+/**
+ * Reads something beside the waiting read of a view.
+ *
+ * @param version - the read is repeated when this changes. The old result stays until the new one is there.
+ */
+export function useOnce<T>(
+  path: string,
+  version: unknown = 0,
+  read: (path: string, options: { readonly signal: AbortSignal }) => Promise<T> = askJson,
+): Once<T> {
+  const [result, setResult] = useState<Once<T>>({});
+  useEffect(() => {
+    const end = new AbortController();
+    read(path, { signal: end.signal }).then(
+      (value) => setResult({ value }),
+      (error: Error) => end.signal.aborted || setResult({ error }),
+    );
+    return () => end.abort();
+  }, [path, version, read]);
+  return result;
+}
+
+/** A write that the user starts. */
+export interface Action {
+  /** Why the last attempt failed; empty: it did not. */
+  readonly problem: string;
+  readonly isBusy: boolean;
+  run(work: () => Promise<unknown>): Promise<void>;
+}
+
+/** Runs writes, and keeps the reason of a failure for display. */
+export function useAction(): Action {
+  const [state, setState] = useState({ problem: '', isBusy: false });
+  const run = async (work: () => Promise<unknown>): Promise<void> => {
+    setState({ problem: '', isBusy: true });
+    try {
+      await work();
+      setState({ problem: '', isBusy: false });
+    } catch (error) {
+      setState({ problem: reasonOf(error as Error), isBusy: false });
+    }
+  };
+  return { ...state, run };
+}

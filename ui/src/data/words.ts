@@ -1,0 +1,52 @@
+/** A number with its noun: `1 server`, `2 servers`. */
+export function countOf(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+const UNITS = [
+  [86_400_000, 'day'],
+  [3_600_000, 'hour'],
+  [60_000, 'minute'],
+] as const;
+
+/** A length of time in its largest unit: `3 days`, `12 seconds`. */
+export function spanOf(ms: number): string {
+  const [unitMs, noun] = UNITS.find(([size]) => ms >= 2 * size) ?? [1000, 'second'];
+  return countOf(Math.max(0, Math.round(ms / unitMs)), noun);
+}
+
+/** A short time, such as a round trip: `0.4 ms`, `83 ms`, `2.5 s`. */
+export function shortTimeOf(ms: number): string {
+  if (ms >= 120_000) return spanOf(ms);
+  if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
+  return ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`;
+}
+
+/** The time of day in the reader's time zone, with the date unless it is today. */
+export function momentOf(time: string | number): string {
+  const moment = new Date(time);
+  const isToday = moment.toDateString() === new Date().toDateString();
+  const style = { timeStyle: 'medium', hourCycle: 'h23' } as const;
+  return moment.toLocaleString(undefined, isToday ? style : { ...style, dateStyle: 'medium' });
+}
+
+/** The size of a value: `12 B`, `3.4 KiB`. */
+export function sizeOf(bytes: number): string {
+  if (bytes < 1024) return `${bytes} B`;
+  return bytes < 2 ** 20
+    ? `${(bytes / 1024).toFixed(1)} KiB`
+    : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+}
+
+/** The items in whose text every word of the search occurs, in any letter case. */
+export function matching<Item>(
+  items: readonly Item[],
+  sought: string,
+  textOf: (item: Item) => string,
+): Item[] {
+  const words = sought.toLowerCase().split(/\s+/);
+  return items.filter((item) => {
+    const text = textOf(item).toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
+}

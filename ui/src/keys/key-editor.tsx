@@ -1,0 +1,189 @@
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { useLive } from '../data/follow';
+import { useAction } from '../data/once';
+import { linkTo } from '../data/place';
+import { Problem } from '../parts/controls';
+import { Mark } from '../parts/mark';
+import { Empty, Head } from '../parts/page';
+import { differenceOf } from './difference';
+import { type Pair, pathOfKey, textOf, withLineEndsOf, writeOver } from './key-value';
+
+/** One key: its value, and a way to change it that overwrites nobody's work. */
+export function KeyEditor({ name }: { readonly name: string }): JSX.Element {
+  // Browsers remove these from an address, so that a request would go to another route.
+  if (name === '.' || name === '..') {
+    return <Empty command={`konsul kv get ${name}`}>A browser cannot read this key. Run:</Empty>;
+  }
+  return <Key name={name} />;
+}
+
+function Key({ name }: { readonly name: string }): JSX.Element {
+  // A stale read also works without a leader, and the servers refuse a write over an old value.
+  const live = useLive<readonly Pair[]>(`${pathOfKey(name)}?stale`);
+  const [pair] = live.value ?? [];
+  return (
+    <>
+      <Head title={name} within={['keys', 'Keys']} live={live}>
+        {name.startsWith('global/') && 'This key is global: a change reaches every datacenter.'}
+      </Head>
+      {pair?.Session && (
+        <p class="notice">
+          <Mark tone="warning" href={linkTo('sessions', pair.Session)}>
+            A session has locked this key.
+          </Mark>{' '}
+          Its program may not expect a change.
+        </p>
+      )}
+      {live.asOfMs > 0 && <Value name={name} present={pair} />}
+    </>
+  );
+}
+
+/** The entry that the draft began from, and the draft. */
+interface Draft {
+  readonly base: Pair | undefined;
+  readonly text: string;
+}
+
+/** A write on this page: the entry before it, and the text that it wrote; undefined: no entry. */
+interface Step {
+  readonly before: Pair | undefined;
+  readonly text: string | undefined;
+}
+
+interface ValueProps {
+  readonly name: string;
+  /** The entry as it is now; undefined: there is none. */
+  readonly present: Pair | undefined;
+}
+
+function Value({ name, present }: ValueProps): JSX.Element {
+  const [draft, setDraft] = useState<Draft>();
+  const [last, setLast] = useState<Step>();
+  const action = useAction();
+  const text = present === undefined ? '' : textOf(present);
+  if (text === undefined) {
+    return <Empty>The value is no text, so it is neither shown nor edited here.</Empty>;
+  }
+  const write = (
+    before: Pair | undefined,
+    next: string | undefined,
+    flags?: number,
+  ): Promise<void> =>
+    action.run(async () => {
+      await writeOver(name, before, { text: next, flags });
+      setDraft(undefined);
+      setLast({ before, text: next });
+    });
+  // Undo is offered only while the key holds our own value: it must not discard a later change.
+  const undoable = last !== undefined && last.text === (present && text) ? last : undefined;
+  const isAwaited =
+    last !== undefined && !undoable && last.before?.ModifyIndex === present?.ModifyIndex;
+  return (
+    <>
+      {draft === undefined ? (
+        <>
+          {present === undefined || text === '' ? (
+            <Empty>{present === undefined ? 'There is no such key.' : 'The value is empty.'}</Empty>
+          ) : (
+            <pre class="value">{text}</pre>
+          )}
+          <div class="actions">
+            <button class="main" type="button" onClick={() => setDraft({ base: present, text })}>
+              {present === undefined ? 'Create' : 'Edit'}
+            </button>
+            {present !== undefined && (
+              <button type="button" onClick={() => write(present, undefined)}>
+                Delete
+              </button>
+            )}
+            {undoable !== undefined && (
+              <button
+                type="button"
+                onClick={() =>
+                  write(present, undoable.before && textOf(undoable.before), undoable.before?.Flags)
+                }
+              >
+                Undo your last change
+              </button>
+            )}
+            {isAwaited && (
+              <span role="status">The change was accepted, and is not visible here yet.</span>
+            )}
+          </div>
+        </>
+      ) : (
+        <Editor
+          draft={draft}
+          present={present}
+          onChange={setDraft}
+          onSave={() => write(draft.base, draft.text)}
+        />
+      )}
+      <Problem action={action} />
+    </>
+  );
+}
+
+interface EditorProps {
+  readonly draft: Draft;
+  readonly present: Pair | undefined;
+  readonly onChange: (draft: Draft | undefined) => void;
+  readonly onSave: () => Promise<void>;
+}
+
+/** The draft, and what saving it would change. */
+function Editor({ draft, present, onChange, onSave }: EditorProps): JSX.Element {
+  const { base, text } = draft;
+  const isOvertaken = base?.ModifyIndex !== present?.ModifyIndex;
+  const presentText = present === undefined ? '' : (textOf(present) ?? '');
+  const lines = differenceOf(presentText, text);
+  const maySave = !isOvertaken && (lines.length > 0 || present === undefined);
+  const field = useRef<HTMLTextAreaElement>(null);
+  useEffect(() => field.current?.focus(), []);
+  return (
+    <>
+      <textarea
+        ref={field}
+        onKeyDown={({ key, ctrlKey, metaKey }) => {
+          if (key === 'Enter' && (ctrlKey || metaKey) && maySave) void onSave();
+        }}
+        aria-label="Value"
+        spellcheck={false}
+        rows={Math.min(24, Math.max(6, text.split('\n').length + 1))}
+        value={text}
+        onInput={(event) => {
+          const typed = withLineEndsOf(presentText, event.currentTarget.value);
+          onChange({ base, text: typed });
+        }}
+      />
+      {isOvertaken && (
+        <p class="notice" role="alert">
+          <Mark tone="warning">Somebody else has changed this key since you began.</Mark> The lines
+          below compare your text with their value.{' '}
+          <button type="button" onClick={() => onChange({ base: present, text })}>
+            Continue from their value
+          </button>
+        </p>
+      )}
+      {lines.length > 0 && (
+        <ol class="difference" aria-label="Changes">
+          {lines.map(({ kind, text: line }, at) => (
+            <li key={at} class={kind}>
+              {line || ' '}
+            </li>
+          ))}
+        </ol>
+      )}
+      <div class="actions">
+        <button class="main" type="button" disabled={!maySave} onClick={() => onSave()}>
+          Save
+        </button>
+        <button type="button" onClick={() => onChange(undefined)}>
+          Cancel
+        </button>
+      </div>
+    </>
+  );
+}

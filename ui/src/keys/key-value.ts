@@ -1,0 +1,64 @@
+import { askJson } from '../data/api';
+
+/** An entry of the key-value store as the API returns it. */
+export interface Pair {
+  readonly Key: string;
+  /** In base64; null: empty. */
+  readonly Value: string | null;
+  readonly Flags: number;
+  readonly ModifyIndex: number;
+  readonly Session?: string;
+}
+
+/** A value as text; undefined if it is binary, which editing would damage. */
+export function textOf({ Value }: Pick<Pair, 'Value'>): string | undefined {
+  const bytes = Uint8Array.from(atob(Value ?? ''), (character) => character.charCodeAt(0));
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+export function pathOfKey(name: string): string {
+  return `kv/${encodeURIComponent(name)}`;
+}
+
+/**
+ * Restores the original's line endings in an edited text, since a text field turns all of them into
+ * `\n`.
+ */
+export function withLineEndsOf(original: string, text: string): string {
+  const hasWindowsEnds = original.includes('\r\n') && !/(^|[^\r])\n/.test(original);
+  return hasWindowsEnds ? text.replaceAll(/\r?\n/g, '\r\n') : text;
+}
+
+/** The next state of a key. */
+export interface Wanted {
+  /** Undefined: the key is deleted. */
+  readonly text: string | undefined;
+  /** The number that is stored with the value. Default: the present one. */
+  readonly flags?: number | undefined;
+}
+
+/**
+ * Writes or deletes a key, but only if it is unchanged since it was read (check-and-set).
+ *
+ * @param read - undefined: only if there is no such key.
+ * @throws Error if somebody else changed the key first.
+ */
+export async function writeOver(
+  name: string,
+  read: Pair | undefined,
+  { text, flags = read?.Flags ?? 0 }: Wanted,
+): Promise<void> {
+  if (!Number.isSafeInteger(flags)) {
+    throw new Error('The flags of this key are too large for a browser. Use `konsul kv put`.');
+  }
+  const path = `${pathOfKey(name)}?cas=${read?.ModifyIndex ?? 0}`;
+  const isDone = await (text === undefined
+    ? askJson(path, { method: 'DELETE' })
+    : askJson(`${path}&flags=${flags}`, { method: 'PUT', body: text }));
+  if (isDone !== true)
+    throw new Error('Nothing was changed: somebody else has just written this key.');
+}

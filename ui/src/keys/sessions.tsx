@@ -1,0 +1,69 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { ask } from '../data/api';
+import { useLive } from '../data/follow';
+import { useAction } from '../data/once';
+import { linkTo } from '../data/place';
+import { countOf, matching } from '../data/words';
+import { Confirmed, Problem, Search } from '../parts/controls';
+import { Empty, Head } from '../parts/page';
+import { Rows } from '../parts/rows';
+
+interface Session {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Node: string;
+  readonly TTL: string;
+  readonly Behavior: string;
+}
+
+/** All sessions, and a way to end one that holds a lock for too long. `name` begins the search. */
+export function Sessions({ name }: { readonly name: string }): JSX.Element {
+  const live = useLive<readonly Session[]>('session/list?stale');
+  const [sought, setSought] = useState(name);
+  const action = useAction();
+  const all = live.value ?? [];
+  const end = ({ ID, Name, Node, Behavior }: Session): JSX.Element => (
+    <Confirmed
+      label="End"
+      onConfirm={() => action.run(() => ask(`session/destroy/${ID}`, { method: 'PUT' }))}
+    >
+      End the session {Name || ID} of {Node}? The keys that it has locked are{' '}
+      {Behavior === 'delete' ? 'deleted' : 'released'}, even if its program still runs.
+    </Confirmed>
+  );
+  return (
+    <>
+      <Head title="Sessions" live={live}>
+        {all.length > 0 && `${countOf(all.length, 'session')}.`}
+      </Head>
+      {live.value?.length === 0 && (
+        <Empty command="konsul lock jobs/backup ./backup.sh">
+          There is no session. Programs open one to hold a lock:
+        </Empty>
+      )}
+      <Problem action={action} />
+      {all.length > 0 && (
+        <>
+          <Search label="Search sessions" value={sought} onChange={setSought} />
+          <Rows
+            label="Sessions"
+            items={matching(all, sought, ({ ID, Name, Node }) => `${ID} ${Name} ${Node}`)}
+            keyOf={({ ID }) => ID}
+            columns={[
+              { title: 'Session', cell: ({ Name, ID }) => Name || ID, isWide: true },
+              { title: 'Node', cell: ({ Node }) => <a href={linkTo('nodes', Node)}>{Node}</a> },
+              {
+                title: 'ID',
+                cell: ({ ID }) => <span title={ID}>{ID.slice(0, 8)}</span>,
+                isExtra: true,
+              },
+              { title: 'TTL', cell: ({ TTL }) => TTL || 'none', isExtra: true },
+              { title: 'Action', cell: end, isNumber: true },
+            ]}
+          />
+        </>
+      )}
+    </>
+  );
+}

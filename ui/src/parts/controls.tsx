@@ -1,0 +1,118 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import type { Action } from '../data/once';
+
+interface TextProps {
+  readonly label: string;
+  readonly value: string;
+  readonly onChange: (text: string) => void;
+}
+
+/** A field that selects entries of a list. Enter opens the first one. */
+export function Search({ label, value, onChange }: TextProps): JSX.Element {
+  return (
+    <input
+      class="search"
+      type="search"
+      aria-label={label}
+      aria-keyshortcuts="/"
+      placeholder={label}
+      value={value}
+      onInput={(event) => onChange(event.currentTarget.value)}
+      onKeyDown={({ key }) => {
+        if (key === 'Enter') document.querySelector<HTMLElement>('main tbody a')?.click();
+      }}
+    />
+  );
+}
+
+/** A text field of a form, with its label. */
+export function Field({ label, value, onChange }: TextProps): JSX.Element {
+  return (
+    <label>
+      {label}
+      <input
+        required
+        autocomplete="off"
+        spellcheck={false}
+        value={value}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+/** A check box with its label. */
+export function Choice({
+  label,
+  isOn,
+  onChange,
+}: {
+  readonly label: string;
+  readonly isOn: boolean;
+  readonly onChange: (isOn: boolean) => void;
+}): JSX.Element {
+  return (
+    <label class="choice">
+      <input
+        type="checkbox"
+        checked={isOn}
+        onChange={(event) => onChange(event.currentTarget.checked)}
+      />
+      {label}
+    </label>
+  );
+}
+
+/** The reason why a write failed. */
+export function Problem({ action }: { readonly action: Action }): JSX.Element {
+  return (
+    <p class="problem" role="alert">
+      {action.problem}
+    </p>
+  );
+}
+
+interface ConfirmedProps {
+  readonly label: string;
+  readonly onConfirm: () => void;
+  /** The consequences, which the user reads before confirming. */
+  readonly children: ComponentChildren;
+}
+
+/** A button for a change that cannot be undone. It asks first. */
+export function Confirmed({ label, onConfirm, children }: ConfirmedProps): JSX.Element {
+  const [isAsking, setAsking] = useState(false);
+  const dialog = useRef<HTMLDialogElement>(null);
+  useEffect(() => {
+    if (isAsking) dialog.current?.showModal();
+  }, [isAsking]);
+  const close = (): void => dialog.current?.close();
+  return (
+    <>
+      <button type="button" onClick={() => setAsking(true)}>
+        {label}
+      </button>
+      {isAsking && (
+        <dialog ref={dialog} aria-label={label} onClose={() => setAsking(false)}>
+          <p>{children}</p>
+          <div class="actions">
+            <button type="button" onClick={close}>
+              Cancel
+            </button>
+            <button
+              class="main"
+              type="button"
+              onClick={() => {
+                close();
+                onConfirm();
+              }}
+            >
+              {label}
+            </button>
+          </div>
+        </dialog>
+      )}
+    </>
+  );
+}

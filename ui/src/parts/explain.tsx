@@ -1,0 +1,63 @@
+import type { JSX } from 'preact';
+import { isDenied, reasonOf } from '../data/api';
+import { useOnce } from '../data/once';
+
+export interface ExplainedCause {
+  readonly Cause: string;
+  readonly Text: string;
+  readonly Cure: string;
+  readonly Evidence: readonly string[];
+}
+
+interface Explanation {
+  readonly Working: boolean;
+  readonly Causes: readonly ExplainedCause[];
+}
+
+/** The most subjects that are listed for one kind of cause. */
+const SHOWN_COUNT_MAX = 3;
+
+interface ExplainProps {
+  /** A datacenter, a service or a node; empty: the own datacenter. */
+  readonly name: string;
+  /** Describes the failure. The servers are asked again when it changes. */
+  readonly version?: string;
+}
+
+/** The cause of a failure and its cure, as `konsul explain` finds them. */
+export function Explain({ name, version }: ExplainProps): JSX.Element {
+  const { value, error } = useOnce<Explanation>(
+    `internal/explain/${encodeURIComponent(name)}`,
+    version,
+  );
+  return (
+    <div class="explanation" role="status">
+      <p class="label">Cause</p>
+      {value === undefined && error === undefined && <p class="waiting">Looking for the cause …</p>}
+      {error !== undefined && (
+        <p>{isDenied(error) ? 'Explanations need a token with operator:read.' : reasonOf(error)}</p>
+      )}
+      {value?.Causes.length === 0 && (
+        <p>{value.Working ? 'The server that was asked finds no fault.' : 'No cause was found.'}</p>
+      )}
+      {byKind(value?.Causes ?? []).map((causes) => (
+        <div key={causes[0]?.Cause}>
+          {causes.slice(0, SHOWN_COUNT_MAX).map(({ Text, Evidence }) => (
+            <p key={Text + Evidence.join()}>
+              <strong>{Text}.</strong>
+              <span class="small">{Evidence.join('; ')}</span>
+            </p>
+          ))}
+          {causes.length > SHOWN_COUNT_MAX && <p class="small">Others fail in the same way.</p>}
+          <p>{causes[0]?.Cure}</p>
+        </div>
+      ))}
+    </div>
+  );
+}
+
+/** Causes of one kind share their cure. Keeps the order, in which the deepest cause comes first. */
+export function byKind(causes: readonly ExplainedCause[]): readonly (readonly ExplainedCause[])[] {
+  const kinds = new Set(causes.map(({ Cause }) => Cause));
+  return [...kinds].map((kind) => causes.filter(({ Cause }) => Cause === kind));
+}

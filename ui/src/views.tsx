@@ -1,0 +1,48 @@
+import type { JSX } from 'preact';
+import { Intentions } from './access/intentions';
+import { Token } from './access/token';
+import { Tokens } from './access/tokens';
+import { Node } from './catalog/node';
+import { Nodes } from './catalog/nodes';
+import { Service } from './catalog/service';
+import { Services } from './catalog/services';
+import { Changes } from './cluster/changes';
+import { FederationMap } from './cluster/map';
+import { Now } from './cluster/now';
+import { Servers } from './cluster/servers';
+import { KeyEditor } from './keys/key-editor';
+import { Keys } from './keys/keys';
+import { Sessions } from './keys/sessions';
+
+/** An entry of the menu. */
+export interface View {
+  /** The first word of its address. */
+  readonly name: string;
+  readonly title: string;
+  /** The key that opens it after `g`. */
+  readonly letter: string;
+  /** The page for an address without a name. */
+  readonly List: (props: { readonly name: string }) => JSX.Element;
+  /** The page for one named thing. Default: the list, which gets the name. */
+  readonly One?: (props: { readonly name: string }) => JSX.Element;
+}
+
+/** The menu. The views for an outage come first, then those for daily work. */
+export const menu: Readonly<Record<string, readonly View[]>> = {
+  Health: [
+    { name: 'now', title: 'Now', letter: 'n', List: Now },
+    { name: 'changes', title: 'What changed', letter: 'c', List: Changes },
+    { name: 'services', title: 'Services', letter: 's', List: Services, One: Service },
+    { name: 'servers', title: 'Servers', letter: 'v', List: Servers },
+    { name: 'map', title: 'Federation', letter: 'f', List: FederationMap },
+  ],
+  Data: [
+    { name: 'nodes', title: 'Nodes', letter: 'o', List: Nodes, One: Node },
+    { name: 'keys', title: 'Keys', letter: 'k', List: Keys, One: KeyEditor },
+    { name: 'sessions', title: 'Sessions', letter: 'e', List: Sessions },
+    { name: 'intentions', title: 'Intentions', letter: 'i', List: Intentions },
+    { name: 'tokens', title: 'Tokens', letter: 't', List: Tokens, One: Token },
+  ],
+};
+
+export const views: readonly View[] = Object.values(menu).flat();
