@@ -14,6 +14,7 @@ else
   command -v serf >/dev/null || missing+=(serf)
   command -v dig >/dev/null || missing+=(dnsutils)
   command -v zsh >/dev/null || missing+=(zsh)
+  command -v fish >/dev/null || missing+=(fish)
   command -v chromium >/dev/null || missing+=(chromium fonts-inter)
   command -v buildah >/dev/null || missing+=(buildah)
   command -v systemd-analyze >/dev/null || missing+=(systemd)
@@ -49,6 +50,7 @@ node interop/dig.mjs
 node interop/consul-clients.mjs
 node interop/go-connect.mjs
 node interop/web-interface.mjs
+node interop/terminal.mjs
 bash interop/deploy.sh
 node interop/monitoring.mjs
 npx --no-install vitest run --project tools tools/command-blocks

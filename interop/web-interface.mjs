@@ -12,6 +12,7 @@ import { createCluster, ROOT } from './web-interface/cluster.mjs';
 import * as daily from './web-interface/daily-steps.mjs';
 import * as outage from './web-interface/outage-steps.mjs';
 import * as pages from './web-interface/page-steps.mjs';
+import { steerRollouts } from './web-interface/rollout-steps.mjs';
 import { Visitor } from './web-interface/visitor.mjs';
 
 const CHROMIUM = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
@@ -26,6 +27,7 @@ const steps = [
   daily.allowConnection,
   daily.useNarrowToken,
   daily.visitOtherDatacenter,
+  steerRollouts,
   outage.loseDatacenter,
   pages.checkLooks,
   outage.showMarkup,

@@ -1,4 +1,4 @@
-// The agents whose web interface is tested: three servers and a client in dc1, and two other datacenters.
+// The agents whose web interface is tested: three servers and a client in dc1, and a federation of dc2 and dc3.
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -42,7 +42,7 @@ export async function createCluster(directory) {
       new AgentProcess({
         ...{ directory, name: `far-${datacenter}`, host: `127.0.45.${at + 5}` },
         flags: ['-server', '-bootstrap-expect=1', `-datacenter=${datacenter}`],
-        config: { retry_join_wan: HOSTS, retry_interval_wan: '1s' },
+        config: { retry_join_wan: HOSTS, retry_interval_wan: '1s', primary_datacenter: 'dc3' },
       }),
   );
   const all = [...servers, client, ...far];

@@ -105,13 +105,8 @@ export async function useNarrowToken(visitor, { servers: [agent] }) {
 /** The same views show another datacenter. */
 export async function visitOtherDatacenter(visitor, { far: [, dc3] }) {
   await dc3.put('/v1/kv/only-in-dc3', 'x');
-  await visitor.press('Log out');
+  await visitor.visit('dc3');
   await visitor.turnTo('keys');
-  await visitor.page.getByLabel('Datacenter').selectOption('dc3');
   await visitor.sees('only-in-dc3');
-  await visitor.turnTo('now');
-  await visitor.sees('dc3, seen from server-1');
-  await visitor.page.getByLabel('Datacenter').selectOption('dc1');
-  await visitor.sees('dc1, seen from server-1');
-  await visitor.logIn(ROOT);
+  await visitor.visit('dc1');
 }

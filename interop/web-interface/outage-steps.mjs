@@ -59,7 +59,7 @@ export async function loseNode(visitor, { client }) {
   await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();
   await visitor.press('Remove this node');
   await visitor.press('Remove this node');
-  await visitor.sees('The catalogue has no node of this name.');
+  await visitor.sees('No node of this name is visible.');
 }
 
 /** Another datacenter is shown, and then lost. The map gives the reason, and the changes the time. */

@@ -12,32 +12,37 @@ const VIEWS = [
 const INSTANCE_COUNT = 10_000;
 const PER_NODE = 100;
 
-/** Every view passes the rules of axe in light and in dark, fits on a phone, and explains its red marks. */
 export async function checkLooks(visitor) {
+  for (const view of VIEWS) await checkView(visitor, view);
+}
+
+/** A view passes the rules of axe in light and in dark, fits on a phone, and explains its red marks. */
+export async function checkView(visitor, view) {
   const { page } = visitor;
-  const axe = await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-  // The page's own policy does not hold for this call.
-  await page.evaluate(axe);
-  for (const view of VIEWS) {
-    const name = view.replace('/', '-');
-    await visitor.turnTo(view);
-    for (const colorScheme of ['dark', 'light']) {
-      await page.emulateMedia({ colorScheme });
-      const { violations } = await page.evaluate(() => globalThis.axe.run());
-      const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
-      assert.deepEqual(found, [], `${view}, ${colorScheme}`);
-      await visitor.takePicture(`${name}-${colorScheme}`);
-    }
-    const isExplained = (await page.locator('.explanation').count()) > 0;
-    const unlinked = await page.locator('span.mark.bad').allTextContents();
-    assert(isExplained || unlinked.length === 0, `${view} does not explain: ${unlinked}`);
-    await page.setViewportSize({ width: 375, height: 740 });
-    const surplus = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
-    assert(surplus <= 0, `${view} is too wide for a phone by ${surplus} pixels`);
-    await visitor.takePicture(`${name}-phone`);
-    await page.setViewportSize(DESKTOP);
-    assert(waitingCount(visitor) <= 1, `${view} has several requests that wait`);
+  if (await page.evaluate(() => globalThis.axe === undefined)) {
+    // The page's own policy does not hold for this call.
+    await page.evaluate(
+      await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
+    );
   }
+  const name = view.replace('/', '-');
+  await visitor.turnTo(view);
+  for (const colorScheme of ['dark', 'light']) {
+    await page.emulateMedia({ colorScheme });
+    const { violations } = await page.evaluate(() => globalThis.axe.run());
+    const found = violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+    assert.deepEqual(found, [], `${view}, ${colorScheme}`);
+    await visitor.takePicture(`${name}-${colorScheme}`);
+  }
+  const isExplained = (await page.locator('.explanation').count()) > 0;
+  const unlinked = await page.locator('span.mark.bad').allTextContents();
+  assert(isExplained || unlinked.length === 0, `${view} does not explain: ${unlinked}`);
+  await page.setViewportSize({ width: 375, height: 740 });
+  const surplus = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+  assert(surplus <= 0, `${view} is too wide for a phone by ${surplus} pixels`);
+  await visitor.takePicture(`${name}-phone`);
+  await page.setViewportSize(DESKTOP);
+  assert(waitingCount(visitor) <= 1, `${view} has several requests that wait`);
 }
 
 function waitingCount({ pending }) {

@@ -44,6 +44,13 @@ export class Visitor {
     await this.page.locator('.waiting').first().waitFor({ state: 'detached' });
   }
 
+  /** Selects a datacenter in the menu, and opens its first page. */
+  async visit(datacenter) {
+    await this.turnTo('now');
+    await this.page.getByLabel('Datacenter', { exact: true }).selectOption(datacenter);
+    await this.sees(`${datacenter}, seen from`);
+  }
+
   sees(text) {
     return this.page.getByText(text).first().waitFor();
   }

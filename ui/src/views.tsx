@@ -13,6 +13,8 @@ import { Servers } from './cluster/servers';
 import { KeyEditor } from './keys/key-editor';
 import { Keys } from './keys/keys';
 import { Sessions } from './keys/sessions';
+import { OneRollout } from './rollouts/rollout';
+import { Rollouts } from './rollouts/rollouts';
 
 /** An entry of the menu. */
 export interface View {
@@ -39,6 +41,7 @@ export const menu: Readonly<Record<string, readonly View[]>> = {
   Data: [
     { name: 'nodes', title: 'Nodes', letter: 'o', List: Nodes, One: Node },
     { name: 'keys', title: 'Keys', letter: 'k', List: Keys, One: KeyEditor },
+    { name: 'rollouts', title: 'Rollouts', letter: 'r', List: Rollouts, One: OneRollout },
     { name: 'sessions', title: 'Sessions', letter: 'e', List: Sessions },
     { name: 'intentions', title: 'Intentions', letter: 'i', List: Intentions },
     { name: 'tokens', title: 'Tokens', letter: 't', List: Tokens, One: Token },

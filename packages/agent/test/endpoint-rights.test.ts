@@ -266,6 +266,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Snapshot.Save': aclWrite,
   'Status.FarServers': open,
   'Status.Condition': open,
+  'Status.Opinion': open,
   'Status.Leader': open,
   'Status.Peers': open,
   'Status.Ping': open,
@@ -279,6 +280,10 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Ui.Causes': instances(),
   'Ui.Changes': anybody,
   'Ui.Instances': instances({ name: 'web' }),
+  'Ui.Keys': less('key:read')(),
+  'Ui.Node': instances({ name: 'n1' }),
+  'Ui.Nodes': less('node:read')(),
+  'Ui.Opinions': operatorRead,
   'Ui.Services': less('service:read')(),
 };
 

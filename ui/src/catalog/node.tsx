@@ -41,7 +41,7 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
         {node !== undefined &&
           `${node.Address}, with ${countOf(node.Instances.length, 'instance')}.`}
       </Head>
-      {live.value === null && <Empty>The catalogue has no node of this name.</Empty>}
+      {live.value === null && <Empty>No node of this name is visible.</Empty>}
       {isInDoubt && <Explain name={name} version={failing.map(({ CheckID }) => CheckID).join()} />}
       {isDown && chosenDatacenter() === '' && <Removal name={name} />}
       {checks.length > 0 && (

@@ -23,6 +23,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   critical: 'bad',
   failed: 'bad',
   lost: 'bad',
+  halted: 'bad',
   warning: 'warning',
   gone: 'warning',
   passing: 'good',
@@ -36,7 +37,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
   Members: ['member'],
   Leaders: ['leader'],
   Links: ['link'],
-  'Global data': ['key', 'entry'],
+  'Global data': ['key', 'entry', 'rollout'],
 };
 
 /** The latest changes, the newest first. `name` begins the search. */
@@ -139,6 +140,8 @@ export function pageOf({ Kind, Subject, Node, Service }: Change): string {
       return linkTo('nodes', Subject);
     case 'link':
       return linkTo('map', Subject);
+    case 'rollout':
+      return linkTo('rollouts', Subject);
     case 'key':
       return linkTo('keys', Subject);
     case 'entry':
@@ -165,6 +168,8 @@ export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: Chan
       return Subject === 'service-intentions'
         ? `The intentions of ${Service} were ${After}`
         : `Config entry ${Subject}/${Service} was ${After}`;
+    case 'rollout':
+      return `Rollout ${Subject} is ${After}`;
     case 'service':
       return `${Service} lost its last instance, on ${Node}`;
     default: {

@@ -1,3 +1,4 @@
+import type { Rollout } from '../rollouts/rollout-answer';
 import type { Change } from './changes';
 import type { GlobalData } from './global-data';
 import type { Reached } from './map-layout';
@@ -62,5 +63,7 @@ export interface NowAnswer {
   readonly Certificates: readonly Certificate[];
   readonly Reached: Part<readonly Reached[]>;
   readonly GlobalData: Part<GlobalData>;
+  /** Those that are active, or were halted lately. */
+  readonly Rollouts: Part<readonly Rollout[]>;
   readonly Changes: Part<readonly Change[]>;
 }

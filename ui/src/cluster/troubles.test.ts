@@ -16,6 +16,7 @@ function titlesOf(changes: Partial<NowAnswer>): readonly string[] {
     Reached: part([]),
     GlobalData: part({ Primary: '', State: '', Reason: '', LagSeconds: null }),
     Changes: part([]),
+    Rollouts: part([]),
   };
   return troublesOf({ ...well, ...changes }, NOW_MS).map(({ tone, title }) => `${tone}: ${title}`);
 }

@@ -1,5 +1,6 @@
 import { linkTo } from '../data/place';
 import { countOf, momentOf, spanOf } from '../data/words';
+import { meaningOf, type Rollout, stateOf, titleOf } from '../rollouts/rollout-answer';
 import type { Change } from './changes';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import type { Reached } from './map-layout';
@@ -29,6 +30,7 @@ export function troublesOf(now: NowAnswer, nowMs: number): readonly Trouble[] {
     ...ofFailedAgents(now),
     ...now.Certificates.map((certificate) => ofCertificate(certificate, nowMs)),
     ...(now.Causes.Value ?? []).map(ofCause),
+    ...(now.Rollouts.Value ?? []).map(ofRollout),
     ...ofServers(now),
     ...ofGlobalData(now),
   ];
@@ -107,6 +109,17 @@ export function extentOf(cause: Cause): string {
   const what = CheckID === GOSSIP_CHECK ? 'Its agent does not answer.' : `${CheckName}.`;
   if (Status !== 'critical' || Services.length === 0) return what;
   return `${what} Callers are not sent to its ${instances} of ${Services.join(', ')}.`;
+}
+
+function ofRollout(rollout: Rollout): Trouble {
+  return {
+    tone: 'warning',
+    title: `Rollout “${titleOf(rollout)}” is ${stateOf(rollout)}`,
+    href: linkTo('rollouts', rollout.ID),
+    text: meaningOf(rollout),
+    output: rollout.Reason,
+    since: rollout.EndedAt ?? rollout.StartedAt,
+  };
 }
 
 /** Servers that answer gossip but do not follow the leader, and problems of the whole Raft group. */

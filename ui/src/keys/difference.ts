@@ -10,7 +10,7 @@ const CONTEXT_COUNT = 2;
 /** The lines between the first and the last difference of two texts, with some lines around them. */
 export function differenceOf(before: string, after: string): readonly ChangedLine[] {
   if (before === after) return [];
-  const [old, young] = [before.split('\n'), after.split('\n')];
+  const [old, young] = [linesOf(before), linesOf(after)];
   let start = 0;
   while (start < old.length && start < young.length && old[start] === young[start]) start += 1;
   let end = 0;
@@ -25,4 +25,8 @@ export function differenceOf(before: string, after: string): readonly ChangedLin
     ...as('added', young.slice(start, young.length - end)),
     ...as('same', old.slice(behind, behind + CONTEXT_COUNT)),
   ];
+}
+
+function linesOf(text: string): readonly string[] {
+  return text === '' ? [] : text.split('\n');
 }

@@ -6,7 +6,7 @@ import { linkTo } from '../data/place';
 import { Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { differenceOf } from './difference';
+import { Difference } from './difference-list';
 import { type Pair, pathOfKey, textOf, withLineEndsOf, writeOver } from './key-value';
 
 /** One key: its value, and a way to change it that overwrites nobody's work. */
@@ -72,9 +72,11 @@ function Value({ name, present }: ValueProps): JSX.Element {
     flags?: number,
   ): Promise<void> =>
     action.run(async () => {
-      await writeOver(name, before, { text: next, flags });
+      const rolloutId = await writeOver(name, before, { text: next, flags });
       setDraft(undefined);
       setLast({ before, text: next });
+      // Below some prefixes a write starts a rollout, which has its own way back.
+      if (rolloutId !== null) location.hash = linkTo('rollouts', rolloutId);
     });
   // Undo is offered only while the key holds our own value: it must not discard a later change.
   const undoable = last !== undefined && last.text === (present && text) ? last : undefined;
@@ -138,8 +140,7 @@ function Editor({ draft, present, onChange, onSave }: EditorProps): JSX.Element 
   const { base, text } = draft;
   const isOvertaken = base?.ModifyIndex !== present?.ModifyIndex;
   const presentText = present === undefined ? '' : (textOf(present) ?? '');
-  const lines = differenceOf(presentText, text);
-  const maySave = !isOvertaken && (lines.length > 0 || present === undefined);
+  const maySave = !isOvertaken && (text !== presentText || present === undefined);
   const field = useRef<HTMLTextAreaElement>(null);
   useEffect(() => field.current?.focus(), []);
   return (
@@ -167,15 +168,7 @@ function Editor({ draft, present, onChange, onSave }: EditorProps): JSX.Element 
           </button>
         </p>
       )}
-      {lines.length > 0 && (
-        <ol class="difference" aria-label="Changes">
-          {lines.map(({ kind, text: line }, at) => (
-            <li key={at} class={kind}>
-              {line || ' '}
-            </li>
-          ))}
-        </ol>
-      )}
+      <Difference before={presentText} after={text} />
       <div class="actions">
         <button class="main" type="button" disabled={!maySave} onClick={() => onSave()}>
           Save

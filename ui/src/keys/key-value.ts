@@ -1,4 +1,4 @@
-import { askJson } from '../data/api';
+import { ask } from '../data/api';
 
 /** An entry of the key-value store as the API returns it. */
 export interface Pair {
@@ -45,20 +45,21 @@ export interface Wanted {
  * Writes or deletes a key, but only if it is unchanged since it was read (check-and-set).
  *
  * @param read - undefined: only if there is no such key.
+ * @returns the id of the rollout that the write has started; null: none.
  * @throws Error if somebody else changed the key first.
  */
 export async function writeOver(
   name: string,
   read: Pair | undefined,
   { text, flags = read?.Flags ?? 0 }: Wanted,
-): Promise<void> {
+): Promise<string | null> {
   if (!Number.isSafeInteger(flags)) {
     throw new Error('The flags of this key are too large for a browser. Use `konsul kv put`.');
   }
   const path = `${pathOfKey(name)}?cas=${read?.ModifyIndex ?? 0}`;
-  const isDone = await (text === undefined
-    ? askJson(path, { method: 'DELETE' })
-    : askJson(`${path}&flags=${flags}`, { method: 'PUT', body: text }));
-  if (isDone !== true)
-    throw new Error('Nothing was changed: somebody else has just written this key.');
+  const answer = await (text === undefined
+    ? ask(path, { method: 'DELETE' })
+    : ask(`${path}&flags=${flags}`, { method: 'PUT', body: text }));
+  if ((await answer.json()) === true) return answer.headers.get('X-Konsul-Rollout');
+  throw new Error('Nothing was changed: somebody else has just written this key.');
 }

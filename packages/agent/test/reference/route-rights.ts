@@ -115,7 +115,7 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/internal/ui/map': operatorRead,
   'GET /v1/internal/ui/servers': operatorRead,
   'GET /v1/internal/ui/services': less('service:read'),
-  'GET /v1/internal/ui/short-node/*': refused('node:read'),
+  'GET /v1/internal/ui/short-node/*': readInstances,
   'GET /v1/internal/ui/short-nodes': less('node:read'),
   'GET /v1/kv/*': refused('key:read'),
   'PUT /v1/kv/*': refused('key:write'),

@@ -87,9 +87,9 @@ export const shortInstanceCodec: Codec<ShortInstance> = messageCodec<ShortInstan
 export interface Change {
   /** Milliseconds since 1970, on the clock of the server that noticed it. */
   readonly atMs: number;
-  /** `check`, `service`, `member`, `leader`, `link`, `key` or `entry`. */
+  /** `check`, `service`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
   readonly kind: string;
-  /** The name of the check, service, member, leader, datacenter or key; the kind of a config entry. */
+  /** The name of the check, service, member, leader, datacenter, key or rollout; the kind of a config entry. */
   readonly subject: string;
   /** The node of a check, or of a service's last instance. */
   readonly node: string;

@@ -1,5 +1,5 @@
 import { type NoRequest, noRequestCodec } from '../../kit/plain-codecs.js';
-import { demandAll, listOf } from '../../request/access-rule.js';
+import { listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { tableKey } from '../../store/byte-string.js';
 import { count, listCodec, many, maybeCodec, messageCodec, text } from '../../store/message.js';
@@ -67,15 +67,14 @@ export const uiNodes: ReadEndpoint<NoRequest, readonly ShortNode[], Sifted<Short
   },
 };
 
-/** One node; undefined if the catalogue does not have it. */
+/** One node; undefined if the catalogue does not have it, or the caller may not see it. */
 export const uiNode: ReadEndpoint<NameRequest, NodeDetail | undefined> = {
   name: 'Ui.Node',
   kind: 'read',
   rule: {
-    ...demandAll<NameRequest>(({ name }) => [{ resource: 'node', name, access: 'read' }]),
+    authorise: () => undefined,
     show(detail, may) {
       if (detail === undefined) return { value: undefined, isTrimmed: false };
-      // Names of nodes match in any letter case, and rules only in the registered one.
       if (!may({ resource: 'node', name: detail.node, access: 'read' })) {
         return { value: undefined, isTrimmed: true };
       }

@@ -3,6 +3,9 @@ import { autopilotState } from '../autopilot/endpoints.js';
 import { federationStatus } from '../federation/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { reachList } from '../reach/endpoints.js';
+import { rolloutList } from '../rollouts/endpoints.js';
+import { isActive, type Rollout } from '../rollouts/model.js';
+import { rolloutView } from '../rollouts/views.js';
 import type { RouteContext } from '../route-context.js';
 import { uiCauses, uiChanges } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
@@ -19,22 +22,26 @@ import {
 /** The longest list of failed members. */
 const FAILED_COUNT_MAX = 50;
 const CHANGE_COUNT_MAX = 6;
+/** A halted rollout stays on the first page for this long. */
+const HALT_SHOWN_MS = 3_600_000;
 
 /** Everything that the first page shows. Each part comes from its own request, and may be missing. */
 export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
-  const { gateway, config, local } = context;
+  const { gateway, config, local, clock } = context;
   const options = partOptions(request);
   const datacenter = request.datacenter || config.datacenter;
-  const [leader, servers, causes, changes, reached, globalData, members] = await Promise.all([
-    part(gateway.serve(statusLeader, {}, options)),
-    part(gateway.serve(autopilotState, {}, options).then(serversView)),
-    part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
-    part(gateway.serve(uiChanges, {}, options)),
-    part(gateway.serve(reachList, {}, options)),
-    part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
-    // This agent gossips only with the members of its own datacenter.
-    datacenter === config.datacenter ? part(membersView(context, request)) : null,
-  ]);
+  const [leader, servers, causes, changes, reached, globalData, rollouts, members] =
+    await Promise.all([
+      part(gateway.serve(statusLeader, {}, options)),
+      part(gateway.serve(autopilotState, {}, options).then(serversView)),
+      part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
+      part(gateway.serve(uiChanges, {}, options)),
+      part(gateway.serve(reachList, {}, options)),
+      part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
+      part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
+      // This agent gossips only with the members of its own datacenter.
+      datacenter === config.datacenter ? part(membersView(context, request)) : null,
+    ]);
   return {
     Datacenter: datacenter,
     Node: config.nodeName,
@@ -50,8 +57,17 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
     Certificates: (causes.Value?.value ?? []).flatMap(certificatesOf).map(certificateView),
     Reached: mapPart(reached, (all) => all.map(wayView)),
     GlobalData: globalData,
+    Rollouts: mapPart(rollouts, ({ value }) =>
+      value.filter((one) => isNews(one, clock.wallMs())).map(rolloutView),
+    ),
     Changes: mapPart(changes, (all) => all.slice(0, CHANGE_COUNT_MAX).map(changeView)),
   };
+}
+
+function isNews(rollout: Rollout, nowMs: number): boolean {
+  return (
+    isActive(rollout) || (rollout.state === 'halted' && nowMs - rollout.endedAtMs < HALT_SHOWN_MS)
+  );
 }
 
 async function membersView({ local }: RouteContext, request: ApiRequest): Promise<object> {

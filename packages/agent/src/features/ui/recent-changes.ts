@@ -5,6 +5,7 @@ import { checkTable, serviceTable } from '../catalog/table.js';
 import { configTable } from '../config-entries/table.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
 import { kvTable } from '../kv/table.js';
+import { rolloutTable } from '../rollouts/table.js';
 import type { Change } from './messages.js';
 import { outputOf } from './short-instances.js';
 
@@ -53,9 +54,10 @@ const describers: ReadonlyMap<string, Describe> = new Map([
   [serviceTable.name, serviceChange],
   [kvTable.name, keyChange],
   [configTable.name, entryChange],
+  [rolloutTable.name, rolloutChange],
 ]);
 
-/** The changes of a log entry: checks, services that are gone, global keys and config entries. */
+/** The changes of a log entry: checks, services that are gone, global keys, config entries and rollouts. */
 export function changesOfEntry(
   before: State,
   after: State,
@@ -114,6 +116,15 @@ function entryChange(before: State, after: State, key: ByteString): Untimed | un
   const entry = is ?? was;
   if (entry === undefined || was === is) return undefined;
   return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name };
+}
+
+/** A rollout with another state, or with a further open wave. */
+function rolloutChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const [was, is] = [before, after].map((state) => treeOf(state, rolloutTable).get(key));
+  if (is === undefined) return undefined;
+  if (is.state === was?.state && is.openWaveCount === was.openWaveCount) return undefined;
+  const detail = is.reason || `${is.openWaveCount} of ${is.waves.length} waves opened`;
+  return { ...changeOf('rollout', is.id, is.state), detail: detail.slice(0, OUTPUT_LENGTH_MAX) };
 }
 
 function verbOf(was: object | undefined, is: object | undefined): string {

@@ -6,6 +6,14 @@ import { config, connect, intention, secure, tls } from './security-commands.js'
 
 type AgentCommands = CommandTree<CommandContext>;
 
+function completionFor(shell: 'bash' | 'fish' | 'zsh'): AgentCommands[string] {
+  return {
+    synopsis: `Prints the completion script for ${shell}`,
+    load: async () =>
+      (await import('./commands/completion/completion.js')).completion(shell, commandTree),
+  };
+}
+
 const kv: AgentCommands = {
   delete: {
     synopsis: 'Removes data from the KV store',
@@ -210,6 +218,14 @@ export const commandTree: AgentCommands = {
   backup: { synopsis: 'Saves and restores the state of the servers', children: backup },
   catalog: { synopsis: 'Reads the catalogue', children: catalog },
   cluster: { synopsis: 'Works with the servers of datacenters', children: cluster },
+  completion: {
+    synopsis: 'Makes a shell complete commands and flags',
+    children: {
+      bash: completionFor('bash'),
+      fish: completionFor('fish'),
+      zsh: completionFor('zsh'),
+    },
+  },
   config: { synopsis: 'Works with configuration entries', children: config },
   connect: { synopsis: 'Works with the certificates of services', children: connect },
   datacenter: { synopsis: 'Works with the federation of datacenters', children: datacenter },

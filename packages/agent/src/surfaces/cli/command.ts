@@ -27,6 +27,14 @@ export interface RunningAgent {
   readonly stopped: Promise<number>;
 }
 
+/** The line that a terminal shows while a command takes long. */
+export interface Progress {
+  /** Names the work of the command, in place of a general text. */
+  describe(work: string): void;
+  /** Ends the line, for a command that runs until it is stopped. */
+  end(): void;
+}
+
 /** The functions of the process in which a command runs. Tests replace them. */
 export interface CliHost extends CommandProcess {
   readonly http: HttpTransport;
@@ -63,6 +71,8 @@ export interface CliHost extends CommandProcess {
    * line.
    */
   readonly ask?: (question: string) => Promise<string>;
+  /** Absent: standard error is no terminal. */
+  readonly progress?: Progress;
   /** Starts a program whose output appears with that of the command. */
   readonly runProgram: (call: ProgramCall) => RunningProgram;
   /** Starts an agent. @param load - reads the configuration again, for a reload over HTTP. */

@@ -14,9 +14,19 @@ import { writeSecret } from './write-secret.js';
 /** Runs the command line of this process. @returns the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   const host = machineHost(commandProcess());
-  if (argv[0] !== 'entrypoint') return await runCli(argv, host);
+  if (argv[0] !== 'entrypoint') return await runShowingProgress(argv, host);
   const { runEntrypoint } = await import('./container/entrypoint.js');
   return await runEntrypoint(argv.slice(1), host);
+}
+
+async function runShowingProgress(argv: readonly string[], host: CliHost): Promise<number> {
+  const { stdout, stderr } = process;
+  if (!stderr.isTTY || host.env['TERM'] === 'dumb') return await runCli(argv, host);
+  const { withProgress } = await import('./progress.js');
+  // A terminal of unknown size reports 0 columns.
+  const terminal = { write: host.stderr, columns: () => stderr.columns || 80 };
+  const options = { terminal, isOutputShown: stdout.isTTY === true, clock: systemClock };
+  return await withProgress(host, options, (shown) => runCli(argv, shown));
 }
 
 function machineHost(around: CommandProcess): CliHost {

@@ -137,6 +137,7 @@ async function acquire(
   { world, interrupted }: { readonly world: LockWorld; readonly interrupted: Promise<void> },
 ): Promise<HeldLock | undefined> {
   const words = 'Lock acquisition failed';
+  host.progress?.describe(`Waiting for the lock ${key}`);
   const isShared = limit > 1;
   const session = await attempt(
     words,

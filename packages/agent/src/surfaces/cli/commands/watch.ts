@@ -90,6 +90,7 @@ async function runOnChanges(context: CommandContext, plan: WatchPlan): Promise<n
   const { client, host, flags, positionals, complain } = context;
   const isShellUsed = flags.text('shell') !== 'false';
   const command = isShellUsed ? ['/bin/sh', '-c', positionals.join(' ')] : positionals;
+  host.progress?.end();
   const failed = new AbortController();
   await runWatch(
     plan,

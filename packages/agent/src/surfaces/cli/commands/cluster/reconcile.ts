@@ -110,6 +110,7 @@ async function goOn(client: ApiClient, before: FederationView): Promise<void> {
 }
 
 async function untilReconciled({ client, host }: CommandContext): Promise<FederationView> {
+  host.progress?.describe('Waiting until all datacenters hold the same global data');
   for (let waitedMs = 0; ; waitedMs += LOOK_INTERVAL_MS) {
     const now = await lookAround(client);
     if (isLevel(now) || isDeserted(now) || waitedMs >= COMPARE_WAIT_MS) return now;

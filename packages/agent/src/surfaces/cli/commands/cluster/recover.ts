@@ -68,6 +68,7 @@ function wordsOf(plan: JsonView): readonly string[] {
 
 /** The leader that the restarted server reports; empty: there is none in time. */
 async function leaderAfter({ client, host }: CommandContext): Promise<string> {
+  host.progress?.describe('Waiting until the server has restarted and leads');
   for (let waitedMs = 0; waitedMs < LEAD_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
     await host.pause(LOOK_INTERVAL_MS);
     const leader = await client.json({ path: 'status/leader' }).catch((error: unknown) => {

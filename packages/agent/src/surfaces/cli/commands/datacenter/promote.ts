@@ -125,6 +125,7 @@ async function untilOpen(
   first: { readonly dc: string | undefined; readonly standing: JsonView },
   waitMs: number,
 ): Promise<JsonView> {
+  host.progress?.describe('Waiting until the new primary accepts global writes');
   let { standing } = first;
   for (let waitedMs = 0; !isOpen(standing) && waitedMs < waitMs; waitedMs += LOOK_INTERVAL_MS) {
     await host.pause(LOOK_INTERVAL_MS);

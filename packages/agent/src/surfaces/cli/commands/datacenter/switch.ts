@@ -69,6 +69,7 @@ export async function switchPrimary(
   to: string,
 ): Promise<JsonView> {
   const epoch = before.field('Epoch').text();
+  host.progress?.describe(`Waiting until ${to} holds all global data`);
   let standing = await change(client, 'switch', { dc, name: to, epoch });
   for (let waitedMs = 0; waitedMs < SWITCH_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
     if (standing.field('State').text() !== 'frozen') break;

@@ -153,6 +153,7 @@ function requireDone(isDone: boolean, step: UnionStep): void {
  * fails with the reason.
  */
 async function untilLevel({ client, host }: CommandContext, dc: string | undefined): Promise<void> {
+  host.progress?.describe(`Waiting until ${dc ?? 'this datacenter'} holds all global data`);
   for (let waitedMs = 0; waitedMs < LEVEL_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
     const standing = await standingOf(client, dc);
     const isProven = standing.field('ProofAge').text() !== '';

@@ -34,6 +34,7 @@ export class Capture {
     const { targets, durationMs, intervalMs } = this.#options;
     const self = (await client.json({ path: 'agent/self' })) as { Config?: { Version?: string } };
     const stopListening = host.onSignal(() => this.#ended.abort());
+    host.progress?.describe(`Collecting data for ${durationMs / 1000}s`);
     const index = { Version: 1, AgentVersion: self.Config?.Version ?? '' };
     const times = { Interval: `${intervalMs / 1000}s`, Duration: `${durationMs / 1000}s` };
     this.#files.set('index.json', jsonFile({ ...index, ...times, Targets: targets }));

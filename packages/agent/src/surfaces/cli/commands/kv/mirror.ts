@@ -144,6 +144,7 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
 
 /** Copies changes in one round after the other, for ever. The pauses grow with each failure. */
 async function goOn(context: CommandContext, name: string, mirror: Mirror): Promise<never> {
+  context.host.progress?.end();
   for (let retryMs = RETRY_MS_MIN; ; retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs)) {
     try {
       for (;;) {

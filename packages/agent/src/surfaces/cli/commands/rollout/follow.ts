@@ -19,6 +19,7 @@ export async function follow(
   id: string,
   tell: (line: string) => void,
 ): Promise<number> {
+  context.host.progress?.describe('Waiting for the next step of the rollout');
   let index: string | undefined;
   let told = '';
   for (;;) {

@@ -1,0 +1,120 @@
+import type { JSX } from 'preact';
+import { ask } from '../data/api';
+import { useLive } from '../data/follow';
+import { useAction } from '../data/once';
+import { momentOf } from '../data/words';
+import { Difference } from '../keys/difference-list';
+import { textOf } from '../keys/key-value';
+import { Confirmed, Problem } from '../parts/controls';
+import { Empty, Facts, Head } from '../parts/page';
+import {
+  isActive,
+  meaningOf,
+  type Rollout,
+  type RolloutChange,
+  stateOf,
+  titleOf,
+} from './rollout-answer';
+import { Waves } from './waves';
+
+/** One rollout: how far it has come, why it was halted, and the changes that it carries. */
+export function OneRollout({ name }: { readonly name: string }): JSX.Element {
+  const path = `rollout/${encodeURIComponent(name)}`;
+  const live = useLive<Rollout>(`${path}?stale`);
+  const rollout = live.value;
+  return (
+    <>
+      <Head title={rollout ? titleOf(rollout) : name} within={['rollouts', 'Rollouts']} live={live}>
+        {rollout && `This rollout is ${stateOf(rollout)}. ${meaningOf(rollout)}`}
+      </Head>
+      {rollout === undefined ? (
+        live.asOfMs > 0 && <Empty>There is no such rollout.</Empty>
+      ) : (
+        <>
+          {rollout.State === 'halted' && (
+            <div class="explanation">
+              <p class="label">Cause</p>
+              <strong>{rollout.Reason}</strong>
+            </div>
+          )}
+          <Steering path={path} rollout={rollout} />
+          <Waves path={path} rollout={rollout} />
+          <section>
+            <h2>Changes</h2>
+            <ul class="causes">
+              {rollout.Changes.map((change) => (
+                <OneChange key={`${change.Kind}/${change.Name}`} change={change} />
+              ))}
+            </ul>
+          </section>
+          <Facts
+            facts={{
+              ID: rollout.ID,
+              Started: momentOf(rollout.StartedAt),
+              'By token': rollout.StartedBy,
+              Ended: rollout.EndedAt === null ? '' : momentOf(rollout.EndedAt),
+            }}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+function Steering({
+  path,
+  rollout,
+}: {
+  readonly path: string;
+  readonly rollout: Rollout;
+}): JSX.Element {
+  const action = useAction();
+  const steer = (verb: string) => () => action.run(() => ask(`${path}/${verb}`, { method: 'PUT' }));
+  const isPaused = rollout.State === 'paused';
+  return (
+    <div class="actions">
+      {isActive(rollout) && (
+        <>
+          <button class="main" type="button" onClick={steer(isPaused ? 'continue' : 'pause')}>
+            {isPaused ? 'Continue' : 'Pause'}
+          </button>
+          <Confirmed label="Abort" onConfirm={steer('abort')}>
+            Abort this rollout? All datacenters return to the old values at once.
+          </Confirmed>
+        </>
+      )}
+      {rollout.State === 'done' && (
+        <Confirmed label="Revert" onConfirm={steer('abort')}>
+          Write the old values back in all datacenters at once? This fails if somebody has changed
+          them since.
+        </Confirmed>
+      )}
+      <Problem action={action} />
+    </div>
+  );
+}
+
+function OneChange({ change }: { readonly change: RolloutChange }): JSX.Element {
+  const { Kind, Name, Action, Before, After } = change;
+  const [before, after] = [Before, After].map((Value) => {
+    const text = Value === undefined ? undefined : textOf({ Value });
+    // Config entries, policies and roles come as JSON on one line.
+    return Kind === 'key' || !text ? text : indented(text);
+  });
+  return (
+    <li>
+      <h3>
+        {Name} <span class="small">{`${Action} ${Kind}`}</span>
+      </h3>
+      {before !== undefined && after !== undefined && <Difference before={before} after={after} />}
+    </li>
+  );
+}
+
+function indented(json: string): string {
+  try {
+    return JSON.stringify(JSON.parse(json), undefined, 2);
+  } catch {
+    return json;
+  }
+}

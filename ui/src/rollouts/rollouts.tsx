@@ -1,0 +1,48 @@
+import type { JSX } from 'preact';
+import { useLive } from '../data/follow';
+import { linkTo } from '../data/place';
+import { momentOf } from '../data/words';
+import { Mark } from '../parts/mark';
+import { Empty, Head } from '../parts/page';
+import { type Column, Rows } from '../parts/rows';
+import { type Rollout, stateOf, titleOf, toneOfState } from './rollout-answer';
+
+const columns: readonly Column<Rollout>[] = [
+  {
+    title: 'Rollout',
+    cell: (one) => <a href={linkTo('rollouts', one.ID)}>{titleOf(one)}</a>,
+    isWide: true,
+  },
+  {
+    title: 'State',
+    cell: (one) => (
+      <Mark tone={toneOfState(one)} href={linkTo('rollouts', one.ID)}>
+        {stateOf(one)}
+      </Mark>
+    ),
+    isWide: true,
+  },
+  { title: 'Started', cell: (one) => momentOf(one.StartedAt), isNumber: true, isExtra: true },
+];
+
+/** The changes of global data that go out in waves, the newest first. */
+export function Rollouts(): JSX.Element {
+  const live = useLive<readonly Rollout[]>('rollouts?stale');
+  const all = live.value ?? [];
+  return (
+    <>
+      <Head title="Rollouts" live={live}>
+        Changes of global data that reach the datacenters in waves.
+      </Head>
+      {live.value?.length === 0 && (
+        <Empty command="konsul rollout start -wave=dc2 -wave='*' -hold=5m global/app=@app.json">
+          There is no rollout. This one tries a value in dc2 first, and takes it back if a check
+          fails:
+        </Empty>
+      )}
+      {all.length > 0 && (
+        <Rows label="Rollouts" items={all} keyOf={({ ID }) => ID} columns={columns} />
+      )}
+    </>
+  );
+}

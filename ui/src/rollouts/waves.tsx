@@ -1,0 +1,98 @@
+import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { useOnce } from '../data/once';
+import { momentOf } from '../data/words';
+import { Mark, type Tone } from '../parts/mark';
+import { isActive, type Rollout, type Wave } from './rollout-answer';
+
+/** The part of one datacenter in a rollout, as it reports it. */
+interface Report {
+  readonly Datacenter: string;
+  readonly Wave: number;
+  readonly Status: string;
+  readonly Reason: string;
+  readonly HealthyFor: string | null;
+}
+
+/** Longer than the agent waits for the reports of other datacenters. */
+const POLL_MS = 3000;
+
+/** The waves of a rollout. While it is active, each of their datacenters reports its state. */
+export function Waves({
+  path,
+  rollout,
+}: {
+  readonly path: string;
+  readonly rollout: Rollout;
+}): JSX.Element {
+  const isPolled = isActive(rollout);
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    if (!isPolled) return;
+    const timer = setInterval(() => document.hidden || setRound((count) => count + 1), POLL_MS);
+    return () => clearInterval(timer);
+  }, [isPolled]);
+  const version = `${round} ${rollout.State} ${rollout.Wave}`;
+  const { value: reports = [] } = useOnce<readonly Report[]>(`${path}/datacenters`, version);
+  return (
+    <section>
+      <h2>Waves</h2>
+      <ol class="causes">
+        {rollout.Waves.map((wave, at) => {
+          const [tone, state] = stateOfWave(rollout, at + 1);
+          const notes = isPolled
+            ? reports.filter(({ Wave }) => Wave === at + 1).map(reportText)
+            : endNotes(wave);
+          return (
+            <li key={at}>
+              <h3>
+                <Mark tone={tone}>
+                  Wave {at + 1} (
+                  {wave.Datacenters.map((name) => (name === '*' ? 'all others' : name)).join(', ')}
+                  ): {state}
+                </Mark>
+                {wave.OpenedAt !== null && (
+                  <time dateTime={wave.OpenedAt}>opened {momentOf(wave.OpenedAt)}</time>
+                )}
+              </h3>
+              {notes.map((note) => (
+                <p key={note}>{note}</p>
+              ))}
+            </li>
+          );
+        })}
+      </ol>
+    </section>
+  );
+}
+
+/** @param number - the number of the wave, from 1. */
+export function stateOfWave(
+  { State, Wave: openCount }: Pick<Rollout, 'State' | 'Wave'>,
+  number: number,
+): readonly [Tone, string] {
+  if (State === 'done') return ['good', 'done'];
+  if (number > openCount) return ['quiet', isActive({ State }) ? 'waits' : 'never opened'];
+  if (isActive({ State })) return ['good', number < openCount ? 'passed' : 'has the new values'];
+  return [State === 'halted' && number === openCount ? 'bad' : 'quiet', 'taken back'];
+}
+
+function reportText({ Datacenter, Status, Reason, HealthyFor }: Report): string {
+  switch (Status) {
+    case 'showing':
+      return `${Datacenter} has been healthy for ${HealthyFor?.replace(/\.\d+s$/, 's')}. ${Reason}`;
+    case 'taken-back':
+      return `${Datacenter} took the change back: ${Reason}`;
+    case 'unwatched':
+      return `${Datacenter} is not watched: ${Reason}`;
+    default:
+      return `${Datacenter} has the old values.`;
+  }
+}
+
+function endNotes({ Watched, Unwatched }: Wave): readonly string[] {
+  return [
+    ...(Watched.length === 0 ? [] : [`Watched: ${Watched.join(', ')}.`]),
+    ...Unwatched.map(({ Datacenter, Reason }) => `${Datacenter} was not watched: ${Reason}`),
+  ];
+}
