@@ -8,7 +8,7 @@ import { Empty, Facts } from './parts/page';
 import { useShortcuts } from './parts/shortcuts';
 import { menu, views } from './views';
 
-/** The whole interface: the menu and the view that the address names. */
+/** The whole interface: the menu and the view that the URL selects. */
 export function App(): JSX.Element {
   const { view, name } = usePlace();
   const place = { view: view || 'now', name };

@@ -12,13 +12,13 @@ export type CallOptions = Omit<RequestEnvelope, 'endpoint' | 'body' | 'takesLong
 
 /** How a caller treats an answer that is too long for one message. */
 export type LongAnswerUse =
-  /** It takes the answer part by part. */
+  /** The caller takes the answer part by part. */
   | 'parts'
-  /** As `parts`, and it knows already that the answer is long. */
+  /** As `parts`, and the caller already knows that the answer is long. */
   | 'known-long'
-  /** It wants a notice, and then asks again for the parts. */
+  /** The caller wants a notice that the answer is long, and then requests the parts. */
   | 'notice'
-  /** It only knows whole answers, like the agents of the first release. */
+  /** The caller only accepts whole answers, like the agents of the first release. */
   | 'whole';
 
 /** Longest answer that is sent whole to a caller that could take it in parts. */
@@ -28,7 +28,7 @@ const WHOLE_BYTES_MAX = 262_144;
 const MESSAGE_BYTES_MAX = 16_777_216;
 
 /**
- * A request under way. A request that came as a value is encoded only if it is passed on, and one
+ * A request in flight. A request that came as a value is encoded only if it is forwarded, and one
  * that came as bytes is decoded only where it is answered.
  */
 export class Call {
@@ -115,7 +115,7 @@ export class Call {
     return this.#request;
   }
 
-  /** The request in the form in which it travels. */
+  /** The request in the form in which it is sent to another agent. */
   envelope(): RequestEnvelope {
     this.#body ??= this.endpoint.request.encode(this.#request);
     const takesLong = this.longAnswerUse !== 'whole';
@@ -138,7 +138,7 @@ export function isKeepable({ options }: Call): boolean {
   return options.minIndex === 0 && options.consistency !== 'consistent';
 }
 
-/** An answer under way. Like a {@link Call}, it is encoded and decoded as late as possible. */
+/** An answer in flight. Like a {@link Call}, it is encoded and decoded as late as possible. */
 export class Answer {
   readonly metadata: AnswerMetadata;
   /** Set if the answer is too long to be one value or message. */
@@ -161,7 +161,7 @@ export class Answer {
   }
 
   /**
-   * With `turns`, a body that is too heavy for one turn of the event loop is decoded in several
+   * With `turns`, a body that is too large for one turn of the event loop is decoded in several
    * turns.
    */
   static ofEnvelope(
@@ -214,8 +214,8 @@ export class Answer {
   }
 
   /**
-   * The answer in the form in which it travels. For a long answer, this may be no more than a
-   * notice.
+   * The answer in the form in which it is sent to another agent. For a long answer, this may be
+   * only a notice that it is long.
    */
   async envelope(use: LongAnswerUse): Promise<AnswerEnvelope> {
     const bytesMax = use === 'whole' ? MESSAGE_BYTES_MAX : WHOLE_BYTES_MAX;

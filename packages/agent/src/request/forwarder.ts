@@ -56,7 +56,8 @@ export interface ForwarderOptions {
   /** For a server: its knowledge of relays. Absent: calls only go to linked datacenters. */
   readonly relays?: Relays | undefined;
   /**
-   * The advice for a request that no way takes to a datacenter; it ends the error's text.
+   * Returns the advice that is appended to the error if no route to a datacenter can deliver a
+   * request.
    */
   readonly advise?: (datacenter: string, error: unknown) => string;
   /** Absent: requests to other datacenters are not counted. */
@@ -74,7 +75,10 @@ export type LeaderOrAnswer =
 /** Finds the leader of a server. */
 export interface LeaderSource {
   readonly find: () => LeaderOrAnswer;
-  /** Calls back when `find` may give another result. @returns a function that ends it. */
+  /**
+   * Calls back when `find` may give another result.
+   * @returns a function that removes the listener.
+   */
   readonly onChanged: (listener: () => void) => () => void;
 }
 
@@ -155,8 +159,8 @@ export class Forwarder {
   }
 
   /**
-   * Sends a call directly to another datacenter after no server of the own one took it. Undefined:
-   * no server of the other datacenter is known.
+   * Sends a call directly to another datacenter after no local server accepted it. Undefined: no
+   * server of the other datacenter is known.
    */
   async #byDetour(call: Call, error: unknown): Promise<Answer | undefined> {
     const { datacenter: own, detour } = this.#options;
@@ -236,8 +240,8 @@ export class Forwarder {
   }
 
   /**
-   * Repeats attempts until one succeeds or no further one is allowed. News of a leader end the wait
-   * in between.
+   * Repeats attempts until one succeeds or no further one is allowed. A change of the leader ends
+   * the wait between two attempts early.
    */
   async #retrying(
     call: Call,
@@ -264,7 +268,7 @@ export class Forwarder {
         );
         if (waitMs === undefined) throw fromRpcError(error);
         const isNews = await news.wait(waitMs, clock, call.signal);
-        // An attempt because of news does not lengthen the later waits.
+        // An early retry after a change of the leader does not increase the backoff.
         if (isNews) continue;
         attemptCount += 1;
         previousWaitMs = waitMs;
@@ -308,7 +312,8 @@ export class Forwarder {
       try {
         return await askForParts(call, { ...long, onSent });
       } catch (error) {
-        // An agent of the first release answers whole.
+        // An agent of the first release lacks the method for answers in parts, so fall back to
+        // requesting the whole answer.
         if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
       }
     }

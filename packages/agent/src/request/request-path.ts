@@ -35,12 +35,13 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
   /** Only servers have a role. */
   readonly role?: ServerRole;
   readonly authorizer?: Authorizer;
-  /** Shared with all other long work. */
+  /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
   /** Largest weight of a part of a long list. Default 64 KiB. */
   readonly partWeightMax?: number;
   /**
-   * Takes one request from this server's allowance. Throws a RequestError to refuse the request.
+   * Counts one request against this server's rate limit. Throws a RequestError to refuse the
+   * request.
    */
   readonly limit?: (endpoint: Endpoint) => void;
   /** Takes one request from the allowance of a client agent. False: the request is refused. */
@@ -127,7 +128,8 @@ export class RequestPath implements RequestGateway {
     request: Request,
     options: RequestOptions = {},
   ): Promise<Response> {
-    // Some registrations name their datacenter in the body, and then only there.
+    // Some registrations name their datacenter in the body; it then overrides the datacenter in the
+    // options.
     const datacenter = endpoint.datacenter?.(request) ?? options.datacenter ?? '';
     const call = Call.ofRequest(endpoint as Endpoint, request, { ...options, datacenter });
     const answer = await this.#route(call);

@@ -188,7 +188,7 @@ function ask(method: string, path: string, token: string, body?: unknown): Promi
   return api.send(method, path, sent.length === 0 ? { headers } : { headers, body: sent });
 }
 
-/** Whether the caller was refused, was shown less, or met no limit. */
+/** Whether the caller was refused, got a filtered answer, or got the full answer. */
 function fateOf({ status, headers, body }: HttpAnswer): string {
   if (body === 'ACL not found') return 'unknown';
   const isRefused = status === 403 || status === 409;

@@ -12,7 +12,7 @@ import {
   texts,
 } from '../../store/message.js';
 
-/** A datacenter, as a server of another one reaches it. */
+/** A datacenter and the route to it, as a server of another datacenter sees them. */
 export interface ReachedDatacenter {
   readonly datacenter: string;
   /** The datacenters that calls go through, with the reached one last. Empty: it is not reached now. */

@@ -6,7 +6,7 @@ import { WayBook, type WayChange } from './way-book.js';
 import { haveSamePaths, type Way } from './ways.js';
 
 export type ReachInput =
-  /** A server answered a beat. `refusal`: it is alive, but takes no calls of this server. */
+  /** A server answered a heartbeat. With `refusal`, it is alive but refuses this server's calls. */
   | {
       readonly type: 'answered';
       readonly beatId: number;
@@ -14,29 +14,34 @@ export type ReachInput =
       readonly refusal?: BeatFailure;
     }
   | { readonly type: 'missed'; readonly beatId: number; readonly failure: BeatFailure }
-  /** A server sent its adverts by itself, because they changed. */
+  /** A server pushed its adverts without being asked, because they changed. */
   | {
       readonly type: 'told';
       readonly datacenter: string;
       readonly serverName: string;
       readonly adverts: readonly Advert[];
     }
-  /** The connections to a silent server were replaced, so it may be heard now. */
+  /** The connections to a silent server were replaced, so it may answer now. */
   | { readonly type: 'renewed'; readonly neighbour: Neighbour }
   | { readonly type: 'tick' };
 
 export type ReachEffect =
-  /** Ask a server for its adverts, and return the result. `news`: tell it ours, which changed. */
+  /**
+   * Send a heartbeat, which asks a server for its adverts, and report the result. `news` has our
+   * own adverts if they have changed.
+   */
   | {
       readonly type: 'beat';
       readonly beatId: number;
       readonly neighbour: Neighbour;
       readonly news: readonly Advert[] | undefined;
     }
-  /** The server gets no calls until it is heard again. */
+  /** The server has stopped answering; it gets no calls until it answers again. */
   | { readonly type: 'silent'; readonly neighbour: Neighbour; readonly failure: BeatFailure }
   | { readonly type: 'heard'; readonly neighbour: Neighbour }
-  /** Only the connections to the server may be dead: replace them if it answers on new ones. */
+  /**
+   * The server may be alive and only its connections dead: replace them if it answers on new ones.
+   */
   | { readonly type: 'renew'; readonly neighbour: Neighbour }
   | ({ readonly type: 'way' } & WayChange);
 
@@ -45,21 +50,26 @@ export interface ReachOptions {
   readonly datacenter: string;
   /** The known servers of all other datacenters. */
   readonly neighbours: () => readonly Neighbour[];
-  /** Whether calls of a neighbour may pass here to a datacenter. */
+  /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
 }
 
-/** Time between two beats to each server. */
+/** Time between two heartbeats to each server. */
 export const BEAT_INTERVAL_MS = 500;
-/** Most beats a second. With more servers, the beats and all limits below take longer. */
+/**
+ * The maximum number of heartbeats per second. With more servers, the interval grows, and with it
+ * all limits below.
+ */
 const BEATS_PER_SECOND_MAX = 200;
-/** Silence after which calls prefer other ways, in beats. */
+/** The number of heartbeat intervals without an answer after which calls prefer other routes. */
 const DOUBT_BEATS = 2;
-/** Silence after which connections are renewed, in beats. */
+/** The number of heartbeat intervals without an answer after which the connections are replaced. */
 const RENEW_BEATS = 4;
-/** Silence after which calls fail at once, in beats. */
+/** The number of heartbeat intervals without an answer after which calls fail at once. */
 const OUT_BEATS = 8;
-/** A tick that is later than this shows that this process did not run, and could not hear anybody. */
+/**
+ * A tick that is this late shows that this process was paused, and could not receive any answers.
+ */
 const LATE_TICK_MS = 250;
 
 interface Beat {
@@ -68,12 +78,12 @@ interface Beat {
 }
 
 /**
- * Knows which datacenters this server reaches, and by which ways.
+ * Knows which datacenters this server reaches, and by which routes.
  *
- * Servers of linked datacenters keep asking each other for adverts: the datacenters behind them, each
- * with the whole path. A server that finds itself in a path ignores the advert, so no way goes round in
- * a circle. Changed adverts are sent at once, since a chain of datacenters would otherwise take a beat
- * for each link to learn of a change.
+ * Servers of linked datacenters exchange heartbeats that carry adverts: the datacenters that the
+ * sender reaches, each with the whole path. A server that finds its own datacenter in a path
+ * ignores the advert, so no route has a loop. Changed adverts are sent at once, since a change
+ * would otherwise take one heartbeat interval for each link of a chain of datacenters.
  */
 export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   readonly #options: ReachOptions;
@@ -109,7 +119,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return earliestMs;
   }
 
-  /** The ways to a datacenter that avoid those passed, the best first. */
+  /** The routes to a datacenter that avoid the datacenters already passed, the best first. */
   waysTo(datacenter: string, passed: readonly string[] = []): readonly Way[] {
     return this.#book.waysTo(datacenter, passed);
   }
@@ -149,7 +159,10 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return this.#book.advertsFor(neighbour, (datacenter) => mayRelay(neighbour, datacenter));
   }
 
-  /** While this process did not run, it could not hear anybody: that time is nobody's silence. */
+  /**
+   * Does not count a pause of this process as silence of the peers: no answer could be received
+   * during it.
+   */
   #forgiveLateness(nowMs: number): void {
     const lateMs = nowMs - this.#nextBeatAtMs;
     if (this.#peers.size === 0 || lateMs < LATE_TICK_MS) return;
@@ -165,7 +178,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
         return this.#onAnswered(input, nowMs);
       case 'missed': {
         const beat = this.#takeBeat(input.beatId);
-        // An answer to a later beat shows that the failure is over.
+        // Ignore the failure of a heartbeat if a later one has been answered.
         if (beat !== undefined && beat.peer.heardAtMs <= beat.sentAtMs) {
           beat.peer.fail(input.failure, nowMs);
         }
@@ -220,19 +233,20 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     peer.adverts = adverts;
   }
 
-  /** Looks at the present servers, and asks each of them. */
+  /** Updates the list of servers, and sends a heartbeat to each. */
   #beatAll(nowMs: number): readonly ReachEffect[] {
     const known = this.#peers;
     this.#peers = new Map();
     for (const neighbour of this.#options.neighbours()) {
       const key = keyOf(neighbour);
       const peer = known.get(key);
-      // A server that moved must be heard at its new address.
+      // Reset the state of a server whose address has changed: it must answer at the new one.
       const isSame = peer !== undefined && isSamePlace(peer.neighbour, neighbour);
       this.#peers.set(key, isSame ? peer : new Peer(neighbour, nowMs));
     }
     this.#nextBeatAtMs = nowMs + this.#msOf(1);
-    // Costs change with every beat, and the areas may have changed as well.
+    // Mark the routes as outdated: costs change with every heartbeat, and the areas may have
+    // changed as well.
     this.#areWaysOld = true;
     return [...this.#peers.values()].map((peer) => this.#beat(peer, nowMs));
   }
@@ -243,7 +257,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return { type: 'beat', beatId: this.#lastBeatId, neighbour: peer.neighbour, news };
   }
 
-  /** The duration of some beats. */
+  /** The duration of this many heartbeat intervals. */
   #msOf(beatCount: number): number {
     const fastestMs = (this.#peers.size * 1000) / BEATS_PER_SECOND_MAX;
     return beatCount * Math.max(BEAT_INTERVAL_MS, fastestMs);
@@ -269,7 +283,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return effects;
   }
 
-  /** Lists the ways anew if something changed. */
+  /** Recomputes the routes if something has changed. */
   #renewWays(nowMs: number): readonly ReachEffect[] {
     if (!this.#areWaysOld) return [];
     this.#areWaysOld = false;

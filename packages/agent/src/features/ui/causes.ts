@@ -9,7 +9,7 @@ import { outputOf } from './short-instances.js';
 
 /** The longest list of names in a cause. */
 const NAME_COUNT_MAX = 8;
-/** Nobody reads more causes than these; the ones that concern most instances come first. */
+/** The most causes that are listed. Those that affect the most instances come first. */
 const CAUSE_COUNT_MAX = 100;
 
 /**
@@ -55,7 +55,10 @@ function causeOnNode(state: State, check: HealthCheck): Cause {
   };
 }
 
-/** Checks of the same name and service share a cause, and so do those of nodes. */
+/**
+ * Groups checks into one cause for each service and check name. Node checks are grouped by their
+ * name alone.
+ */
 function sharedCauses(checks: readonly HealthCheck[]): Cause[] {
   const groups = new Map<string, HealthCheck[]>();
   for (const check of checks) {

@@ -77,7 +77,7 @@ function visibleCause(cause: Cause, may: AclVerdict): readonly Cause[] {
   return [isWhole ? cause : { ...cause, nodes, services }];
 }
 
-/** The latest changes. The leader answers, so that all callers are told the same. */
+/** The latest changes. The leader answers, so that all callers get the same list. */
 export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   name: 'Ui.Changes',
   kind: 'server',

@@ -20,7 +20,7 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
 );
 
 /**
- * One reason why something is critical or in a poor state: a check of a node, which concerns
+ * One reason why something is critical or has a warning: a check of a node, which affects
  * everything on this node, or a check that fails for instances of one service.
  */
 export interface Cause {
@@ -36,7 +36,7 @@ export interface Cause {
   readonly nodes: readonly string[];
   /** The services with instances on the node, up to a limit; empty unless a node is the cause. */
   readonly services: readonly string[];
-  /** The number of instances that callers no longer get because of this. */
+  /** The number of instances that service discovery no longer returns because of this cause. */
   readonly instanceCount: number;
 }
 

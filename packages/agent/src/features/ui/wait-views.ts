@@ -4,10 +4,13 @@ import { type ApiResponse, json } from '../../kit/http/api-response.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { RouteContext } from '../route-context.js';
 
-/** Servers and pools do not announce their changes, so a waiting request looks again after this time. */
+/**
+ * The polling interval of a blocking request. Servers and pools do not announce their changes, so
+ * the request must poll.
+ */
 const LOOK_INTERVAL_MS = 1000;
 
-/** Values that change all the time. They alone do not end a wait. */
+/** Fields that change all the time. A change in these alone does not end a blocking request. */
 const RESTLESS: ReadonlySet<string> = new Set([
   'LastContactMs',
   'LastIndex',
@@ -20,8 +23,8 @@ const RESTLESS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Answers with a view at once, or, if the caller knows the present one by its `hash`, as soon as the
- * view is another one.
+ * Answers with a view at once. If the request's `hash` is that of the current view, waits until the
+ * view changes.
  */
 export async function answerView(
   context: RouteContext,

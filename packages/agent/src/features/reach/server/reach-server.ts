@@ -17,7 +17,7 @@ export interface ReachHalf extends ServerHalf {
   mayLearn(neighbour: string | undefined, datacenter: string): boolean;
 }
 
-/** Keeps asking the servers of linked datacenters what they reach, and answers theirs. */
+/** Exchanges adverts of reachable datacenters with the servers of linked datacenters. */
 export function reachServer({ context, router, connections, holder }: ServerParts): ReachHalf {
   const { datacenter: own } = context.config;
   const mayRelay = (neighbour: string, datacenter: string): boolean => {

@@ -14,7 +14,10 @@ import { ReachCore, type ReachEffect, type ReachInput } from '../reach-core.js';
 /** The method by which servers of linked datacenters keep asking each other for their adverts. */
 export const REACH_METHOD = 'konsul.reach';
 
-/** A later answer still counts; a call that is never answered must end. */
+/**
+ * The deadline of a heartbeat call. It is longer than the interval, because a late answer still
+ * counts; it only ends calls that are never answered.
+ */
 const BEAT_DEADLINE_MS = 2000;
 const NO_NEWS: Uint8Array = new Uint8Array(0);
 
@@ -26,14 +29,17 @@ export interface ReachParts {
   readonly connections: Pick<ConnectionPool, 'call' | 'renew'>;
   /** Whether servers are dialled with TLS if their area does not say so. */
   readonly usesTls: boolean;
-  /** Whether calls of a neighbour may pass here to a datacenter. */
+  /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
 }
 
-/** The server that sends a beat, as its greeting and its certificate name it. */
+/** The server that sends a heartbeat, as its hello message and its certificate name it. */
 export type ReachCaller = Pick<CallContext['peer'], 'datacenter' | 'nodeName'>;
 
-/** Runs a {@link ReachCore}: sends its beats, answers those of others, and informs the router. */
+/**
+ * Runs a {@link ReachCore}: sends its heartbeats, answers those of other servers, and informs the
+ * router.
+ */
 export class Reach implements Relays {
   readonly #parts: ReachParts;
   readonly #logger: Logger;
@@ -68,7 +74,7 @@ export class Reach implements Relays {
     this.#driver?.stop();
   }
 
-  /** Answers the beat of a server in another datacenter. */
+  /** Answers the heartbeat of a server in another datacenter. */
   answer({ datacenter, nodeName }: ReachCaller, body: Uint8Array): Uint8Array {
     if (datacenter === this.#parts.context.config.datacenter) return NO_NEWS;
     if (body.length > 0) {
@@ -111,7 +117,7 @@ export class Reach implements Relays {
     this.#metrics.increment('relay.calls', 1, { outcome });
   }
 
-  /** The datacenters that are reached now, each with its best way and the cost of that. */
+  /** The datacenters that are reachable now, each with its best route and that route's cost. */
   get ways(): readonly (Advert & { readonly datacenter: string })[] {
     return this.#core.datacenters.flatMap((datacenter) => {
       const way = this.#core.waysTo(datacenter)[0];
@@ -233,7 +239,7 @@ export class Reach implements Relays {
   }
 }
 
-/** The meaning of a beat that failed. */
+/** Converts the error of a failed heartbeat into an input for the core. */
 function inputOf(beatId: number, error: unknown): ReachInput {
   // Servers of older releases do not know the method, but they are alive.
   if (isRpcError(error, 'UNKNOWN_METHOD')) return { type: 'answered', beatId, adverts: [] };

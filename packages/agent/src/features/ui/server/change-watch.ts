@@ -14,7 +14,8 @@ const MEMBER_EVENTS = [
 /** Calls `note` with every change that matters to operators. @returns a function that stops this. */
 export function watchChanges(server: ServerParts, note: Note): () => void {
   const { group, holder, lan, lanMembers, segments } = server;
-  // Entries that the log holds when this server first finds a leader are of an earlier time.
+  // Changes up to this log index are not recorded: they were already in the log when this server
+  // first found a leader, so they are not recent.
   let oldIndex = Number.POSITIVE_INFINITY;
   let { state } = holder;
   const stopEntries = holder.onChanged((touched) => {
