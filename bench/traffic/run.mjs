@@ -1,7 +1,6 @@
 // Compares `konsul connect proxy` and `konsul gateway` with HAProxy, as work for each second of CPU; see
 // ../README.md.
 import { execFile, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { commitOf } from '../harness/commit.mjs';
 import { goModulePeer } from '../harness/go-module.mjs';
@@ -43,24 +42,16 @@ if (!load || options.cases.some((name) => !ALL_CASES.includes(name))) {
   process.exit(1);
 }
 
-/** CPU seconds of all threads of a process. The scheduler's own count is exact, unlike the ticks of `stat`. */
-function cpuOf(pid) {
-  const tasks = `/proc/${pid}/task`;
-  const nsOf = (task) => Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'), 10);
-  return readdirSync(tasks).reduce((sum, task) => sum + nsOf(task), 0) / 1e9;
-}
-
 /** Sends traffic through one side. @returns its work for each second of its CPU time. */
 async function measure(stage, { side, way, job, secs }) {
   const { address, pid } = stage.ways[side][way];
   const { certificate, serverName } = stage.caller;
   const settings = JSON.stringify({
-    ...{ certificate, job, address, secs, serverName: way === 'upstream' ? '' : serverName },
+    ...{ certificate, job, address, pid, secs, serverName: way === 'upstream' ? '' : serverName },
     connections: job === 'connect' ? CONNECTING_COUNT : options.connections,
   });
-  const beforeS = cpuOf(pid);
   const { stdout } = await promisify(execFile)(load, [settings], { timeout: 60_000 });
-  return { work: Number(stdout) / JOBS[job].unit / (cpuOf(pid) - beforeS) };
+  return { work: Number(stdout) / JOBS[job].unit };
 }
 
 async function rowOf(stage, way, job) {
@@ -105,7 +96,7 @@ function introduction() {
       `\`konsul gateway\` with a real agent. The peer is HAProxy ${haproxy} with one thread and its ` +
       'default buffers. Both use the certificates of the agent (ECDSA P-256) and TLS 1.3, verify the ' +
       'certificate of the other end, and resume no session. Only ours checks identities and intentions.',
-    `A Go program is caller and service, on loopback. It moves bytes over ${connections} connections, or ` +
+    `A Go program is caller and service, on loopback. It moves messages of 1 MiB over ${connections} connections, or ` +
       `opens connections, ${CONNECTING_COUNT} at a time, that ask for one byte each. After a warm-up the ` +
       `sides take turns ${runs} times for ${secs} s. A figure is the work done, divided by the CPU time of ` +
       'all threads of the proxy. A ratio is the median of the ratios of these pairs; above 1, ours needs less CPU.',

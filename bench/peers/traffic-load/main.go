@@ -1,7 +1,8 @@
 // Both ends of the traffic that the bench "traffic" sends through proxies.
 //
 // The one argument is JSON. Without "job" the program is the service, and listens at "plain" and at "tls". With a
-// job it is the caller: it works for "secs" and prints the bytes or connections that went through.
+// job it is the caller: it works for "secs", and prints the bytes or connections that went through for each second
+// of CPU time of the process "pid".
 package main
 
 import (
@@ -12,6 +13,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,9 +29,13 @@ type settings struct {
 	ServerName  string
 	Connections int
 	Secs        float64
+	Pid         int
 }
 
-const blockBytes = 64 << 10
+// The size of a request or a response. The caller waits for each, so that few bytes are on their way at the end.
+const messageBytes = 1 << 20
+
+var zeros = make([]byte, messageBytes)
 
 func main() {
 	var given settings
@@ -58,90 +64,96 @@ func serve(listener net.Listener, err error) {
 	}
 }
 
-// The first byte of a connection is the first letter of its job.
+// The first byte of a request is the first letter of its job.
 func answer(connection net.Conn) {
 	defer connection.Close()
-	job := make([]byte, 1)
-	if _, err := connection.Read(job); err != nil {
-		return
+	for job := make([]byte, 1); ; {
+		if _, err := connection.Read(job); err != nil {
+			return
+		}
+		in, out := sizesOf(job[0])
+		receive(connection, in)
+		connection.Write(zeros[:out])
 	}
-	switch job[0] {
+}
+
+// The bytes of a request after its first one, and those of its response.
+func sizesOf(job byte) (request, response int) {
+	switch job {
 	case 'g':
-		var isOver atomic.Bool
-		go func() {
-			connection.Read(job)
-			isOver.Store(true)
-		}()
-		send(connection, isOver.Load)
+		return 0, messageBytes
 	case 'p':
-		receive(connection)
-		connection.Write(job)
-	default:
-		connection.Write(job)
-		connection.Read(job)
+		return messageBytes, 1
 	}
+	return 0, 1
 }
 
-func send(connection net.Conn, isOver func() bool) (count int64) {
-	for block := make([]byte, blockBytes); !isOver(); count += blockBytes {
-		if _, err := connection.Write(block); err != nil {
-			break
-		}
-	}
-	return count
+func receive(connection net.Conn, count int) {
+	_, err := io.CopyN(io.Discard, connection, int64(count))
+	check(err)
 }
 
-func receive(connection net.Conn) (count int64) {
-	block := make([]byte, blockBytes)
-	for {
-		length, err := connection.Read(block)
-		count += int64(length)
-		if err != nil {
-			return count
-		}
-	}
+func ask(connection net.Conn, job byte) int64 {
+	out, in := sizesOf(job)
+	_, err := connection.Write([]byte{job})
+	check(err)
+	_, err = connection.Write(zeros[:out])
+	check(err)
+	receive(connection, in)
+	return int64(in + out)
 }
 
-func call(given settings, config *tls.Config) {
-	var count atomic.Int64
-	var callers sync.WaitGroup
-	end := time.Now().Add(time.Duration(given.Secs * float64(time.Second)))
-	for range given.Connections {
-		callers.Add(1)
-		go func() {
-			defer callers.Done()
-			for time.Now().Before(end) {
-				count.Add(callOnce(given, config, end))
-			}
-		}()
-	}
-	callers.Wait()
-	fmt.Println(count.Load())
-}
-
-func callOnce(given settings, config *tls.Config, end time.Time) int64 {
+// Opens a connection, and proves it by a request of one byte.
+func open(given settings, config *tls.Config) net.Conn {
 	connection, err := net.Dial("tcp", given.Address)
 	check(err)
 	if given.ServerName != "" {
 		connection = tls.Client(connection, config)
 	}
-	defer connection.Close()
-	_, err = connection.Write([]byte{given.Job[0]})
-	check(err)
-	count := int64(1)
-	switch given.Job {
-	case "get":
-		// The second byte stops the service. The caller reads to the end, so it counts all that the proxy has moved.
-		time.AfterFunc(time.Until(end), func() { connection.Write([]byte{0}) })
-		return receive(connection)
-	case "put":
-		count = send(connection, func() bool { return time.Now().After(end) })
-		// The service answers when it has everything, so every counted byte has passed the proxy.
-		check(connection.(interface{ CloseWrite() error }).CloseWrite())
+	ask(connection, 'c')
+	return connection
+}
+
+func call(given settings, config *tls.Config) {
+	// The connections that move bytes are opened before the measurement begins.
+	steps := make([]func() int64, given.Connections)
+	for at := range steps {
+		steps[at] = func() int64 { open(given, config).Close(); return 1 }
+		if given.Job != "connect" {
+			connection := open(given, config)
+			defer connection.Close()
+			steps[at] = func() int64 { return ask(connection, given.Job[0]) }
+		}
 	}
-	_, err = io.ReadFull(connection, make([]byte, 1))
+	var count atomic.Int64
+	var callers sync.WaitGroup
+	before := cpuSeconds(given.Pid)
+	end := time.Now().Add(time.Duration(given.Secs * float64(time.Second)))
+	for _, step := range steps {
+		callers.Add(1)
+		go func() {
+			defer callers.Done()
+			for time.Now().Before(end) {
+				count.Add(step())
+			}
+		}()
+	}
+	callers.Wait()
+	fmt.Println(float64(count.Load()) / (cpuSeconds(given.Pid) - before))
+}
+
+// The CPU time of all threads of a process. The scheduler's own count is exact, unlike the ticks of "stat".
+func cpuSeconds(pid int) (seconds float64) {
+	paths, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
 	check(err)
-	return count
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		check(err)
+		var nanoseconds float64
+		fmt.Sscan(string(text), &nanoseconds)
+		seconds += nanoseconds / 1e9
+	}
+	return seconds
 }
 
 func check(err error) {
