@@ -12,6 +12,8 @@ export interface IssueOptions {
   readonly dnsName: string;
   /** The identity of a service, as a URI. Default: none. */
   readonly uri?: string;
+  /** An IP address that the certificate is valid for, too. Default: none. */
+  readonly ip?: string;
   /** Issues a certificate that expired yesterday. Default false. */
   readonly isExpired?: boolean;
 }
@@ -72,7 +74,7 @@ async function issue(
   },
   ownKeys?: webcrypto.CryptoKeyPair,
 ): Promise<IssuedCertificate> {
-  const { certificate, dnsName, uri, isExpired = false } = options;
+  const { certificate, dnsName, uri, ip, isExpired = false } = options;
   const keys = ownKeys ?? (await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']));
   const leaf = await x509.X509CertificateGenerator.create({
     serialNumber: nextSerial(),
@@ -87,6 +89,7 @@ async function issue(
       new x509.SubjectAlternativeNameExtension([
         { type: 'dns', value: dnsName },
         ...(uri === undefined ? [] : [{ type: 'url' as const, value: uri }]),
+        ...(ip === undefined ? [] : [{ type: 'ip' as const, value: ip }]),
       ]),
       new x509.ExtendedKeyUsageExtension([
         x509.ExtendedKeyUsage.serverAuth,

@@ -45,6 +45,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   config: [],
   certificates: [],
   outgoing: [],
+  clouds: ['config', 'outgoing'],
   telemetry: ['config', 'request'],
   request: ['store', 'config'],
   kit: ['store', 'request', 'config'],
@@ -61,7 +62,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   machine: ['store', 'request', 'features', 'config', 'outgoing'],
   // `cluster` may not import `features`: a feature's server code lies in the feature's folder, so
   // changing a feature needs no change in `cluster`.
-  cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing'],
+  cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing', 'clouds'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
   watch: ['config', 'machine', 'outgoing'],
   surfaces: [
@@ -73,6 +74,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'certificates',
     'telemetry',
     'outgoing',
+    'clouds',
     'watch',
     'load-agent-config',
     'start-agent',

@@ -66,8 +66,10 @@ test('a setting for an important function that is missing here is refused in one
     'refused',
     'auto_config: automatic configuration is not supported; auto_encrypt gets certificates, and security_file closes a cluster',
   ]);
-  expect(await said('/etc/consul.d/a.hcl', `${base} retry_join = ["provider=gce x=y"]`)).toEqual([
+  expect(
+    await said('/etc/consul.d/a.hcl', `${base} retry_join = ["provider=digitalocean tag_name=y"]`),
+  ).toEqual([
     'refused',
-    'retry_join: finding servers by a cloud provider is not supported',
+    'retry_join: needs provider= with one of aws, azure, dns, file, gce, k8s, got "digitalocean"',
   ]);
 });

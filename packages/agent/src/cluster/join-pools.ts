@@ -1,5 +1,6 @@
 import type { Cancel } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
+import { findingPool } from './finding-pool.js';
 import type { PoolContext } from './gossip/pools.js';
 import { keepServers } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
@@ -23,11 +24,15 @@ export function joinPools(
   { lan, wan, onReady, onExhausted }: PoolJoins,
 ): readonly Cancel[] {
   const shared = { clock, rng, logger, onExhausted };
+  const searches = new AbortController();
+  const finding = (pool: Serf) => findingPool(pool, shared, searches.signal);
+  const stopSearches = (): void => searches.abort();
+  const lanPool = finding(lan);
   const addresses = [...config.startJoin, ...config.retryJoin];
   if (addresses.length === 0) onReady();
   const ofLan = retryJoin({
     ...shared,
-    pool: lan,
+    pool: lanPool,
     poolName: 'LAN',
     addresses,
     intervalMs: config.retryIntervalMs,
@@ -35,7 +40,7 @@ export function joinPools(
     onJoined: onReady,
   });
   const again = keepServers({
-    pool: lan,
+    pool: { ...lanPool, members: () => lan.members() },
     addresses: () => config.retryJoin,
     nodeName: config.nodeName,
     intervalMs: config.retryIntervalMs,
@@ -43,14 +48,14 @@ export function joinPools(
     rng,
     logger,
   });
-  if (wan === undefined) return [ofLan, again];
+  if (wan === undefined) return [ofLan, again, stopSearches];
   const ofWan = retryJoin({
     ...shared,
-    pool: wan,
+    pool: finding(wan),
     poolName: 'WAN',
     addresses: [...config.startJoinWan, ...config.retryJoinWan],
     intervalMs: config.retryIntervalWanMs,
     attemptCountMax: config.retryMaxWan,
   });
-  return [ofLan, again, ofWan];
+  return [ofLan, again, ofWan, stopSearches];
 }

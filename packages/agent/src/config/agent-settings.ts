@@ -120,7 +120,7 @@ export const poolFields = {
   startJoinWan: ['texts', 'Older spelling of `retry_join_wan`.'],
   retryJoin: [
     'texts',
-    'Members to join, tried until one answers; by a client again as long as it sees no server.',
+    'Members to join, tried until one answers; by a client again as long as it sees no server. An entry is an address, or [a query to a cloud](guides/joining-on-clouds.md).',
     { isReloaded: true },
   ],
   retryJoinWan: [

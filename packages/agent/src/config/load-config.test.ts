@@ -334,8 +334,8 @@ describe('errors', () => {
       'flag -hcl: tls.internal_rpc.verify_incoming: needs cert_file and key_file',
     ],
     [
-      'retry_join = ["provider=aws tag=x"]',
-      'flag -hcl: retry_join: finding servers by a cloud provider is not supported',
+      'retry_join = ["provider=aws tag_key=x"]',
+      'flag -hcl: retry_join: provider=aws needs both tag_key and tag_value',
     ],
     [
       'gossip_lan { probe_timeout = "2s" }',

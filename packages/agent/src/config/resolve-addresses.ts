@@ -7,6 +7,7 @@ import { hostAndPort, type NameLookups } from './advertised-names.js';
 import type { ClientListeners, SegmentConfig } from './agent-config.js';
 import type { ConfigHost } from './config-host.js';
 import type { Findings } from './findings.js';
+import { isJoinQuery, parseJoinQuery } from './join-query.js';
 import type { AgentSettings } from './settings.js';
 
 /** All addresses where the agent listens and is reached. */
@@ -270,13 +271,12 @@ type JoinLists = Pick<AgentSettings, 'startJoin' | 'startJoinWan' | 'retryJoin' 
 function joinAddresses(context: Context): JoinLists {
   const list = (blamed: keyof JoinLists, key: string): readonly string[] => {
     const addresses = context.settings[blamed].flatMap((text) =>
-      // Do not split texts without a template: cloud discovery settings contain spaces.
-      text.includes('{{') ? filled(context, [blamed, key], text) : [text],
+      text.includes('{{') && !isJoinQuery(text) ? filled(context, [blamed, key], text) : [text],
     );
     for (const address of addresses) {
-      if (/\bprovider=/.test(address)) {
-        const text = 'finding servers by a cloud provider is not supported';
-        context.findings.problem(blamed, key, text);
+      if (isJoinQuery(address)) {
+        const query = parseJoinQuery(address);
+        if (typeof query === 'string') context.findings.problem(blamed, key, query);
       } else if (parseEndpoint(address, 0) === undefined) {
         const text = `must hold addresses such as 10.0.0.1:8301, got ${JSON.stringify(address)}`;
         context.findings.problem(blamed, key, text);

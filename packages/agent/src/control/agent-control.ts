@@ -2,6 +2,7 @@ import { type Clock, type Logger, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { heldNameNotice, joinReason, turnedAwayNotice } from '../cluster/gossip/join-reason.js';
 import type { AgentConfig } from '../config/agent-config.js';
+import { isJoinQuery } from '../config/join-query.js';
 import type {
   AgentControl,
   AgentMember,
@@ -49,6 +50,12 @@ export function createAgentControl(options: AgentControlOptions): AgentControl {
     self: () => selfOf(options),
     members: (request) => membersOf(options, request)?.map((member) => askedLeaves.shown(member)),
     async join(address, { isWan }): Promise<string | undefined> {
+      if (isJoinQuery(address)) {
+        throw new RequestError(
+          'INVALID',
+          'This route takes an address; konsul join takes a provider, too',
+        );
+      }
       if (isWan && wan === undefined) {
         throw new RequestError('INTERNAL', 'Must be a server to join WAN cluster');
       }

@@ -1,5 +1,6 @@
 import { type Endpoint, formatEndpoint } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
+import { withoutSecrets } from '../config/join-query.js';
 import { CONSUL_VERSION } from '../version.js';
 
 /** The current settings under the names that Consul's clients know, without secrets. */
@@ -34,8 +35,8 @@ export function debugConfigOf(config: AgentConfig): Readonly<Record<string, unkn
     NodeName: config.nodeName,
     PrimaryDatacenter: config.primaryDatacenter,
     ReadReplica: config.isReadReplica,
-    RetryJoinLAN: config.retryJoin,
-    RetryJoinWAN: config.retryJoinWan,
+    RetryJoinLAN: config.retryJoin.map(withoutSecrets),
+    RetryJoinWAN: config.retryJoinWan.map(withoutSecrets),
     SegmentName: config.segment,
     ServerMode: config.isServer,
     SkipLeaveOnInt: config.skipLeaveOnInterrupt,

@@ -28,10 +28,12 @@ const TEXT_LENGTH_MAX = 4096;
  * show the secret either.
  */
 const SECRET_IN_PATH = /^(\/v1\/acl\/(?:clone|destroy|info)\/).+/;
+/** A query to a cloud provider may hold its keys. The route refuses it, but the request is logged. */
+const JOIN_QUERY_IN_PATH = /^(\/v1\/agent\/join\/).*(?:=|%3d).*/i;
 
 /** A request's path without secrets, for logs. */
 export function pathWithoutSecret(path: string): string {
-  return path.replace(SECRET_IN_PATH, '$1<hidden>');
+  return path.replace(SECRET_IN_PATH, '$1<hidden>').replace(JOIN_QUERY_IN_PATH, '$1<hidden>');
 }
 
 /**

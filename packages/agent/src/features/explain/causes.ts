@@ -31,6 +31,7 @@ export type CauseName =
   | 'gateway-wrong'
   | 'gateway-unset'
   | 'behind-gateway'
+  | 'nothing-found'
   | 'name-unresolved'
   | 'no-route'
   | 'refused'
@@ -143,6 +144,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'behind-gateway': {
     text: 'is not reached by the gateway of its datacenter, although the gateway works',
     cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
+  },
+  'nothing-found': {
+    text: 'finds no address to join',
+    cure: "Compare the query with the tags or labels of the servers, and give this agent's credentials the right to list them.",
   },
   'name-unresolved': {
     text: 'has a name that does not resolve',

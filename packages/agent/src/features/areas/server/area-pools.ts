@@ -2,6 +2,7 @@ import type { FederationRouter } from '@konsul/federation-router';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
 import { allDone } from '../../../cluster/all-done.js';
+import { findingPool } from '../../../cluster/finding-pool.js';
 import { joinReason, missingAreaHint, withPortHint } from '../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import { type PoolContext, routeThrough } from '../../../cluster/gossip/pools.js';
@@ -70,6 +71,7 @@ export class AreaPools {
   readonly #running = new Map<string, RunningPool>();
   readonly #reconciler: Repeater;
   readonly #starts: Arrivals;
+  readonly #searches = new AbortController();
   #isStopped = false;
 
   constructor(options: AreaPoolsOptions) {
@@ -120,6 +122,7 @@ export class AreaPools {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
+    this.#searches.abort();
     this.#reconciler.stop();
     this.#starts.end();
     await allDone([...this.#running.keys()].map((id) => this.#stopPool(id)));
@@ -180,7 +183,10 @@ export class AreaPools {
           return [...new Set([...retryJoin, ...memory.recall(id)])];
         },
         wasJoined: () => this.#wasJoined(area, pool),
-        pool,
+        pool: {
+          ...findingPool(pool, context, this.#searches.signal),
+          members: () => pool.members(),
+        },
         lanMembers: () => lan.members(),
         datacenter: config.datacenter,
         logger,

@@ -1,5 +1,6 @@
 import { isRpcError } from '@konsul/rpc';
 import { isSerfError } from '@konsul/serf';
+import { NothingFound } from '../../../cluster/finding-pool.js';
 import { isAreaMissing, joinReasons } from '../../../cluster/gossip/join-reason.js';
 import type { CauseName } from '../causes.js';
 import type { LinkFailure } from '../findings.js';
@@ -40,6 +41,7 @@ const SIGNS: readonly (readonly [CauseName, RegExp])[] = [
 
 /** Finds the cause of a failed connection, call or join. */
 export function linkFailure(error: unknown): LinkFailure {
+  if (error instanceof NothingFound) return { cause: 'nothing-found', detail: error.message };
   const detail = textOf(error);
   if (isAreaMissing(detail)) return { cause: 'area-missing', detail };
   const words = wordsOf(error).join(' ');

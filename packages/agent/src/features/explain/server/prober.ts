@@ -5,7 +5,9 @@ import type { ConnectionPool, Peer } from '@konsul/rpc';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { answerWithin } from '../../../cluster/answer-within.js';
+import { findingPool } from '../../../cluster/finding-pool.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
+import { isJoinQuery, withoutSecrets } from '../../../config/join-query.js';
 import { askServer } from '../../../request/ask-server.js';
 import { statusCondition } from '../endpoints.js';
 import { isOfAddress } from '../explain-gateways.js';
@@ -62,7 +64,7 @@ export interface Door {
 
 /** The parts of an agent that the prober uses to test other agents. */
 export interface ProberParts {
-  readonly context: Pick<PoolContext, 'config' | 'clock'>;
+  readonly context: Pick<PoolContext, 'config' | 'clock' | 'rng' | 'logger'>;
   readonly connections: ConnectionPool;
   readonly router: FederationRouter;
   readonly lan: Serf;
@@ -137,6 +139,7 @@ export class Prober {
     const announced = new Set(servers.map((server) => server.endpoint.host));
     const configured = [...config.startJoinWan, ...config.retryJoinWan];
     const hosts = [...configured, ...doors.flatMap(({ addresses }) => addresses)]
+      .filter((address) => !isJoinQuery(address))
       .flatMap((address) => parseEndpoint(address, 0)?.host ?? [])
       .filter((host) => !announced.has(host))
       .slice(0, TRIED_COUNT_MAX);
@@ -256,10 +259,12 @@ export class Prober {
       .slice(0, TRIED_COUNT_MAX);
     const joins = tries.map(async ([through, address]) => {
       try {
-        await answerWithin(JOIN_TIMEOUT_MS, clock, async () => through?.join([address]));
+        const finding =
+          through && findingPool(through, context, AbortSignal.timeout(JOIN_TIMEOUT_MS));
+        await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
         return [];
       } catch (error) {
-        return [{ address, ...linkFailure(error) }];
+        return [{ address: withoutSecrets(address), ...linkFailure(error) }];
       }
     });
     return (await Promise.all(joins)).flat();

@@ -1,22 +1,20 @@
 import { Buffer } from 'node:buffer';
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseDashes } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
+import { addressesToJoin } from '../join-arguments.js';
 
 /** `join`. Source: Consul's command of that name. */
 export const join: CliCommand = {
   usage: '[options] ADDRESS...',
-  help: 'Tells a running agent to join the cluster of any of the addresses.',
+  help: 'Tells a running agent to join the cluster of any of the addresses. An address may be a query to a cloud, such as "provider=aws tag_key=role tag_value=konsul".',
   flags: [...clientFlags, ...booleanFlags({ wan: 'Join the servers of another datacenter.' })],
-  async run({ client, flags, positionals, say, complain }) {
-    if (positionals.length === 0) {
-      throw new AgentError('INVALID_USAGE', 'At least one address to join must be specified.');
-    }
-    refuseDashes(positionals);
+  async run(context) {
+    const { client, flags, say, complain } = context;
+    const addresses = await addressesToJoin(context);
     let joinedCount = 0;
-    for (const address of positionals) {
+    for (const address of addresses) {
       try {
         const query = { wan: flags.isOn('wan') ? '1' : undefined };
         const path = `agent/join/${encodeURIComponent(address)}`;

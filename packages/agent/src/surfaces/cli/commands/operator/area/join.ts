@@ -1,25 +1,22 @@
 import { formatTable } from '@konsul/runtime/command-line';
-import { AgentError } from '../../../../../errors.js';
-import { refuseDashes, view } from '../../../attempt.js';
+import { view } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
+import { addressesToJoin } from '../../../join-arguments.js';
 import { areaFlags, areaId, areaPath } from './area-id.js';
 
 /** `operator area join`. Source: Consul's command of that name. */
 export const areaJoin: CliCommand = {
   usage: '[options] ADDRESS...',
-  help: 'Joins servers of the other datacenter; one that works is enough.',
+  help: 'Joins servers of the other datacenter; one that works is enough. An address may be a query to a cloud.',
   flags: [...serverFlags, ...areaFlags],
   async run(context) {
-    const { client, positionals, say } = context;
-    if (positionals.length === 0) {
-      throw new AgentError('INVALID_USAGE', 'At least one address to join must be specified.');
-    }
-    refuseDashes(positionals);
+    const { client, say } = context;
+    const addresses = await addressesToJoin(context);
     const answer = await view('Error joining area', client, {
       method: 'PUT',
       path: areaPath(await areaId(context), '/join'),
-      body: JSON.stringify(positionals),
+      body: JSON.stringify(addresses),
     });
     const results = answer.items();
     const rows = results.map((result) => [

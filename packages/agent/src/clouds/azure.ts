@@ -1,0 +1,114 @@
+import type { JoinParameters } from '../config/join-query.js';
+import { baseUrl, type CloudCall, type CloudClient } from './cloud-client.js';
+
+interface NetworkInterface {
+  readonly tags?: Readonly<Record<string, string>> | null;
+  readonly properties?: {
+    readonly ipConfigurations?: readonly {
+      readonly properties?: { readonly privateIPAddress?: string };
+    }[];
+  };
+}
+
+interface Page {
+  readonly value?: readonly NetworkInterface[];
+  readonly nextLink?: string | null;
+}
+
+/** Finds the private addresses of the network interfaces that have a tag, or of a scale set. */
+export async function findOnAzure(
+  given: JoinParameters,
+  client: CloudClient,
+): Promise<readonly string[]> {
+  const api = baseUrl(given['endpoint'] ?? 'management.azure.com');
+  const { tag_name: name, tag_value: value } = given;
+  const headers = await client.authorization(await tokenCall(given, client, api));
+  // Azure ignores letter case in the name of a tag, but not in its value.
+  const isWanted = ({ tags }: NetworkInterface): boolean =>
+    name === undefined ||
+    Object.entries(tags ?? {}).some(
+      ([key, text]) => key.toLowerCase() === name.toLowerCase() && text === value,
+    );
+  const found: string[] = [];
+  let url: Page['nextLink'] = api + (await listPath(given, client));
+  while (url) {
+    if (new URL(url).origin !== new URL(api).origin) {
+      throw new Error(`the next page is at ${new URL(url).origin}, which must not get the token`);
+    }
+    const page: Page = await client.json<Page>({ url, headers });
+    const all = (page.value ?? [])
+      .filter(isWanted)
+      .flatMap(({ properties }) => properties?.ipConfigurations ?? []);
+    found.push(...all.flatMap(({ properties }) => properties?.privateIPAddress ?? []));
+    url = page.nextLink;
+  }
+  return found;
+}
+
+async function listPath(given: JoinParameters, client: CloudClient): Promise<string> {
+  const { resource_group: group, vm_scale_set: set = '' } = given;
+  const subscription =
+    given['subscription_id'] ??
+    variable(client, 'SUBSCRIPTION_ID') ??
+    (await client.text(
+      metadataCall(client, 'instance/compute/subscriptionId?api-version=2021-02-01&format=text'),
+    ));
+  const base = `/subscriptions/${encodeURIComponent(subscription)}`;
+  if (group === undefined)
+    return `${base}/providers/Microsoft.Network/networkInterfaces?api-version=2024-05-01`;
+  const ofSet = `Microsoft.Compute/virtualMachineScaleSets/${encodeURIComponent(set)}`;
+  return `${base}/resourceGroups/${encodeURIComponent(group)}/providers/${ofSet}/networkInterfaces?api-version=2018-10-01`;
+}
+
+/** The request for an access token: by a secret, by the workload identity of a pod, or by a managed identity. */
+async function tokenCall(
+  given: JoinParameters,
+  client: CloudClient,
+  api: string,
+): Promise<CloudCall> {
+  const tenant = given['tenant_id'] ?? variable(client, 'TENANT_ID');
+  const id = given['client_id'] ?? variable(client, 'CLIENT_ID');
+  const proof = await proofOf(given, client);
+  if (proof === undefined) {
+    const query = new URLSearchParams({ 'api-version': '2018-02-01', resource: `${api}/` });
+    if (id !== undefined) query.set('client_id', id);
+    return metadataCall(client, `identity/oauth2/token?${query}`);
+  }
+  if (tenant === undefined || id === undefined)
+    throw new Error('tenant_id and client_id are needed, too');
+  const login = baseUrl(client.env['AZURE_AUTHORITY_HOST'] || 'login.microsoftonline.com');
+  const form = {
+    grant_type: 'client_credentials',
+    client_id: id,
+    scope: `${api}/.default`,
+    ...proof,
+  };
+  return {
+    url: `${login}/${encodeURIComponent(tenant)}/oauth2/v2.0/token`,
+    body: new URLSearchParams(form),
+  };
+}
+
+async function proofOf(
+  given: JoinParameters,
+  client: CloudClient,
+): Promise<Record<string, string> | undefined> {
+  const secret = given['secret_access_key'] ?? variable(client, 'CLIENT_SECRET');
+  if (secret !== undefined) return { client_secret: client.secret(secret) };
+  const path = client.env['AZURE_FEDERATED_TOKEN_FILE'];
+  if (!path) return undefined;
+  return {
+    client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer',
+    client_assertion: client.secret(await client.file(path)),
+  };
+}
+
+/** A variable under the name that Consul reads, or under that of Azure's own tools. */
+function variable({ env }: CloudClient, name: string): string | undefined {
+  return env[`ARM_${name}`] || env[`AZURE_${name}`] || undefined;
+}
+
+function metadataCall({ env }: CloudClient, path: string): CloudCall {
+  const base = baseUrl(env['AZURE_POD_IDENTITY_AUTHORITY_HOST'] || '169.254.169.254', 'http');
+  return { url: `${base}/metadata/${path}`, headers: { Metadata: 'true' }, isMetadata: true };
+}

@@ -1,0 +1,102 @@
+import { Buffer } from 'node:buffer';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
+import { formatEndpoint, trustAnchors } from '@konsul/runtime';
+import { baseUrl, type CloudClient } from './cloud-client.js';
+
+/** The API server of a cluster, and the proof of the caller. */
+export interface KubernetesAccess {
+  readonly server: string;
+  /** The namespace for queries that name none. */
+  readonly namespace: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly tls: ConnectionOptions;
+}
+
+type Section = Readonly<Record<string, string | undefined>>;
+type Kubeconfig = { readonly 'current-context'?: string } & Readonly<
+  Record<`${Kind}s`, readonly ({ readonly name?: string } & Record<Kind, Section>)[] | undefined>
+>;
+type Kind = 'cluster' | 'context' | 'user';
+
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** Finds the cluster: by the given kubeconfig, by that of the environment or the user, or as a pod of it. */
+export async function kubernetesAccess(
+  given: string | undefined,
+  client: CloudClient,
+): Promise<KubernetesAccess> {
+  const {
+    KUBECONFIG = '',
+    HOME,
+    KUBERNETES_SERVICE_HOST: host,
+    KUBERNETES_SERVICE_PORT: port,
+  } = client.env;
+  if (given !== undefined) return await ofKubeconfig(given, await client.file(given), client);
+  // A pod does not look into its home, which it often may not read.
+  const ofUser = HOME && !host ? [join(HOME, '.kube/config')] : [];
+  for (const path of [...KUBECONFIG.split(delimiter).filter(Boolean), ...ofUser]) {
+    const text = await client.fileIfAny(path);
+    if (text !== undefined) return await ofKubeconfig(path, text, client);
+  }
+  if (!host) throw new Error('this is no pod, and there is no kubeconfig');
+  return {
+    server: `https://${formatEndpoint({ host, port: Number(port || 443) })}`,
+    namespace: (await client.fileIfAny(`${ACCOUNT}/namespace`))?.trim() || 'default',
+    headers: client.bearer(await client.file(`${ACCOUNT}/token`)),
+    tls: { ca: trustAnchors(await client.file(`${ACCOUNT}/ca.crt`)) },
+  };
+}
+
+async function ofKubeconfig(
+  path: string,
+  text: string,
+  client: CloudClient,
+): Promise<KubernetesAccess> {
+  const config = await parseKubeconfig(path, text);
+  const named = (kind: Kind, name: string | undefined): Section =>
+    config[`${kind}s`]?.find((one) => one.name === name)?.[kind] ?? {};
+  const context = named('context', config['current-context']);
+  const [cluster, user] = [named('cluster', context['cluster']), named('user', context['user'])];
+  const { server, 'tls-server-name': servername } = cluster;
+  if (!server) throw new Error(`${path} has no current context with a server`);
+  if (user['exec'] || user['auth-provider']) {
+    throw new Error(`${path} logs in by a program; give its user a token or a client certificate`);
+  }
+  /** A value that stands in the file as Base64, or in a file beside it. */
+  const read = async (section: Section, key: string): Promise<string | undefined> => {
+    const { [`${key}-data`]: data, [key]: file } = section;
+    if (data) return Buffer.from(data, 'base64').toString();
+    return file ? await client.file(resolve(dirname(path), file)) : undefined;
+  };
+  const ca = await read(cluster, 'certificate-authority');
+  const [cert, key] = [await read(user, 'client-certificate'), await read(user, 'client-key')];
+  const token = user['token'] || (await read(user, 'tokenFile'));
+  return {
+    server: baseUrl(server),
+    namespace: context['namespace'] || 'default',
+    headers: token ? client.bearer(token) : {},
+    tls: {
+      ...(ca && { ca: trustAnchors(ca) }),
+      ...(cert && key && { cert, key }),
+      ...(servername && { servername }),
+      rejectUnauthorized: cluster['insecure-skip-tls-verify'] !== 'true',
+    },
+  };
+}
+
+async function parseKubeconfig(path: string, text: string): Promise<Kubeconfig> {
+  const { parse } = await import('yaml');
+  try {
+    // Read every value as a text, so that a token or a name of digits stays as it is.
+    return (
+      parse(text, (_, value) => (value === 'null' ? undefined : value), {
+        schema: 'failsafe',
+        logLevel: 'error',
+      }) ?? {}
+    );
+  } catch {
+    // The parser's message quotes lines, which may hold a key.
+    throw new Error(`${path} is no YAML`);
+  }
+}

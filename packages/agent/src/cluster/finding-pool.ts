@@ -1,0 +1,54 @@
+import type { Logger, Rng } from '@konsul/runtime';
+import { shuffle } from '@konsul/runtime/core';
+import type { Serf } from '@konsul/serf';
+import { isJoinQuery, withoutSecrets } from '../config/join-query.js';
+
+/** The most addresses of one query that are joined. Gossip brings all other members. */
+const ADDRESS_COUNT_MAX = 32;
+
+/** The error of a join that had no address to try, since its providers found none. */
+export class NothingFound extends Error {
+  override readonly name = 'NothingFound';
+}
+
+/**
+ * Wraps a pool so that `join` also takes queries such as `provider=aws ...`. Each join asks the provider again, since
+ * machines come and go. The code of the providers is loaded by the first query.
+ *
+ * @param signal - ends the searches that are running.
+ */
+export function findingPool(
+  pool: Pick<Serf, 'join'>,
+  { rng, logger }: { readonly rng: Rng; readonly logger: Logger },
+  signal: AbortSignal,
+): Pick<Serf, 'join'> {
+  const told = new Map<string, string>();
+  const find = async (text: string): Promise<readonly string[]> => {
+    if (!isJoinQuery(text)) return [text];
+    const { findAddresses, ownMachine } = await import('../clouds/find-addresses.js');
+    const found = await findAddresses(text, ownMachine(process.env), signal);
+    const addresses = [...found].sort().slice(0, ADDRESS_COUNT_MAX).join(' ');
+    if (told.get(text) !== addresses) {
+      logger.info('found addresses to join', {
+        by: withoutSecrets(text),
+        count: found.length,
+        addresses,
+      });
+    }
+    told.set(text, addresses);
+    return shuffle(rng, found).slice(0, ADDRESS_COUNT_MAX);
+  };
+  return {
+    async join(texts, options) {
+      if (!texts.some(isJoinQuery)) return await pool.join(texts, options);
+      const results = await Promise.allSettled(texts.map(find));
+      const addresses = results.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+      const reasons = results.flatMap((one) =>
+        one.status === 'rejected' ? one.reason.message : [],
+      );
+      if (addresses.length === 0) throw new NothingFound(reasons.join('; '));
+      for (const reason of reasons) logger.warn('a provider finds no address to join', { reason });
+      return await pool.join([...new Set(addresses)], options);
+    },
+  };
+}

@@ -1,0 +1,98 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemClock } from '@konsul/runtime';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { startAgent } from '../../src/index.js';
+import { loadAgentConfig } from '../../src/load-agent-config.js';
+import { FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
+import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
+import { instancesXml, isSignedBy, mockCloud } from './mock-cloud.js';
+
+const SECRET = 'very/secret+key';
+const TAG = 'provider=aws region=eu-west-1 tag_key=role tag_value=konsul';
+const KEYS = `access_key_id=AKIAGIVEN secret_access_key=${SECRET}`;
+
+interface Started {
+  readonly log: () => string;
+  readonly api: (path: string, method?: string, body?: object) => Promise<string>;
+}
+
+async function start(host: string, settings: Record<string, readonly string[]>): Promise<Started> {
+  const given = { bind: [host], client: [host], node: [`node-${host.split('.')[3]}`], ...settings };
+  const config = await loadAgentConfig({ isDev: true, flags: new Map(Object.entries(given)) });
+  const lines: string[] = [];
+  const write = (line: string): void => void lines.push(line);
+  const logger = createAgentLogger({ clock: systemClock, level: 'trace', isJson: false, write });
+  const agent = await startAgent(config, { logger });
+  onTestFinished(() => agent.stop());
+  return {
+    log: () => lines.join(''),
+    async api(path, method = 'GET', body = undefined) {
+      const options = { method, ...(body && { body: JSON.stringify(body) }) };
+      return await (await fetch(`http://${host}:8500/v1/${path}`, options)).text();
+    },
+  };
+}
+
+test('a server asks the cloud until it finds another datacenter, and shows its keys nowhere', async () => {
+  const [own, other] = ['127.0.28.1', '127.0.28.2'];
+  let isAllowed = false;
+  const url = await mockCloud((asked) =>
+    isAllowed && isSignedBy(SECRET, asked)
+      ? instancesXml([other])
+      : new Error(`${SECRET} is refused`),
+  );
+  const query = `${TAG} ${KEYS} endpoint=${url}`;
+  const [first] = await Promise.all([
+    start(own, { 'retry-join-wan': [query], 'retry-interval-wan': ['1s'] }),
+    start(other, { datacenter: ['dc2'] }),
+  ]);
+  await expect.poll(first.log).toContain('answers 403: hidden is refused');
+  const explained = await first.api('internal/explain/dc2');
+  expect(explained).toContain('nothing-found');
+  isAllowed = true;
+  await expect.poll(() => first.api('catalog/datacenters')).toContain('dc2');
+  const refused = await first.api(`agent/join/${encodeURIComponent(query)}`, 'PUT');
+  expect(refused).toContain('takes an address');
+  const self = await first.api('agent/self');
+  expect(self).toContain('secret_access_key=hidden');
+  expect([first.log(), explained, refused, self].join()).not.toMatch(/very.{1,3}secret|AKIAGIVEN/);
+});
+
+test('an area joins by a query without keys, with those of the environment', async () => {
+  const [own, other] = ['127.0.28.3', '127.0.28.4'];
+  const url = await mockCloud((asked) => isSignedBy(SECRET, asked) && instancesXml([other]));
+  vi.stubEnv('AWS_ENDPOINT_URL_EC2', url);
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAGIVEN').stubEnv('AWS_SECRET_ACCESS_KEY', SECRET);
+  // The agents stop first, so that none of them ever asks without these variables.
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const [first, second] = await Promise.all([
+    start(own, {}),
+    start(other, { datacenter: ['dc2'] }),
+  ]);
+  const create = ({ api }: Started, PeerDatacenter: string, ...RetryJoin: string[]) =>
+    api('operator/area', 'POST', { PeerDatacenter, RetryJoin });
+  await expect.poll(() => create(second, 'dc1')).toContain('"ID"');
+  await expect
+    .poll(() => create(first, 'dc2', `${TAG} ${KEYS}`))
+    .toContain('cannot store access_key_id');
+  await create(first, 'dc2', TAG);
+  await expect.poll(() => first.api('catalog/datacenters')).toContain('dc2');
+});
+
+test('konsul join asks the provider itself, also if the shell has split the query', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'konsul clouds '));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const path = join(folder, 'servers');
+  await writeFile(path, '\ufeff10.0.0.1\r\n', 'utf16le');
+  for (const words of [
+    [`provider=file path="${path}" port=7301`],
+    ['provider=file', `path=${path}`, 'port=7301'],
+  ]) {
+    const { requests } = await new FakeHost().run('join', ...words, '10.0.0.2');
+    expect(requests).toEqual(['PUT /v1/agent/join/10.0.0.1%3A7301', 'PUT /v1/agent/join/10.0.0.2']);
+  }
+  const { code, stderr } = await new FakeHost().run('join', `provider=file path="${folder}"`);
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('no regular file') });
+});
