@@ -20,7 +20,7 @@ const options = readOptions({
   bytes: 256,
   rate: 500,
   secs: 20,
-  /** The number of keys that differ after the gap. */
+  /** The number of keys that change while the link between the datacenters is cut. */
   gap: 1_000,
   secondaries: 12,
   /** The delay of the link to each datacenter, in each direction. */

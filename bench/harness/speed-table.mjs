@@ -162,7 +162,7 @@ function ratioPicture({ title, rows }) {
 /** A sentence about the machine on which a measurement was made. */
 export function machineText({ cpus, cpuModel, node, busyShare, load, loopMops }) {
   return (
-    `${cpus} CPUs (${cpuModel}), Node ${node}; CPUs in use ${Math.round((busyShare ?? 0) * 100)} %, ` +
+    `${cpus} CPUs (${cpuModel}), Node ${node}; average CPU use of the machine ${Math.round((busyShare ?? 0) * 100)} %, ` +
     `load ${load} at the end; a plain loop got ${loopMops} Mop/s.`
   );
 }

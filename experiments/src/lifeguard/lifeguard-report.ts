@@ -82,8 +82,7 @@ function notes(): string {
   (\`datagrams-blocked\`): it stops gossiping, continues a probe up to its next send, and begins no other probe, but
   the time of suspicions keeps running. When the member is released, a probe whose time has passed accuses its
   target at once. Then the member reads its streams, and after them the waiting datagrams, one after the other.
-- So a false accusation comes from a member in trouble, and hits about one healthy member per anomaly. The accused
-  member is declared failed only if the next anomaly hides its refutation for longer than the suspicion lasts. Most
+- So a false accusation comes from a member in trouble, and hits about one healthy member per anomaly. The accused member is declared failed only if the accuser is blocked again, and so does not read the refutation before the suspicion times out. Most
   often all other members have received the refutation, and ignore a late "failed".
 - When a member is released for only some milliseconds, it leaves most of the waiting messages unread, refutations
   among them. How many it reads depends on the machine. The paper's machine had ${processorCount} cores for 128
@@ -111,7 +110,7 @@ function notes(): string {
 - Confirmations, which only LHA-Suspicion knows, are sent half as often as other news.
   [ADR 0014](../../docs/adr/0014-confirmations-are-sent-less-often.md) gives the reason.
 - An accusation may reach only members in trouble before its sender is blocked again. Then the later "failed" is the
-  first news that the others hear, and nearly all of them make that mistake together (FP-). memberlist behaves in
+  first news that the others hear, and nearly all healthy members believe it (the paper calls such false positives FP-). memberlist behaves in
   the same way.
 - Packets are not compressed here, so bytes compare only as ratios.
 - *Konsul defaults* is Lifeguard with Konsul's additions. New updates leave at once, and no member gets one twice. A

@@ -98,7 +98,7 @@ test(
   TIMEOUT_MS,
 );
 
-// `npm run demo-test` runs the other models.
+// `npm run demo-test` runs the demos of the other network models.
 test(
   'a model of network areas shows that datacenters are connected in pairs',
   async () => {

@@ -9,7 +9,7 @@ import { createRepeater } from './repeater.js';
 
 const INTERVAL_MS = 300_000;
 
-/** The objects and servers that clocks are compared with. */
+/** The dependencies of the clock watch, including the servers whose clocks it compares with ours. */
 export interface ClockWatchOptions {
   readonly config: Pick<AgentConfig, 'nodeName' | 'isServer'>;
   readonly lan: Pick<Serf, 'on' | 'off'>;

@@ -6,7 +6,7 @@ export interface PlainValues {
   /** In milliseconds. Files and JSON have Go's durations, and a name without `Ms`. */
   readonly duration: number;
   readonly texts: readonly string[];
-  /** Texts by names that the user chooses. */
+  /** A map of strings whose keys the user chooses. */
   readonly textMap: Readonly<Record<string, string>>;
 }
 

@@ -33,7 +33,7 @@ export interface RoutedCallOptions<Answer> {
   readonly clock: Clock;
 }
 
-/** Servers that get one call at most. */
+/** One call is tried on at most this many servers. */
 const ATTEMPT_COUNT_MAX = 3;
 /**
  * Time for the first server to answer before it is pinged, and then for the ping before another

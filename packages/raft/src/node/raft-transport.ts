@@ -63,7 +63,7 @@ export interface RaftTransport {
   setPeers(addresses: ReadonlyMap<string, string>): void;
   /** Queues a message for `message.to`. */
   send(message: RaftMessage): void;
-  /** Ends a turn: queued messages leave now, in one write per peer. */
+  /** Sends all queued messages, in one write per peer. Called once in each turn of the event loop. */
   flush(): void;
   /**
    * Offers a snapshot and sends it if the receiver accepts.

@@ -29,8 +29,8 @@ export class LamportClock {
   /**
    * Sets the clock ahead of a received time.
    *
-   * @returns false, without a change, for a time that is too far ahead to be real. Extension: otherwise a
-   * single message could drive all clocks to the end of the numbers, and no later event would count as new.
+   * @returns false, without a change, for a time that is too far ahead to be real. Our addition to Serf: otherwise a
+   * single message could drive all clocks to the largest number, and no later event would count as new.
    */
   witness(time: number): boolean {
     if (time > Math.max(this.#time, TIME_MAX) + LEAP_MAX) return false;

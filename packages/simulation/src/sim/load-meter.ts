@@ -12,7 +12,7 @@ export interface LoadSample {
   readonly byType: ReadonlyMap<string, Load>;
 }
 
-/** Counts the messages that members send, by type and sample. */
+/** Counts the messages that members send, for each message type and each sampling interval. */
 export class LoadMeter {
   readonly total: Map<string, Load> = new Map();
   readonly samples: LoadSample[] = [];

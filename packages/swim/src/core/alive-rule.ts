@@ -263,7 +263,7 @@ function accept(
 /**
  * Answers a member that announces an incarnation below that of an accusation. After a restart it
  * may not know that others consider it dead. We send it the accusation so that it can refute it;
- * otherwise it would stay dead. Extension: memberlist does not answer (memberlist#311).
+ * otherwise it would stay dead. Our addition to SWIM: memberlist does not answer (memberlist#311).
  */
 function answerStale(context: SwimContext, record: MemberRecord): void {
   if (!context.config.isRecoveryEager) return;

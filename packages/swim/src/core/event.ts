@@ -12,11 +12,11 @@ export type MemberEvent =
   /** The member's meta changed. */
   | { readonly type: 'member-updated'; readonly member: Member }
   /**
-   * The member does not answer, and can still refute the suspicion of `from`. Extension:
+   * The member does not answer, and can still refute the suspicion of `from`. Our addition to SWIM:
    * memberlist does not report this.
    */
   | { readonly type: 'member-suspected'; readonly member: Member; readonly from: string }
-  /** The member refuted the suspicion in time. Extension: memberlist does not report this. */
+  /** The member refuted the suspicion in time. Our addition to SWIM: memberlist does not report this. */
   | { readonly type: 'member-recovered'; readonly member: Member };
 
 /** The events that a member reports to its host. */

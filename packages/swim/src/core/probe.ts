@@ -61,7 +61,7 @@ export class Prober {
 
   /**
    * Time between rounds. In small clusters, unknown members are probed soon, so that it is known early
-   * whether they can be reached and how far away they are. Extension: at WAN intervals this would take half
+   * whether they can be reached and how far away they are. Our addition to SWIM: at WAN intervals this would take half
    * a minute for six members.
    */
   #roundMs(): number {

@@ -30,7 +30,7 @@ export function refute(
 
 /**
  * Repeats a refutation, because a peer still accuses us of what we have refuted: the refutation was lost.
- * Does nothing if we refuted just now. Extension: memberlist refutes each accusation only once, so a healthy
+ * Does nothing if we refuted just now. Our addition to SWIM: memberlist refutes each accusation only once, so a healthy
  * member whose refutation nobody received is declared dead.
  */
 export function refuteAgain(context: SwimContext, local: MemberRecord): void {

@@ -267,7 +267,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   /**
    * Detects that our own process was stalled, by a deadline that is seen much too late. Silent members may
    * have answered meanwhile, so the messages that wait in our sockets are read before any member is accused.
-   * Extension, in the spirit of Lifeguard's local health.
+   * Our addition to SWIM, in the spirit of Lifeguard's local health.
    */
   #noticeStall(): void {
     const { config, deadlines, nowMs } = this.#context;

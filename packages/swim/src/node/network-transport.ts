@@ -48,7 +48,7 @@ export function createNetworkTransport(options: NetworkTransportOptions): SwimTr
   let tellWritable: ((isWritable: boolean) => void) | undefined;
   let bound: Binding | undefined;
   let binding: Promise<Binding> | undefined;
-  /** The binding after the present attempt has ended; undefined if it failed. */
+  /** Waits for the running attempt to bind, and returns its result; undefined if it failed. */
   const settled = (): Promise<Binding | undefined> =>
     Promise.resolve(binding).catch(() => undefined);
 

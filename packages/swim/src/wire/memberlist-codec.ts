@@ -252,7 +252,7 @@ class MemberlistCodec implements SwimCodec {
   }
 
   /**
-   * Compresses a stream message. A short one is compressed even if it becomes larger, as peers do. Extension:
+   * Compresses a stream message. A short one is compressed even if it becomes larger, as peers do. Our addition to SWIM:
    * a long one stays as it is if compression would take long or save little.
    */
   #compressed(plain: Uint8Array): Uint8Array {

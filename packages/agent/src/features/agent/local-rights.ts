@@ -12,7 +12,7 @@ import type { LocalCheck, LocalServices, ServiceRegistration } from './local-age
 type Access = 'read' | 'write';
 type Services = Pick<LocalServices, 'services' | 'checks'>;
 
-/** The right on all services with a name. */
+/** The right that a caller needs for all instances of the service with this name. */
 export function onService(name: string, access: Access): AclDemand {
   return { resource: 'service', name, access };
 }

@@ -31,7 +31,7 @@ export interface RunningAgent {
 export interface Progress {
   /** Names the work of the command, in place of a general text. */
   describe(work: string): void;
-  /** Ends the line, for a command that runs until it is stopped. */
+  /** Ends the progress line, for a command that runs until it is stopped. */
   end(): void;
 }
 

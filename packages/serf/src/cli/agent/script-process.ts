@@ -3,7 +3,7 @@ import type { ChildProcess, spawn } from 'node:child_process';
 /** A script to run, with its input. */
 export interface ScriptRequest {
   readonly script: string;
-  /** Variables that are added to the environment of this process. */
+  /** Variables that the script gets in addition to the environment of the agent. */
   readonly environment: Readonly<Record<string, string>>;
   readonly input: Uint8Array;
 }

@@ -13,7 +13,7 @@ type UserEventCommand = Extract<SerfCommand, { readonly type: 'user-event' }>;
  *
  * A member remembers only the last `eventBufferCount` Lamport times and rejects older events. So if half as
  * many events are still being gossiped, our own events wait, and `userEvent` resolves later. At least one
- * event per gossip interval is sent in any case, however many events other members send. Extension: Serf
+ * event per gossip interval is sent in any case, however many events other members send. Our addition to Serf: Serf
  * loses the oldest events of a burst.
  */
 export class UserEvents {
