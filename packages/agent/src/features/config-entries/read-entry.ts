@@ -2,6 +2,7 @@ import { type CommandFailure, commandFailure } from '../../store/command-failure
 import { canonical, FREE, fieldsOf, objectionTo, withoutBlocks } from './fields/shape.js';
 import { intentionsProblem, withoutKnownSources } from './intentions-problem.js';
 import { kindNamed } from './kinds.js';
+import { resolverProblem } from './resolver-problem.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
 const ofAll = fieldsOf('CreateIndex Hash Kind ModifyIndex Name');
@@ -74,6 +75,7 @@ export function entryProblem(
       : withoutKnownSources(content, canonicalContent(kind, present.content));
   const objection =
     objectionTo(fields, checked) ??
-    (kind === 'service-intentions' ? intentionsProblem(checked) : undefined);
+    (kind === 'service-intentions' ? intentionsProblem(checked) : undefined) ??
+    (kind === 'service-resolver' ? resolverProblem(name, checked) : undefined);
   return objection === undefined ? undefined : commandFailure('INVALID', objection);
 }

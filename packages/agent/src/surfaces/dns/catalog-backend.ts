@@ -29,6 +29,7 @@ import type {
   ServiceLookup,
 } from './backend.js';
 import { NodeBranches } from './node-branches.js';
+import { followResolvers, type ResolverParts, type SubsetLookup } from './service-resolvers.js';
 
 export interface CatalogBackendOptions {
   readonly gateway: RequestGateway;
@@ -103,6 +104,16 @@ class CatalogBackend implements DnsBackend {
   }
 
   serviceInstances(lookup: ServiceLookup): ReturnType<DnsBackend['serviceInstances']> {
+    const { gateway, datacenter: ownDatacenter, onlyPassing } = this.#options;
+    const parts: ResolverParts = {
+      ...{ gateway, ownDatacenter, onlyPassing },
+      reading: (datacenter) => this.#reading(datacenter),
+      find: (narrowed) => this.#find(narrowed),
+    };
+    return outcome(() => followResolvers(parts, lookup));
+  }
+
+  #find(lookup: SubsetLookup): ReturnType<DnsBackend['serviceInstances']> {
     return outcome(async () => {
       const { tag, port, family, datacenter } = lookup;
       if (datacenter === GLOBAL_NAME) {
@@ -111,6 +122,7 @@ class CatalogBackend implements DnsBackend {
       }
       let hasFailover = false;
       const tagged = await this.#instances(lookup, (health) => {
+        if (lookup.isInSubset?.(health) === false) return undefined;
         hasFailover ||= health.service.failover !== undefined;
         return this.#askedPort(health, port, this.#instanceOf(health, family));
       });
@@ -205,7 +217,7 @@ class CatalogBackend implements DnsBackend {
    * datacenters.
    */
   async #inSeveral(
-    { service, tag, port, family, isConnect }: ServiceLookup,
+    { service, tag, port, family, isConnect, isInSubset }: SubsetLookup,
     scope: 'global-name' | 'own-failover',
   ): Promise<readonly DnsInstance[] | undefined> {
     const { gateway, datacenter: own, onlyPassing, token } = this.#options;
@@ -226,6 +238,7 @@ class CatalogBackend implements DnsBackend {
     return pieces?.flatMap(({ covered, instances }) => {
       if (covered !== undefined) rank += 1;
       return instances.flatMap((health) => {
+        if (isInSubset?.(health) === false) return [];
         const isOwn = health.node.datacenter === own;
         const view = { isTranslated: !isOwn, ...(family === undefined ? {} : { family }) };
         const instance = this.#instanceOf(health, family, view);

@@ -1,0 +1,154 @@
+import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
+import { serviceHealthView } from '../../features/catalog/check-view.js';
+import { serviceHealthSchema } from '../../features/catalog/filter-schemas.js';
+import { type ServiceHealth, worstOf } from '../../features/catalog/service-health.js';
+import { configGet } from '../../features/config-entries/endpoints.js';
+import { canonicalContent } from '../../features/config-entries/read-entry.js';
+import { compileFilter } from '../../kit/filter/filter-expression.js';
+import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
+import { RequestError } from '../../request/request-error.js';
+import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
+
+const KIND = 'service-resolver';
+/** `v2.subset.db.service.consul` names a subset. It reaches this file as the tag `v2.subset`. */
+const SUBSET_TAG = /^(?:([^.]+)\.)?subset$/;
+/** The most entries that are read for one question. */
+const ENTRY_COUNT_MAX = 32;
+
+type Outcome = DnsOutcome<readonly DnsInstance[]>;
+type Entries = Map<string, ResolverEntry | undefined>;
+
+/** A lookup of those instances only that belong to a subset. */
+export interface SubsetLookup extends ServiceLookup {
+  readonly isInSubset?: (health: ServiceHealth) => boolean;
+}
+
+/** The means to read config entries and instances. */
+export interface ResolverParts {
+  readonly gateway: RequestGateway;
+  readonly reading: (datacenter: string | undefined) => ReadOptions;
+  readonly ownDatacenter: string;
+  readonly onlyPassing: boolean;
+  /** Finds instances without regard to config entries. Never rejects. */
+  readonly find: (lookup: SubsetLookup) => Promise<Outcome>;
+}
+
+/**
+ * Finds the instances of a service where its `service-resolver` entry says: after redirects, in a
+ * subset, and at the failover targets if none is healthy. A name with a datacenter means the instances
+ * there, so only a subset that it names counts. Rejects if an entry cannot be read.
+ */
+export async function followResolvers(
+  parts: ResolverParts,
+  lookup: ServiceLookup,
+): Promise<Outcome> {
+  const { service, tag, datacenter } = lookup;
+  const named = SUBSET_TAG.exec(tag ?? '');
+  if (datacenter !== undefined && named === null) return await parts.find(lookup);
+  // Most services have no entry, so do not wait for it before reading the instances.
+  const [plain, entry] = await Promise.all([
+    parts.find(lookup),
+    readEntry(parts, service, datacenter),
+  ]);
+  if (entry === undefined) return plain;
+  const subsets = Object.keys(entry.Subsets ?? {});
+  const subset = subsets.find((name) => name.toLowerCase() === named?.[1]) ?? '';
+  if (tag === 'subset' && subsets.length > 0 && !hasUsable(parts, plain)) return { type: 'branch' };
+  const entries: Entries = new Map([[service, entry]]);
+  const asked = subset === '' ? lookup : { ...lookup, tag: undefined };
+  if (datacenter === undefined) {
+    const targets = await targetsOf(parts, entries, { ...asked, subset });
+    return await firstUsable(parts, targets, (target) => narrowed(parts, asked, target, entries));
+  }
+  if (subset === '') return plain;
+  return await parts.find({ ...asked, isInSubset: subsetRule(entry, subset) });
+}
+
+async function readEntry(
+  { gateway, reading }: ResolverParts,
+  name: string,
+  datacenter?: string,
+): Promise<ResolverEntry | undefined> {
+  try {
+    const { value } = await gateway.read(configGet, { kind: KIND, name }, reading(datacenter));
+    return value[0] && (canonicalContent(KIND, value[0].content) as ResolverEntry);
+  } catch (error) {
+    // INVALID: servers of the first release have no config entries.
+    if (error instanceof RequestError && ['DENIED', 'INVALID'].includes(error.code)) return;
+    throw error;
+  }
+}
+
+/** Resolves the targets again and again, until the entries of all services among them are read. */
+async function targetsOf(
+  parts: ResolverParts,
+  entries: Entries,
+  { service, subset, tag }: ServiceLookup & { readonly subset: string },
+): Promise<readonly Target[]> {
+  for (;;) {
+    const unread = new Set<string>();
+    const targets = resolveTargets({ service, subset, datacenter: parts.ownDatacenter }, (name) => {
+      if (!entries.has(name)) unread.add(name);
+      const entry = entries.get(name);
+      // A tag is a choice of instances, too, and takes the place of the default subset.
+      return entry && tag !== undefined ? { ...entry, DefaultSubset: '' } : entry;
+    });
+    if (unread.size === 0) return targets;
+    if (entries.size + unread.size > ENTRY_COUNT_MAX)
+      throw new Error(`the ${KIND} of "${service}" leads to over ${ENTRY_COUNT_MAX} services`);
+    await Promise.all(
+      [...unread].map(async (name) => entries.set(name, await readEntry(parts, name))),
+    );
+  }
+}
+
+function narrowed(
+  { ownDatacenter }: ResolverParts,
+  lookup: ServiceLookup,
+  { service, subset, datacenter }: Target,
+  entries: Entries,
+): SubsetLookup {
+  const place = datacenter.toLowerCase();
+  return {
+    ...{ ...lookup, service, datacenter: place === ownDatacenter ? undefined : place },
+    ...(subset === '' ? {} : { isInSubset: subsetRule(entries.get(service), subset) }),
+  };
+}
+
+/** @throws Error if the filter of the subset is invalid. */
+function subsetRule(
+  entry: ResolverEntry | undefined,
+  subset: string,
+): (health: ServiceHealth) => boolean {
+  const defined: { Filter?: string; OnlyPassing?: boolean } | undefined = entry?.Subsets?.[subset];
+  if (defined === undefined) return () => false;
+  const filter = defined.Filter ? compileFilter(defined.Filter, serviceHealthSchema) : undefined;
+  if (filter?.type === 'failure') throw new Error(`subset "${subset}": ${filter.message}`);
+  return (health) =>
+    (defined.OnlyPassing !== true || worstOf(health.checks) === 'passing') &&
+    (filter?.matches(serviceHealthView(health, { isTranslated: false })) ?? true);
+}
+
+/**
+ * The instances of the first target that has a healthy one. If none has, and one could not be asked,
+ * the lookup has failed: clients must not remember that the name does not exist.
+ */
+async function firstUsable(
+  parts: ResolverParts,
+  targets: readonly Target[],
+  lookupOf: (target: Target) => SubsetLookup,
+): Promise<Outcome> {
+  const outcomes: Outcome[] = [];
+  for (const target of targets) {
+    const outcome = await parts.find(lookupOf(target));
+    if (hasUsable(parts, outcome)) return outcome;
+    outcomes.push(outcome);
+  }
+  return outcomes.find(({ type }) => type === 'failed') ?? outcomes[0] ?? { type: 'missing' };
+}
+
+function hasUsable({ onlyPassing }: ResolverParts, outcome: Outcome): boolean {
+  const isUsable = ({ status }: DnsInstance): boolean =>
+    onlyPassing ? status === 'passing' : status !== 'critical';
+  return outcome.type === 'found' && outcome.value.some(isUsable);
+}
