@@ -1,25 +1,11 @@
-import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint } from '@konsul/runtime/core';
 import type { TlsConfig } from './agent-config.js';
 import type { Findings } from './findings.js';
+import { parseGateways } from './gateway-addresses.js';
 import type { AgentSettings } from './settings.js';
 
-/** The port of `konsul gateway`. */
-export const GATEWAY_PORT = 8443;
 /** The addresses travel in a gossip tag, and all tags of a member have 512 bytes. */
 const ADDRESSES_LENGTH_MAX = 200;
-const HOST = /^[\w.:-]+$/;
-
-/** Reads addresses that are separated by commas or spaces. Undefined stands for a text that is none. */
-export function parseGateways(text: string): readonly (Endpoint | undefined)[] {
-  return [...new Set(text.toLowerCase().split(/[\s,]+/))]
-    .filter((word) => word !== '')
-    .map((word) => {
-      const endpoint = parseEndpoint(word, GATEWAY_PORT);
-      if (endpoint === undefined || endpoint.port === 0) return undefined;
-      const { host } = endpoint;
-      return HOST.test(host) && !/^(\d+|0\.0\.0\.0|::)$/.test(host) ? endpoint : undefined;
-    });
-}
 
 /** The addresses of `wan_gateway`. Everything that keeps them from working is added to the findings. */
 export function resolveGateways(

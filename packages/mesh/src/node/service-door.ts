@@ -8,6 +8,9 @@ import { type GatewayList, GatewayLists } from './gateway-lists.js';
 import type { MeshWorld } from './mesh-world.js';
 import { ResolverEntries } from './resolver-entries.js';
 
+/** The longest time that the start waits for the roots of the authority. */
+const ROOTS_WAIT_MS = 500;
+
 /** Short enough for a second and a third try within the caller's time for its handshake. */
 const DIAL_MS_MAX = 1500;
 const ATTEMPT_COUNT_MAX = 5;
@@ -43,9 +46,15 @@ export class ServiceDoor {
 
   /** Servers pass a gateway without the roots, so this succeeds even in a datacenter that has none or no leader. */
   async start(): Promise<void> {
-    await this.#roots.start().catch((error: unknown) => {
-      this.#world.logger.warn('services cannot be called yet', { error });
+    const { clock, logger } = this.#world;
+    const followLater = (error: unknown): void => {
+      logger.warn('services cannot be called yet', { error });
       this.#roots.followLater();
+    };
+    await new Promise<void>((resolve) => {
+      // A datacenter that waits for its primary gets the roots only through this gateway.
+      const cancel = clock.schedule(clock.nowMs() + ROOTS_WAIT_MS, resolve);
+      void this.#roots.start().catch(followLater).then(cancel).then(resolve);
     });
   }
 

@@ -1,5 +1,5 @@
 import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
-import { parseGateways } from '../../config/wan-gateway.js';
+import { parseGateways } from '../../config/gateway-addresses.js';
 
 /** The facts that a server announces in its gossip tags. The tags' names are Consul's. */
 export interface ServerTags {

@@ -1,4 +1,4 @@
-import { GATEWAY_PORT } from '../../config/wan-gateway.js';
+import { GATEWAY_PORT } from '../../config/gateway-addresses.js';
 import type { Cause, CauseName } from './causes.js';
 import type { DatacenterFindings, GatewayFinding, LinkFailure, ServerFinding } from './findings.js';
 

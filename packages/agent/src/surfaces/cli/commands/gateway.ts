@@ -2,7 +2,7 @@ import { Gateway, ownDatacenterOf } from '@konsul/mesh';
 import type { Place } from '@konsul/mesh/core';
 import { formatEndpoint } from '@konsul/runtime';
 import { valueFlags } from '@konsul/runtime/command-line';
-import { GATEWAY_PORT, parseGateways } from '../../../config/wan-gateway.js';
+import { GATEWAY_PORT, parseGateways } from '../../../config/gateway-addresses.js';
 import { AgentError } from '../../../errors.js';
 import { MESH_GATEWAY } from '../../../features/gateways/registered-gateways.js';
 import { attempt, refuseMore } from '../attempt.js';
