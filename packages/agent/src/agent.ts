@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { FederationRouter } from '@konsul/federation-router';
-import type { ConnectionPool, TlsCredentials } from '@konsul/rpc';
+import type { TlsCredentials } from '@konsul/rpc';
 import { createSystemRng, systemClock } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import type { Agent, ReloadOptions, RunOptions } from './agent-options.js';
+import type { Parts } from './agent-parts.js';
+import { startOwnProxies } from './agent-proxies.js';
 import {
   compareClocks,
   createAgentAuthorizer,
@@ -44,21 +46,9 @@ import { reloadAgent } from './reload-agent.js';
 import type { RequestGateway } from './request/gateway.js';
 import { RequestError } from './request/request-error.js';
 import { Turns } from './request/turns.js';
-import { createDnsListeners, type DnsListeners } from './surfaces/dns/dns-listeners.js';
-import { createHttpListeners, type HttpListeners } from './surfaces/http/http-listeners.js';
+import { createDnsListeners } from './surfaces/dns/dns-listeners.js';
+import { createHttpListeners } from './surfaces/http/http-listeners.js';
 import { startTelemetry, type Telemetry } from './telemetry/start-telemetry.js';
-import type { Watches } from './watch/watches.js';
-
-/** The parts of an agent in the order in which they were started. */
-interface Parts {
-  readonly connections: ConnectionPool;
-  readonly router: FederationRouter;
-  readonly member: Server | Client;
-  readonly local: LocalServicesRuntime;
-  readonly http: HttpListeners;
-  readonly dns: DnsListeners;
-  readonly watches: Watches;
-}
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -206,7 +196,8 @@ class RunningAgent implements Agent {
     this.#parts = { ...this.#parts, dns };
     await dns.start();
     const watches = createAgentWatches(this.#context, { gateway, local: shown });
-    this.#parts = { ...this.#parts, watches };
+    const proxies = startOwnProxies(this.#context, { gateway, shown, local });
+    this.#parts = { ...this.#parts, watches, proxies };
     watches.run(config.watches);
     this.#joinPools(member);
     if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
@@ -248,6 +239,7 @@ class RunningAgent implements Agent {
     try {
       const parts = { config: live, logger, local, http, watches, tls: this.#tls };
       await reloadAgent(parts, tokens.over(config));
+      this.#parts.proxies?.changed();
     } finally {
       tell('ready');
     }
@@ -279,6 +271,8 @@ class RunningAgent implements Agent {
   async #stopAll(): Promise<void> {
     const { connections, router, member, local, http, dns, watches } = this.#parts;
     for (const cancel of this.#cancellations) cancel();
+    // Proxies drain first, and within their own time limit: they need the other parts until then.
+    await this.#parts.proxies?.stop();
     const unfinished = await stopInSteps(
       [
         { name: 'watches', stop: () => watches?.stop() },

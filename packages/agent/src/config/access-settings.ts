@@ -44,6 +44,16 @@ export const connectFields = {
     'Servers issue certificates to services that ask for them.',
     { key: 'enabled', default: true },
   ],
+  isRunningProxies: [
+    'flag',
+    'The agent runs the proxies that are registered at it, in its own process, so they need no `konsul connect proxy`.',
+    { key: 'run_proxies', isReloaded: true },
+  ],
+  proxyDrainTimeMs: [
+    'duration',
+    'Time for the open connections of such a proxy to end by themselves, after it was deregistered or the agent was told to stop.',
+    { default: '10s', isReloaded: true },
+  ],
 } as const;
 
 export interface ConnectSettings extends SettingsOf<typeof connectFields> {

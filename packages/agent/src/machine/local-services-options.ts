@@ -80,4 +80,6 @@ export interface LocalServicesRuntime extends LocalServices {
   tokensChanged(): void;
   /** Resolves once the catalogue has the changes made so far, or after a moment if it cannot be reached. */
   synced(): Promise<void>;
+  /** The token with which a service was registered; empty: the default token; undefined: no such service. */
+  tokenOf(serviceId: string): string | undefined;
 }

@@ -137,6 +137,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     return this.#antiEntropy.synced();
   }
 
+  tokenOf(serviceId: string): string | undefined {
+    return this.#state.services.get(serviceId)?.token;
+  }
+
   services(): ReadonlyMap<string, ServiceDefinition> {
     return this.#state.serviceViews;
   }

@@ -1,6 +1,6 @@
-import { once } from 'node:events';
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer } from 'node:net';
 import { beforeAll, expect, test } from 'vitest';
+import { callOnce, openCall } from '../support/echo-calls.js';
 import { clusterOfThisFile, eventually, leaderKnownBy } from './cluster-harness.js';
 
 const WEST = '127.0.67.1';
@@ -23,27 +23,6 @@ const database = createServer((socket) => {
   socket.on('error', () => undefined);
   socket.pipe(socket);
 });
-
-/** A connection of an application to the database, through the proxy of its machine. */
-async function openCall(): Promise<{ socket: Socket; ask: (text: string) => Promise<string> }> {
-  const socket = connect(UPSTREAM_PORT, WEST).setEncoding('utf8');
-  await once(socket, 'connect');
-  const ask = async (text: string): Promise<string> => {
-    if (socket.closed) return 'ended';
-    socket.write(text);
-    const ended = once(socket, 'close').then(() => ['ended']);
-    const [answer] = await Promise.race([once(socket, 'data'), ended]);
-    return String(answer);
-  };
-  return { socket, ask };
-}
-
-async function callOnce(): Promise<string> {
-  const { socket, ask } = await openCall();
-  const answer = await ask('hello');
-  socket.destroy();
-  return answer;
-}
 
 beforeAll(async () => {
   database.listen(DB_PORT, EAST);
@@ -70,16 +49,16 @@ beforeAll(async () => {
 }, 240_000);
 
 test('a service reaches one in another datacenter through proxies and a gateway', async () => {
-  await eventually(async () => expect(await callOnce()).toBe('hello'));
+  await eventually(async () => expect(await callOnce(WEST, UPSTREAM_PORT)).toBe('hello'));
 });
 
 test('a new intention ends open connections and refuses further ones, in the other datacenter', async () => {
-  const { ask } = await openCall();
+  const { ask } = await openCall(WEST, UPSTREAM_PORT);
   expect(await ask('before')).toBe('before');
   const rule = '/v1/connect/intentions/exact?source=web&destination=db';
   await west.put(rule, { Action: 'deny' });
   await eventually(async () => expect(await ask('after')).toBe('ended'));
-  expect(await callOnce()).toBe('ended');
+  expect(await callOnce(WEST, UPSTREAM_PORT)).toBe('ended');
   await west.put(rule, { Action: 'allow' });
-  await eventually(async () => expect(await callOnce()).toBe('hello'));
+  await eventually(async () => expect(await callOnce(WEST, UPSTREAM_PORT)).toBe('hello'));
 });

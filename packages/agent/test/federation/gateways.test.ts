@@ -1,6 +1,7 @@
 import { Gateway, meshWorld } from '@konsul/mesh';
 import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
+import { callOnce, startEcho } from '../support/echo-calls.js';
 import { eventually, start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 import { type HiddenServer, PrivateAddresses } from './private-addresses.js';
 
@@ -31,6 +32,7 @@ async function startSite(datacenter: string, site: typeof EAST): Promise<TestAge
         retry_join = ${JSON.stringify(host === first?.host ? [] : [first?.host])}
         retry_interval = "1s"
         primary_datacenter = "west"
+        connect { run_proxies = true }
         ports { serf_wan = -1 }
         advertise_addr_wan = "${announced}"
         wan_gateway = ${JSON.stringify(site.gateways)}`,
@@ -62,7 +64,7 @@ async function causesOf(agent: TestAgent, name: string): Promise<readonly string
   return Causes.map(({ Cause, Subject }) => `${Cause}: ${Subject}`);
 }
 
-test('with only port 8443 open, two datacenters join, federate, call each other and stay level', async () => {
+test('rule 11: with only port 8443 open, two datacenters join, federate, call each other and stay level', async () => {
   const walls = new PrivateAddresses();
   onTestFinished(() => walls.close());
   await Promise.all([walls.add(WEST.servers), walls.add(EAST.servers)]);
@@ -93,6 +95,19 @@ test('with only port 8443 open, two datacenters join, federate, call each other 
   };
   await eventually(() => expectTraffic(1));
   expect(await causesOf(west, 'east')).toEqual([]);
+
+  await startEcho(east.host, 5432);
+  await east.put('/v1/agent/service/register', {
+    ...{ Name: 'db', Port: 5432, Address: east.host },
+    Connect: { SidecarService: { Proxy: { LocalServiceAddress: east.host } } },
+  });
+  const db = { DestinationName: 'db', Datacenter: 'east', MeshGateway: { Mode: 'remote' } };
+  const Upstreams = [{ ...db, LocalBindAddress: west.host, LocalBindPort: 9191 }];
+  await west.put('/v1/agent/service/register', {
+    ...{ Name: 'web', Port: 8080, Address: west.host },
+    Connect: { SidecarService: { Proxy: { Upstreams } } },
+  });
+  await eventually(async () => expect(await callOnce(west.host, 9191)).toBe('hello'));
 
   // A gateway drains as `konsul gateway` does it. No call fails when its last connections are cut.
   void leaving?.drain();

@@ -30,7 +30,7 @@ export class AuthorityHarness extends HttpHarness {
         acl: defaultSettings.acl,
         autoEncrypt: { ...defaultSettings.autoEncrypt, isIssuing: true },
         domain: 'consul.',
-        connect: { isEnabled, defaultIntentionPolicy: undefined },
+        connect: { ...defaultSettings.connect, isEnabled },
       },
       state: () => holder.state,
       isLeading: () => true,

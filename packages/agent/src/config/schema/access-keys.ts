@@ -107,6 +107,8 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
   }),
   ...idle('the built-in proxy has no such setting', {
     enable_serverless_plugin: 'Certificates for functions of a cloud.',
+  }),
+  ...idle('an agent runs the registered proxies with `connect.run_proxies`', {
     proxy: 'Programs that agents once started as proxies.',
     proxy_defaults: 'Settings of such programs.',
   }),

@@ -112,7 +112,7 @@ export class Dispatcher {
 
   async #call(
     { route, parameters }: FoundRoute,
-    { message, target, callerAddress, signal, keeping, isShared = false }: Incoming,
+    { message, target, callerAddress, signal, keeping, isShared = false, isOwn }: Incoming,
   ): Promise<ApiResponse> {
     const { config, clock, local } = this.#context;
     const method = message.method ?? '';
@@ -120,7 +120,7 @@ export class Dispatcher {
     if (method === 'OPTIONS') return { type: 'empty', headers: allowed };
     const handler = isApiMethod(method) ? route.methods[method] : undefined;
     if (handler === undefined) return text(405, `method ${method} not allowed`, allowed);
-    if (method !== 'GET' && !this.#writers.allows(callerAddress)) {
+    if (method !== 'GET' && isOwn !== true && !this.#writers.allows(callerAddress)) {
       throw new HttpError(403, 'Access is restricted');
     }
     const request = new ApiRequest({

@@ -8,6 +8,8 @@ export interface Incoming {
   readonly target: UrlTarget;
   /** The client's IP address; empty: the system does not report one. */
   readonly callerAddress: string;
+  /** True for a request of the agent itself, which may write whatever networks are allowed. */
+  readonly isOwn?: true;
   /** Aborted when the client no longer waits for the answer. */
   readonly signal: AbortSignal;
   /** Options for the read behind the answer, if the listener keeps answers. */

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
 import { allRoutes } from '../../features/registry.js';
 import type { RouteContext } from '../../features/route-context.js';
 import type { ApiResponse } from '../../kit/http/api-response.js';
@@ -10,6 +11,9 @@ import { Dispatcher } from './dispatcher.js';
 
 /** A request that the agent sends to its own HTTP API. */
 export interface InnerRequest {
+  /** Default `GET`. */
+  readonly method?: string;
+  readonly body?: string;
   /** The path and query: `/v1/...`. */
   readonly target: string;
   /** The token's secret; empty: the agent's own token. */
@@ -31,10 +35,14 @@ export type InnerClient = (request: InnerRequest) => Promise<InnerAnswer>;
 
 export function createInnerClient(context: RouteContext, turns: Turns): InnerClient {
   const dispatcher = new Dispatcher(context, { routes: allRoutes(context) });
-  return async ({ target, token, signal }) => {
+  return async ({ method = 'GET', body = '', target, token, signal }) => {
     const headers = token === '' ? {} : { 'x-consul-token': token };
     const response = await dispatcher.answer({
-      message: { method: 'GET', headers } as IncomingMessage,
+      message: Object.assign(Readable.from([Buffer.from(body)]), {
+        method,
+        headers,
+      }) as IncomingMessage,
+      isOwn: true,
       target: splitTarget(target),
       callerAddress: '',
       signal,

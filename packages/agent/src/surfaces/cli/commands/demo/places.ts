@@ -135,6 +135,7 @@ export function agentArguments(
     '-retry-interval=1s',
     '-ui',
     ...joins,
+    ...(node.isServer ? [] : ['-hcl=connect { run_proxies = true }']),
     ...segmentSettings(node, site).map((setting) => `-hcl=${setting}`),
     // Do not leave the pools at the end, since the demo stops all agents at once.
     '-hcl=leave_on_terminate = false',

@@ -4,6 +4,7 @@ import { areaSteps } from '../steps/area-steps.js';
 import { failoverStep } from '../steps/failover-step.js';
 import { federationSteps } from '../steps/federation-steps.js';
 import { kvSteps } from '../steps/kv-steps.js';
+import { meshStep } from '../steps/mesh-step.js';
 import { serviceSteps } from '../steps/service-steps.js';
 import { clientOf, tourTopology } from '../tour-topology.js';
 
@@ -11,7 +12,7 @@ import { clientOf, tourTopology } from '../tour-topology.js';
 export const tour: DemoModel = {
   topology: tourTopology,
   opening: 'Two datacenters of three servers and a client agent each are started',
-  steps: [...areaSteps, ...kvSteps, ...serviceSteps, failoverStep, ...federationSteps],
+  steps: [...areaSteps, ...kvSteps, ...serviceSteps, failoverStep, ...federationSteps, meshStep],
   commandsToTry({ children, places }, program) {
     const one = places(clientOf('dc1'));
     const other = places(clientOf('dc2'));

@@ -1,0 +1,179 @@
+import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
+import type { Clock, Logger } from '@konsul/runtime';
+import type { AgentConfig } from '../../config/agent-config.js';
+import { CONNECT_PROXY } from '../../features/catalog/mesh.js';
+import type { ServiceDefinition } from '../../features/catalog/model.js';
+import { agentServiceView } from '../../features/catalog/service-view.js';
+import { isSame } from '../../store/structural-equality.js';
+import type { LocalServicesRuntime } from '../local-services-options.js';
+import { OwnProxy, type ProxyOutcome, type Sidecar } from './own-proxy.js';
+
+/** The id of the check that shows why a proxy does not run begins with this, and ends with its id. */
+const CHECK_PREFIX = '_proxy:';
+/** The check is removed when the proxy runs, so its time must never run out. */
+const CHECK_TTL_MS = 365 * 24 * 3_600_000;
+
+export interface OwnProxiesOptions {
+  /** Read at each use, since a reload can change it. */
+  readonly config: Pick<AgentConfig, 'connect' | 'datacenter'>;
+  readonly local: Pick<
+    LocalServicesRuntime,
+    | 'services'
+    | 'checks'
+    | 'onChange'
+    | 'tokenOf'
+    | 'registerCheck'
+    | 'deregisterCheck'
+    | 'updateTtl'
+  >;
+  /** Creates the proxy of a service, which calls the agent with the token that the function gives. */
+  readonly createSidecar: (service: string, token: () => string) => Sidecar;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Supervised {
+  readonly definition: ServiceDefinition;
+  /** Undefined: the registration asks for something impossible. */
+  readonly proxy: OwnProxy | undefined;
+}
+
+/** Runs the proxies that are registered at this agent, while `connect.run_proxies` is on. */
+export class OwnProxies {
+  readonly #options: OwnProxiesOptions;
+  readonly #supervised = new Map<string, Supervised>();
+  readonly #draining = new Set<Promise<void>>();
+  /** The last problem that was logged, by the id of the proxy. */
+  readonly #problems = new Map<string, string>();
+  #stopListening = (): void => undefined;
+  #isDue = false;
+  #isStopped = false;
+
+  constructor(options: OwnProxiesOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { local } = this.#options;
+    // Checks outlive a restart. Those of proxies that still fail come back at once.
+    for (const { checkId, serviceId } of [...local.checks().values()])
+      if (checkId === CHECK_PREFIX + serviceId) this.#showProblem(serviceId, undefined);
+    this.#stopListening = local.onChange(() => {
+      if (this.#options.config.connect.isRunningProxies) this.changed();
+    });
+    this.changed();
+  }
+
+  /** Compares the proxies with the registrations after this turn, when a change of many is complete. */
+  changed(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.#options.clock.defer(() => {
+      this.#isDue = false;
+      if (!this.#isStopped) this.#reconcile();
+    });
+  }
+
+  /** Takes no new connections. Resolves when the open ones have ended, or their time is over. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#stopListening();
+    for (const id of [...this.#supervised.keys()]) this.#end(id);
+    await Promise.all(this.#draining);
+  }
+
+  #reconcile(): void {
+    const { config, local } = this.#options;
+    const all = config.connect.isRunningProxies ? [...local.services().values()] : [];
+    const wanted = new Map(all.filter(isProxy).map((one) => [one.id, one]));
+    // End proxies first: a new one may need their ports.
+    for (const [id, { definition }] of this.#supervised) {
+      if (serviceOf(wanted.get(id)) === serviceOf(definition)) continue;
+      this.#end(id);
+      this.#showProblem(id, undefined);
+    }
+    for (const [id, definition] of wanted) {
+      const known = this.#supervised.get(id);
+      if (!isSame(known?.definition, definition)) this.#run(definition, known?.proxy);
+    }
+  }
+
+  #run(definition: ServiceDefinition, running: OwnProxy | undefined): void {
+    const { config, local, clock, createSidecar } = this.#options;
+    const { id } = definition;
+    const view = agentServiceView(definition, config.datacenter);
+    const plan = planOfRegistration(view as unknown as RegisteredProxy);
+    if (typeof plan === 'string') {
+      // A running proxy keeps its last plan, so that a wrong registration ends no connection.
+      this.#supervised.set(id, { definition, proxy: running });
+      this.#onOutcome(id, { isRunning: running !== undefined, problem: plan });
+      return;
+    }
+    // A proxy that drains still needs its token, though its registration is gone.
+    let lastToken = '';
+    const token = (): string => {
+      lastToken = local.tokenOf(id) ?? lastToken;
+      return lastToken;
+    };
+    const report = (outcome: ProxyOutcome): void => this.#onOutcome(id, outcome);
+    const proxy =
+      running ?? new OwnProxy({ create: () => createSidecar(plan.service, token), clock, report });
+    this.#supervised.set(id, { definition, proxy });
+    proxy.follow(plan);
+  }
+
+  #end(id: string): void {
+    const { config, logger } = this.#options;
+    const { proxy } = this.#supervised.get(id) ?? {};
+    this.#supervised.delete(id);
+    this.#problems.delete(id);
+    if (proxy === undefined) return;
+    logger.info('proxy takes no new connections', { proxy: id });
+    const draining = proxy.end(config.connect.proxyDrainTimeMs).finally(() => {
+      this.#draining.delete(draining);
+    });
+    this.#draining.add(draining);
+  }
+
+  #onOutcome(id: string, { isRunning, problem }: ProxyOutcome): void {
+    const { logger } = this.#options;
+    // A proxy that runs stays healthy: its service can be called although an upstream has no port.
+    this.#showProblem(id, isRunning ? undefined : problem);
+    if (problem === undefined) {
+      this.#problems.delete(id);
+      logger.info('proxy runs as it is registered', { proxy: id });
+    } else if (this.#problems.get(id) !== problem) {
+      this.#problems.set(id, problem);
+      const message = isRunning ? 'proxy cannot follow its registration' : 'proxy cannot start yet';
+      logger.warn(message, { proxy: id, reason: problem });
+    }
+  }
+
+  /** Keeps a critical check with the reason while a proxy does not run. */
+  #showProblem(serviceId: string, problem: string | undefined): void {
+    const { local, logger } = this.#options;
+    const id = CHECK_PREFIX + serviceId;
+    const known = local.checks().get(id);
+    const changes: Promise<void>[] = [];
+    if (problem === undefined) {
+      if (known !== undefined) changes.push(local.deregisterCheck(id));
+    } else if (known?.output !== problem) {
+      const check = { id, serviceId, name: 'Proxy started by the agent', ttlMs: CHECK_TTL_MS };
+      const token = local.tokenOf(serviceId) ?? '';
+      if (known === undefined) changes.push(local.registerCheck(check, token));
+      changes.push(local.updateTtl(id, { status: 'critical', output: problem, isNews: true }));
+    }
+    Promise.all(changes).catch((error: unknown) =>
+      logger.warn('the check of a proxy was not updated', { proxy: serviceId, error }),
+    );
+  }
+}
+
+function isProxy({ kind }: ServiceDefinition): boolean {
+  return kind === CONNECT_PROXY;
+}
+
+/** The service whose certificate a proxy shows. Another service needs another proxy. */
+function serviceOf(definition: ServiceDefinition | undefined): string | undefined {
+  return definition?.proxy?.destinationServiceName;
+}

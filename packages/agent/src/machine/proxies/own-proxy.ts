@@ -1,0 +1,93 @@
+import type { SidecarProxy } from '@konsul/mesh';
+import type { ProxyPlan } from '@konsul/mesh/core';
+import type { Cancel, Clock } from '@konsul/runtime';
+
+/** The methods of a proxy that its supervisor uses. */
+export type Sidecar = Pick<SidecarProxy, 'start' | 'apply' | 'drain' | 'stop'>;
+
+/** Pauses between attempts to start a proxy: the first one, and the longest. */
+const RETRY_MS_MIN = 250;
+const RETRY_MS_MAX = 5000;
+
+/** The state of a proxy after an attempt to carry out its plan. */
+export interface ProxyOutcome {
+  /** Whether the proxy runs, perhaps with a part of the plan missing. */
+  readonly isRunning: boolean;
+  /** The reason why the plan is not carried out; undefined: it is. */
+  readonly problem: string | undefined;
+}
+
+export interface OwnProxyOptions {
+  /** Creates a proxy that is not started yet. */
+  readonly create: () => Sidecar;
+  readonly clock: Clock;
+  readonly report: (outcome: ProxyOutcome) => void;
+}
+
+/**
+ * Keeps one proxy at its plan. It tries again after a failure, since a leader, a token or a free port
+ * may come later.
+ */
+export class OwnProxy {
+  readonly #options: OwnProxyOptions;
+  #plan: ProxyPlan | undefined;
+  #sidecar: Sidecar | undefined;
+  #isRunning = false;
+  #isEnded = false;
+  /** The running attempt, and those that wait for it. */
+  #work: Promise<void> = Promise.resolve();
+  #retryMs = RETRY_MS_MIN;
+  #cancelRetry: Cancel = () => undefined;
+
+  constructor(options: OwnProxyOptions) {
+    this.#options = options;
+  }
+
+  /** Starts the proxy with a plan, or changes its ports. Connections of ports that stay go on. */
+  follow(plan: ProxyPlan): void {
+    this.#plan = plan;
+    this.#work = this.#work.then(() => this.#attempt());
+  }
+
+  /** Closes the ports at once, and ends the connections that are still open after `drainMs`. */
+  async end(drainMs: number): Promise<void> {
+    this.#isEnded = true;
+    this.#cancelRetry();
+    const { clock } = this.#options;
+    const sidecar = this.#sidecar;
+    if (sidecar !== undefined && this.#isRunning) {
+      let cancel: Cancel = () => undefined;
+      await new Promise<void>((resolve) => {
+        cancel = clock.schedule(clock.nowMs() + drainMs, resolve);
+        sidecar.drain().then(resolve, () => resolve());
+      });
+      cancel();
+    }
+    sidecar?.stop();
+  }
+
+  async #attempt(): Promise<void> {
+    const { create, clock, report } = this.#options;
+    const plan = this.#plan;
+    this.#cancelRetry();
+    if (this.#isEnded || plan === undefined) return;
+    let problem: string | undefined;
+    try {
+      this.#sidecar = this.#isRunning && this.#sidecar !== undefined ? this.#sidecar : create();
+      await (this.#isRunning ? this.#sidecar.apply(plan) : this.#sidecar.start(plan));
+      this.#isRunning = true;
+      this.#retryMs = RETRY_MS_MIN;
+    } catch (error) {
+      problem = error instanceof Error ? error.message : String(error);
+    }
+    // An attempt that was under way at the end may have opened a port since.
+    if (this.#isEnded) return this.#sidecar?.stop();
+    if (problem !== undefined) {
+      this.#cancelRetry = clock.schedule(clock.nowMs() + this.#retryMs, () =>
+        this.follow(this.#plan ?? plan),
+      );
+      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    }
+    report({ isRunning: this.#isRunning, problem });
+  }
+}

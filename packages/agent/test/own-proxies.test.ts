@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { loadConfig } from '../src/config/load-config.js';
+import { eventually, start, stopAgentsAfterEach, temporaryDirectory } from './federation/agents.js';
+import { callOnce, openCall, startEcho } from './support/echo-calls.js';
+
+const HOST = '127.0.95.1';
+const ROOT = 'root-token';
+const SETTINGS = `
+  acl { enabled = true  default_policy = "deny"  tokens { initial_management = "${ROOT}" agent = "${ROOT}" } }
+  default_intention_policy = "allow"
+  http_config { allow_write_http_from = ["127.0.0.0/8"] }
+  ports { serf_wan = -1 }`;
+
+stopAgentsAfterEach();
+
+function configOf({ ports = [9191], isOn = true, token = ROOT } = {}): string {
+  const upstreams = ports.map(
+    (port) =>
+      `{ destination_name = "db", local_bind_address = "${HOST}", local_bind_port = ${port} }`,
+  );
+  return `${SETTINGS}
+    connect { run_proxies = ${isOn}  proxy_drain_time = "1h" }
+    service {
+      name = "web"  port = 8080  address = "${HOST}"  token = "${token}"
+      connect { sidecar_service { proxy { upstreams = [${upstreams.join()}] } } }
+    }`;
+}
+
+test('an agent runs its proxies, follows reloads and registrations, and drains them', async () => {
+  const directory = await temporaryDirectory();
+  const node = await start({ host: HOST, directory, hcl: configOf({ token: 'unknown' }) });
+  const reload = async (hcl: string): Promise<void> => {
+    const own = `server = true  bootstrap = true  data_dir = "${directory}"  bind_addr = "${HOST}"`;
+    await node.agent.reload(await loadConfig({ hcl: [`${own}\n${hcl}`] }));
+  };
+  const checks = () => node.get<Record<string, unknown>>(`/v1/agent/checks?token=${ROOT}`);
+
+  // The proxy has the rights of its registration, not those of the agent, and says why it waits.
+  await eventually(async () =>
+    expect((await checks())['_proxy:web-sidecar-proxy']).toMatchObject({
+      ...{ Status: 'critical', Output: expect.stringContaining('ACL not found') },
+    }),
+  );
+  await reload(configOf());
+  await startEcho(HOST, 5432);
+  await node.put(`/v1/agent/service/register?token=${ROOT}`, {
+    ...{ Name: 'db', Port: 5432, Address: HOST },
+    Connect: { SidecarService: { Proxy: { LocalServiceAddress: HOST } } },
+  });
+  await eventually(async () => expect(await callOnce(HOST, 9191)).toBe('hello'));
+  expect(await checks()).not.toHaveProperty(['_proxy:web-sidecar-proxy']);
+
+  const open = await openCall(HOST, 9191);
+  await reload(configOf({ ports: [9191, 9192] }));
+  await eventually(async () => expect(await callOnce(HOST, 9192)).toBe('hello'));
+  expect(await open.ask('after the reload')).toBe('after the reload');
+
+  await node.put(`/v1/agent/service/deregister/db?token=${ROOT}`);
+  await eventually(() => expect(openCall(HOST, 21_001)).rejects.toThrow('ECONNREFUSED'));
+  expect(await open.ask('after the deregistration')).toBe('after the deregistration');
+
+  await reload(configOf({ isOn: false }));
+  await eventually(() => expect(openCall(HOST, 9191)).rejects.toThrow('ECONNREFUSED'));
+  await reload(configOf());
+  await eventually(async () => expect(await callOnce(HOST, 9191)).toBe('ended'));
+
+  const stopped = node.stop();
+  await eventually(() => expect(openCall(HOST, 9191)).rejects.toThrow('ECONNREFUSED'));
+  expect(await open.ask('while the agent stops')).toBe('while the agent stops');
+  open.socket.end();
+  await stopped;
+}, 60_000);
