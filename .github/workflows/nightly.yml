@@ -26,6 +26,7 @@ jobs:
       - run: npm run soak
       - run: npm run cut-off-test
       - run: npm run explain-test
+      - run: sudo apt-get install -y nftables && npm run gateway-test
       - run: npm run topology-test
       - run: npm run restore-test
       - run: npm run authorities-test

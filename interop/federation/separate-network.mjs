@@ -23,7 +23,8 @@ export function isInOwnNetwork() {
   return false;
 }
 
-function ip(words, entry = []) {
+/** Runs `ip`, in this network or in that of `entry`. */
+export function ip(words, entry = []) {
   const [command, ...rest] = [...entry, 'ip', ...words.split(' ')];
   const { status, stderr, error } = spawnSync(command, rest, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`ip ${words}: ${error?.message ?? stderr.trim()}`);
@@ -34,7 +35,7 @@ function ip(words, entry = []) {
  *
  * @returns the name of the network, and the command that runs a program in it.
  */
-async function emptyNetwork() {
+export async function emptyNetwork() {
   const holder = spawn('unshare', ['--net', 'sleep', 'infinity'], { stdio: 'ignore' });
   process.once('exit', () => holder.kill('SIGKILL'));
   const path = `/proc/${holder.pid}/ns/net`;
