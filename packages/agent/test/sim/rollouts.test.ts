@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { hunt, mistakes } from './rollout-mistakes.js';
+import { runRollouts } from './rollout-run.js';
+
+// `npm run sim:rollouts` runs 1000 seeds, and hunts for all planted mistakes.
+const TIMEOUT_MS = 120_000;
+
+test.each([1, 2, 3])(
+  'rollouts keep their rules under random faults: seed %i',
+  async (seed) => {
+    const { violations, counts, trace } = await runRollouts(seed);
+    expect(violations, trace.join('\n')).toEqual([]);
+    expect(counts['start']).toBeGreaterThan(0);
+  },
+  TIMEOUT_MS,
+);
+
+test.each(mistakes.slice(0, 2))(
+  'the simulation finds a planted mistake: $name',
+  async (mistake) => expect(await hunt(mistake)).toBeDefined(),
+  TIMEOUT_MS,
+);
