@@ -14,7 +14,7 @@ import type { World } from './world.js';
  * - `restart`: the instance comes back with a new check that never passes.
  * - `node`: the whole machine fails.
  */
-export const FAULTS = ['check', 'silent', 'vanish', 'restart', 'node'] as const;
+export const FAULTS = ['check', 'vanish', 'node', 'silent', 'restart'] as const;
 export type Fault = (typeof FAULTS)[number];
 
 export interface ApplicationOptions {

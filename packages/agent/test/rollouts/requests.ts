@@ -19,7 +19,7 @@ import { encodeCommand } from '../support/commands.js';
 import { checkWith, serviceWith } from '../support/definitions.js';
 import type { Site } from './site.js';
 
-export const HOLD_MS = 2000;
+const HOLD_MS = 1000;
 const decoder = new TextDecoder();
 
 type KvRequest = Parameters<typeof kvApply.command>[0];

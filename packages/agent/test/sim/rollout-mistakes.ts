@@ -78,7 +78,7 @@ function skipStaging(type: string): Undo {
   });
 }
 
-/** All planted mistakes. The first two are found in the fewest seeds. */
+/** All planted mistakes. The first is found in the fewest seeds. */
 export const mistakes: readonly Mistake[] = [
   {
     name: 'the log accepts rival writes',

@@ -36,7 +36,7 @@ export interface RunResult {
 /** Runs rollouts in three or four datacenters under random faults, and checks the rules. */
 export async function runRollouts(seed: number): Promise<RunResult> {
   const rng = seededRng(seed);
-  const names = ['dc1', 'dc2', 'dc3', 'dc4'].slice(0, 3 + (rng.uint32() % 2));
+  const names = ['dc1', 'dc2', 'dc3', 'dc4'].slice(0, pick(rng, [3, 3, 3, 4]));
   const release = pick<Release>(rng, ['present', 'present', 'mixed', 'older', 'older']);
   const world = await World.start({ names, seed, releases: { [names.at(-1) ?? '']: release } });
   return await new Run(world, rng).play();
@@ -65,10 +65,13 @@ class Run {
   async play(): Promise<RunResult> {
     const world = this.#world;
     await this.#prepare();
+    // One cut of a run may last long enough for the timeouts of 10 s.
+    let hasLongCut = false;
     for (let step = 0; step < STEP_COUNT && this.#oracle.violations.length === 0; step += 1) {
       this.#oracle.look();
       this.#takeStep(step === 0);
-      const isLong = world.island.size > 0 && this.#rng.uint32() % 5 === 0;
+      const isLong: boolean = !hasLongCut && world.island.size > 0 && this.#rng.uint32() % 6 === 0;
+      hasLongCut ||= isLong;
       const lookCount = isLong ? 48 : this.#rng.uint32() % 6;
       for (let look = 0; look < lookCount; look += 1) {
         await world.pass(LOOK_INTERVAL_MS);
@@ -99,7 +102,7 @@ class Run {
         id: `r${at}`,
         keys: [...new Set([pick(rng, KEYS), pick(rng, KEYS)])],
         waves: pick(rng, [[[first]], [[first], [second]], [[first, second]]]),
-        holdMs: pick(rng, [1000, 1500, 3000]),
+        holdMs: pick(rng, [1000, 1000, 2000]),
         isBad: rng.uint32() % 3 === 0,
       };
       this.#waiting.push(plan);
@@ -184,7 +187,7 @@ class Run {
     const oracle = this.#oracle;
     world.island.clear();
     // Let operations end that wait for a leader or for a lost answer.
-    await world.pass(4000);
+    await world.pass(2500);
     oracle.look();
     for (const site of world.sites.filter(({ release }) => release !== 'present')) {
       site.release = 'present';

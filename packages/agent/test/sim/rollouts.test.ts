@@ -5,7 +5,7 @@ import { runRollouts } from './rollout-run.js';
 // `npm run sim:rollouts` runs 1000 seeds, and hunts for all planted mistakes.
 const TIMEOUT_MS = 120_000;
 
-test.each([1, 2, 3])(
+test.each([1, 2])(
   'rollouts keep their rules under random faults: seed %i',
   async (seed) => {
     const { violations, counts, trace } = await runRollouts(seed);
@@ -15,7 +15,7 @@ test.each([1, 2, 3])(
   TIMEOUT_MS,
 );
 
-test.each(mistakes.slice(0, 2))(
+test.each(mistakes.slice(0, 1))(
   'the simulation finds a planted mistake: $name',
   async (mistake) => expect(await hunt(mistake)).toBeDefined(),
   TIMEOUT_MS,

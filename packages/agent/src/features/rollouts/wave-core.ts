@@ -5,7 +5,7 @@ import type { DatacenterReport, StandingReport } from './reports.js';
 import { waveOf } from './waves.js';
 
 /** Time between two questions to a datacenter, and between two attempts to write a decision. */
-const ASK_INTERVAL_MS = 250;
+const ASK_INTERVAL_MS = 500;
 
 /**
  * Time without a good answer after which a wave opens without watching a datacenter. It is longer
