@@ -16,6 +16,7 @@ const benches = {
   dns: 'agent/dns.mjs',
   failover: 'agent/failover.mjs',
   global: 'agent/global.mjs',
+  rollouts: 'agent/rollouts.mjs',
   lists: 'agent/lists.mjs',
   turns: 'agent/turns.mjs',
 };

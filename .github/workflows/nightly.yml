@@ -25,6 +25,10 @@ jobs:
       - run: npm run raft-kv:faults
       - run: npm run soak
       - run: npm run cut-off-test
+      - run: npm run sim:rollouts
+      - run: npx vitest run test/rollouts/thirteen
+        env: { ALL_TRIES: 1 }
+      - run: npm run rollout-test
       - run: npm run explain-test
       - run: sudo apt-get install -y nftables && npm run gateway-test
       - run: npm run topology-test

@@ -14,13 +14,18 @@ export class SteadyWriters {
   /** The longest time between two acknowledged writes. */
   pauseMsMax = 0;
   #datacenter;
+  #prefix;
   #count = 0;
   #acknowledgedAtMs = performance.now();
   #isStopping = false;
   #running;
 
-  /** @param datacenter - the one that gets the writes, from whatever datacenter the agents are. */
-  constructor(agents, datacenter) {
+  /**
+   * @param datacenter - the one that gets the writes, from whatever datacenter the agents are.
+   * @param prefix - the beginning of all keys.
+   */
+  constructor(agents, datacenter, prefix = 'steady/') {
+    this.#prefix = prefix;
     this.#datacenter = datacenter;
     this.#running = agents.map((agent) => this.#write(agent));
   }
@@ -40,7 +45,7 @@ export class SteadyWriters {
   async #write(agent) {
     while (!this.#isStopping) {
       this.#count += 1;
-      const key = `steady/${String(this.#count).padStart(6, '0')}`;
+      const key = `${this.#prefix}${String(this.#count).padStart(6, '0')}`;
       const value = `value of ${key} by ${agent.name}`;
       try {
         const isDone = (await agent.put(`/v1/kv/${key}?dc=${this.#datacenter}`, value)) === 'true';

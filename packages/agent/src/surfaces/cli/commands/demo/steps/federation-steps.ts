@@ -3,6 +3,7 @@ import { formatSeconds } from '../screen.js';
 import type { DemoStage } from '../stage.js';
 import { parseTable } from '../table-text.js';
 import { demoNodes, serversOf } from '../tour-topology.js';
+import { rolloutStep } from './rollout-step.js';
 
 const LEVEL_WITHIN_MS = 20_000;
 const RETURN_WITHIN_MS = 60_000;
@@ -32,6 +33,7 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
       return { holds: put.exitCode === 0 && get.text === 'hello', saw: `${put.text}; ${get.text}` };
     },
   },
+  rolloutStep,
   {
     title: 'All servers of the primary are killed, and dc2 takes its place',
     expectation: 'global keys can be written again, and dc1 follows when it returns',

@@ -1,0 +1,82 @@
+// Measures whether rollouts make reads of global keys more expensive; see ../README.md.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runLoad } from '../harness/load.mjs';
+import { readOptions } from '../harness/options.mjs';
+import { withDirectory } from '../harness/paths.mjs';
+import { compare } from '../harness/series.mjs';
+import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
+import { HttpConnection, requestJson } from './http-connection.mjs';
+
+const options = readOptions({ runs: 5, secs: 1.5, connections: 16, port: 27_700 });
+const KEY_COUNT = 200;
+const WARM_UP_MS = 1_000;
+const keys = Array.from({ length: KEY_COUNT }, (_, at) => `global/bench/k${at}`);
+const textOf = (letter) => letter.repeat(256);
+
+async function measureReads(cluster) {
+  const connections = Array.from(
+    { length: options.connections },
+    () => new HttpConnection(cluster.http(0)),
+  );
+  let count = 0;
+  const operation = async (caller) => {
+    count += 1;
+    // Give each request another URL, so that no kept answer hides the cost of the read.
+    const path = `/v1/kv/${keys[count % KEY_COUNT]}?n=${count}`;
+    const { status } = await connections[caller].request('GET', path);
+    if (status !== 200) throw new Error(`status ${status}`);
+  };
+  const load = (durationMs) => runLoad({ operation, callerCount: connections.length, durationMs });
+  await load(WARM_UP_MS);
+  const beforeS = cluster.use().cpuS;
+  const result = await load(options.secs * 1_000);
+  const cpuS = cluster.use().cpuS - beforeS;
+  for (const connection of connections) connection.close();
+  return { 'server CPU us/read': (cpuS * 1e6) / result.count, errors: result.errs };
+}
+
+/** Rolls a new value of all keys out, and waits until the datacenter shows it. */
+async function rollOut(address, letter, { hold, state }) {
+  const Changes = keys.map((Key) => ({ Key, Value: btoa(textOf(letter)) }));
+  const body = JSON.stringify({ ID: letter, Changes, Waves: ['*'], Hold: hold });
+  await requestJson(address, 'PUT', '/v1/rollout', body);
+  for (;;) {
+    const { State, Wave, Reason } = await requestJson(address, 'GET', `/v1/rollout/${letter}`);
+    if (State === state && Wave === 1) return;
+    if (State !== 'open') throw new Error(`the rollout is ${State}: ${Reason}`);
+    await sleep(50);
+  }
+}
+
+/** Without `usesRollouts`, both cases measure a federation that never had a rollout. */
+async function measureCluster(cluster, usesRollouts) {
+  const address = cluster.http(0);
+  await requestJson(address, 'PUT', '/v1/operator/federation/found');
+  await Promise.all(keys.map((key) => requestJson(address, 'PUT', `/v1/kv/${key}`, textOf('a'))));
+  if (usesRollouts) {
+    await requestJson(address, 'PUT', '/v1/rollout-prefix/global/bench/', '{"Waves":["*"]}');
+    await rollOut(address, 'b', { hold: '0s', state: 'done' });
+  }
+  const idle = await measureReads(cluster);
+  if (usesRollouts) await rollOut(address, 'c', { hold: '1h', state: 'open' });
+  return { 'nothing is rolled out': idle, 'the keys are rolled out': await measureReads(cluster) };
+}
+
+const side = (command, usesRollouts) => () =>
+  withDirectory((directory) =>
+    withCluster({ command, directory, basePort: options.port, size: 1 }, (cluster) =>
+      measureCluster(cluster, usesRollouts),
+    ),
+  );
+
+await compare({
+  bench: 'rollouts',
+  runCount: options.runs,
+  sides: {
+    'with rollouts': side(ownAgentCommand(), true),
+    [options.peer === undefined ? 'never any' : 'peer']: side(
+      options.peer ?? ownAgentCommand(),
+      false,
+    ),
+  },
+});
