@@ -23,7 +23,7 @@ async function startDatacenters(directory) {
       new AgentProcess({
         directory,
         name: `dc${at}`,
-        host: `127.0.31.${at}`,
+        host: `127.0.141.${at}`,
         flags: ['-server', '-bootstrap', `-datacenter=dc${at}`],
         config: { ports: { serf_wan: -1 } },
       }),

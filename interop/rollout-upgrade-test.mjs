@@ -18,12 +18,12 @@ const WRITES_PER_STEP = 10;
 const { values } = parseArgs({ options: { from: { type: 'string', default: RELEASE } } });
 
 function datacenter(directory, number, size) {
-  const hosts = Array.from({ length: size }, (_, at) => `127.0.32.${10 * number + at + 1}`);
+  const hosts = Array.from({ length: size }, (_, at) => `127.0.142.${10 * number + at + 1}`);
   const flags = ['-server', `-bootstrap-expect=${size}`, `-datacenter=dc${number}`];
   const retries = { retry_interval: '1s', retry_interval_wan: '1s' };
   const joins = {
     retry_join: size > 1 ? hosts : [],
-    retry_join_wan: number > 1 ? ['127.0.32.11'] : [],
+    retry_join_wan: number > 1 ? ['127.0.142.11'] : [],
   };
   const config = { ...retries, ...joins, performance: { raft_multiplier: 2 } };
   return hosts.map(

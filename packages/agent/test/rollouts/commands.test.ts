@@ -1,0 +1,97 @@
+// The commands and the HTTP API of rollouts, with a real server that is a federation of its own.
+import { expect, test } from 'vitest';
+import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
+import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
+import { eventually, start, stopAgentsAfterEach } from '../federation/agents.js';
+
+const HOST = '127.0.143.1';
+const ROOT = '33333333-3333-4333-8333-333333333333';
+const TIMEOUT_MS = 120_000;
+const files = {
+  'app.json': '{"a": "b=c"}',
+  'web.hcl': 'Kind = "service-defaults"\nName = "web"\nProtocol = "http"',
+  'rules.hcl': 'key_prefix "web/" { policy = "read" }',
+};
+
+stopAgentsAfterEach();
+
+async function konsul(line: string): Promise<CliResult> {
+  const host = Object.assign(new FakeHost(), { files, http: nodeHttpTransport });
+  host.env = { CONSUL_HTTP_ADDR: `${HOST}:8500`, CONSUL_HTTP_TOKEN: ROOT };
+  return await host.run(...line.split(' '));
+}
+
+/** Runs a command that must succeed. @returns its output. */
+async function said(line: string): Promise<string> {
+  const { code, stdout, stderr } = await konsul(line);
+  expect({ line, code }, stderr).toEqual({ line, code: 0 });
+  return stdout + stderr;
+}
+
+/** Runs a command that must fail. @returns its error output. */
+async function refusal(line: string): Promise<string> {
+  const { code, stderr } = await konsul(line);
+  expect({ line, code }).toEqual({ line, code: 1 });
+  return stderr;
+}
+
+test(
+  'an operator rolls out, steers and reverts every kind of change',
+  async () => {
+    const hcl = `acl { enabled = true  default_policy = "deny"  tokens { initial_management = "${ROOT}" } }`;
+    const agent = await start({ host: HOST, hcl });
+    await eventually(() => said('kv put global/old gone-soon'));
+    expect(await refusal('rollout start -wave=* global/a=1')).toContain(
+      'rollouts need a federation',
+    );
+    await said('datacenter federate -primary=dc1 -yes');
+    await said('acl policy create -name=web -description=kept');
+    const changes =
+      '-config=web.hcl -policy=web=@rules.hcl -role=site=web global/app=@app.json global/old web:db=allow api>db=deny';
+
+    const plan = await said(`rollout start -dry-run -wave=DC1 ${changes}`);
+    expect(plan).toMatch(/^create +config-entry +service-intentions\/db$/m);
+    expect(plan).toMatch(/^1 +dc1 +waiting/m);
+    expect(await said('rollout list')).toBe('There are no rollouts.\n');
+
+    expect(await said(`rollout start -id=all -wave=dc* -hold=1h ${changes}`)).toContain(
+      'Rollout all has started',
+    );
+    await eventually(async () => expect(await said('kv get global/app')).toBe('{"a": "b=c"}\n'));
+    expect(await said('acl policy read -name=web')).toMatch(/kept[\s\S]*key_prefix "web\/"/);
+    expect(await said('acl role read -name=site')).toContain('web');
+    expect(await said('intention check web db')).toBe('Allowed\n');
+    expect(await said('config read -kind=service-defaults -name=web')).toContain('http');
+    expect(await refusal('kv put global/app mine')).toMatch(/400.*rollout "all" is changing key/);
+    expect(await said('rollout pause all')).toBe('Rollout all is paused at wave 1/2.\n');
+    const shown = await said('rollout show all');
+    expect(shown).toMatch(/^delete +key +global\/old +gone-soon +-$/m);
+    expect(shown).toMatch(/^1 +dc1 +showing +\S+s/m);
+    expect(await said('rollout continue all')).toContain('is open');
+    expect(await said('rollout abort all')).toContain('is aborted');
+    expect(await said('kv get global/old')).toBe('gone-soon\n');
+    await refusal('acl role read -name=site');
+    expect((await konsul('rollout show -wait all')).code).toBe(1);
+
+    await said('rollout prefix set -wave=dc1 -hold=0s global/app/');
+    expect(await said('rollout prefix list')).toMatch(/^global\/app\/ +dc1 +0s$/m);
+    const put = { method: 'PUT', body: 'x', headers: { 'X-Consul-Token': ROOT } };
+    const { headers } = await fetch(`http://${HOST}:8500/v1/kv/global/app/x`, put);
+    const id = headers.get('X-Konsul-Rollout');
+    expect(await said(`rollout show -wait ${id}`)).toMatch(/is done[\s\S]*Started by: +\S{36}/);
+    expect(await said(`rollout abort ${id}`)).toContain('is reverted');
+    expect(JSON.parse(await said('rollout list -format=json'))).toMatchObject([
+      { State: 'reverted', Prefix: 'global/app/' },
+      { ID: 'all', State: 'aborted' },
+    ]);
+
+    expect(await refusal('rollout start -wave=* app=1')).toContain('neither a key below global/');
+    expect(await refusal('rollout start -wave=* -hold=5 global/a=1')).toContain('with a unit');
+    expect(await refusal('rollout start -wave=* web:db=maybe')).toContain("'allow' or 'deny'");
+    expect(await refusal('rollout start -wave=* -policy=web=nonsense{')).toContain('change 1:');
+    expect(await refusal('rollout abort nothing')).toMatch(/404.*there is no rollout "nothing"/);
+    const token = await agent.put('/v1/rollout', { Changes: [{ Token: {} }] });
+    expect(token).toMatchObject({ status: 400, text: expect.stringContaining('tokens cannot') });
+  },
+  TIMEOUT_MS,
+);
