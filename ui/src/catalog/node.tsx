@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { History } from '../cluster/changes';
+import { LatestChanges, useHistory } from '../cluster/changes';
 import { ask } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
@@ -33,8 +33,8 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
   const checks = [...(node?.Checks ?? [])].sort(worstFirst);
   const failing = checks.filter(({ Status }) => Status !== 'passing');
   const isDown = failing.some(({ CheckID }) => CheckID === 'serfHealth');
-  // Without a leader the checks of a dead node still pass, so the servers are asked in any case.
-  const isInDoubt = failing.length > 0 || live.caveat === 'leaderless';
+  const isOld = live.caveat === 'leaderless';
+  const history = useHistory('node', name, live.asOfMs);
   return (
     <>
       <Head title={name} within={['nodes', 'Nodes']} live={live}>
@@ -42,16 +42,25 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
           `${node.Address}, with ${countOf(node.Instances.length, 'instance')}.`}
       </Head>
       {live.value === null && <Empty>No node of this name is visible.</Empty>}
-      {isInDoubt && <Explain name={name} version={failing.map(({ CheckID }) => CheckID).join()} />}
+      {/* Passing checks prove little: without a leader they are old, and none tests the server port. */}
+      {node !== undefined && (
+        <Explain
+          name={name}
+          version={[isOld, ...failing.map(({ CheckID }) => CheckID)].join()}
+          isQuiet={failing.length === 0}
+        />
+      )}
       {isDown && chosenDatacenter() === '' && <Removal name={name} />}
       {checks.length > 0 && (
         <section>
-          <h2>Checks of the node</h2>
+          <h2>{isOld ? 'Last known checks of the node' : 'Checks of the node'}</h2>
           <ul class="causes">
             {checks.map(({ CheckID, Name, Status, Output }) => (
               <li key={CheckID}>
                 <h3>
-                  <Mark tone={toneOf(Status)}>{Name}</Mark>
+                  <Mark tone={isOld && Status === 'passing' ? 'quiet' : toneOf(Status)}>
+                    {Name}
+                  </Mark>
                 </h3>
                 {Output !== '' && <pre>{Output}</pre>}
               </li>
@@ -59,7 +68,7 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
           </ul>
         </section>
       )}
-      <History of="node" name={name} version={live.asOfMs} />
+      <LatestChanges changes={history} about={name} />
       <Instances instances={node?.Instances ?? []} by="Service" />
     </>
   );

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { History } from '../cluster/changes';
+import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
 import { useLive } from '../data/follow';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { countOf } from '../data/words';
@@ -17,6 +17,9 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
   const all = live.value ?? [];
   const working = all.filter(({ Status }) => Status !== 'critical').length;
   const reasons = reasonsOf(all);
+  const history = useHistory('service', name, live.asOfMs);
+  const failure =
+    working < all.length ? history.find(({ After }) => After === 'critical') : undefined;
   const kinds = reasons.map(({ first }) => `${first.Status} ${first.CheckName}`).sort();
   return (
     <>
@@ -34,10 +37,12 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
               <OneReason key={reason.first.ID + reason.first.Node} reason={reason} />
             ))}
           </ol>
-          <Explain name={name} version={kinds.join()} />
+          <Explain name={name} version={kinds.join()}>
+            {failure?.JustBefore && <Suspect change={failure.JustBefore} failedAt={failure.Time} />}
+          </Explain>
         </>
       )}
-      <History of="service" name={name} version={live.asOfMs} />
+      <LatestChanges changes={history} about={name} />
       <Instances instances={all} by="Node" />
     </>
   );

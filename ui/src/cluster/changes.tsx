@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
 import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
-import { matching, momentOf } from '../data/words';
+import { matching, momentOf, shortTimeOf } from '../data/words';
 import { Search } from '../parts/controls';
 import { Mark, type Tone } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
@@ -17,6 +17,8 @@ export interface Change {
   readonly Before: string;
   readonly After: string;
   readonly Detail: string;
+  /** In the history of a service: a change of global data just before this failure. */
+  readonly JustBefore?: Change | null;
 }
 
 const TONES: Readonly<Record<string, Tone>> = {
@@ -81,17 +83,34 @@ export function Changes({ name }: { readonly name: string }): JSX.Element {
 
 const HISTORY_COUNT_MAX = 6;
 
-interface HistoryProps {
-  readonly of: 'service' | 'node';
-  readonly name: string;
-  /** The changes are read again when this changes. */
-  readonly version: unknown;
+/**
+ * The last changes of one service or node: since when it fails, and how often it did before.
+ *
+ * @param version - the changes are read again when this changes.
+ */
+export function useHistory(
+  of: 'service' | 'node',
+  name: string,
+  version: unknown,
+): readonly Change[] {
+  const path = `internal/ui/changes?of-${of}=${encodeURIComponent(name)}`;
+  return useOnce<readonly Change[]>(path, version).value ?? [];
 }
 
-/** The last changes of one service or node: since when it fails, and how often it did before. */
-export function History({ of, name, version }: HistoryProps): JSX.Element | null {
-  const path = `internal/ui/changes?of-${of}=${encodeURIComponent(name)}`;
-  return <LatestChanges changes={useOnce<Change[]>(path, version).value ?? []} about={name} />;
+/** Names a change of global data that came just before a failure. */
+export function Suspect({
+  change,
+  failedAt,
+}: {
+  readonly change: Change;
+  readonly failedAt: string;
+}): JSX.Element {
+  return (
+    <div class="suspect">
+      <strong>Possible cause:</strong> <a href={pageOf(change)}>{sentenceOf(change)}</a>{' '}
+      {shortTimeOf(Date.parse(failedAt) - Date.parse(change.Time))} before the failure.
+    </div>
+  );
 }
 
 /** A section with the first few of these changes, and a link to all. */
@@ -132,7 +151,7 @@ function ChangeList({ changes }: { readonly changes: readonly Change[] }): JSX.E
 }
 
 /** The page of the thing that changed. */
-export function pageOf({ Kind, Subject, Node, Service }: Change): string {
+function pageOf({ Kind, Subject, Node, Service }: Change): string {
   switch (Kind) {
     case 'leader':
       return linkTo('servers');

@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
-import { countOf, momentOf, shortTimeOf } from '../data/words';
+import { countOf, momentOf } from '../data/words';
 import { Explain } from '../parts/explain';
 import { Mark, type Tone } from '../parts/mark';
 import { Denied, Empty, Freshness, Head } from '../parts/page';
-import { LatestChanges, pageOf, sentenceOf } from './changes';
+import { LatestChanges, Suspect } from './changes';
 import type { NowAnswer } from './now-answer';
 import { type Trouble, troublesOf } from './troubles';
 import { judge, type Verdict } from './verdict';
@@ -111,12 +111,7 @@ function OneTrouble({ trouble }: { readonly trouble: Trouble }): JSX.Element {
       </h3>
       <p>{text}</p>
       {output !== '' && <pre>{output}</pre>}
-      {since && suspect && (
-        <div class="suspect">
-          Possible cause: <a href={pageOf(suspect)}>{sentenceOf(suspect)}</a>{' '}
-          {shortTimeOf(Date.parse(since) - Date.parse(suspect.Time))} earlier.
-        </div>
-      )}
+      {since && suspect && <Suspect change={suspect} failedAt={since} />}
     </li>
   );
 }

@@ -52,8 +52,9 @@ export function Opinions({ opinions }: { readonly opinions: readonly Opinion[] }
       <h2>How they see each other</h2>
       {cuts.length > 0 && (
         <p class="notice">
-          <Mark tone="warning">{cuts.join(' ')}</Mark> Look for a firewall rule or a broken route
-          between them, on the server port.
+          <Mark tone="warning">{cuts.join(' ')}</Mark>
+          <br />
+          Look for a firewall rule or a broken route between them, on the server port.
         </p>
       )}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must be able to scroll a wide table */}

@@ -130,7 +130,7 @@ function ofServers({ Raft, Leader }: NowAnswer): readonly Trouble[] {
   return [
     ...(Leader.Value ? trailing : []).map(({ Name, StableSince }) => ({
       ...common,
-      title: `Server ${Name} does not keep up with the leader`,
+      title: `${Name} does not keep up with the leader`,
       text: 'It answers gossip, but the leader does not hear from it in time, or its log is behind.',
       since: StableSince,
     })),

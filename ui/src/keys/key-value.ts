@@ -53,7 +53,7 @@ export async function writeOver(
   read: Pair | undefined,
   { text, flags = read?.Flags ?? 0 }: Wanted,
 ): Promise<string | null> {
-  if (!Number.isSafeInteger(flags)) {
+  if (text !== undefined && !Number.isSafeInteger(flags)) {
     throw new Error('The flags of this key are too large for a browser. Use `konsul kv put`.');
   }
   const path = `${pathOfKey(name)}?cas=${read?.ModifyIndex ?? 0}`;

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { isDenied, reasonOf } from '../data/api';
 import { useOnce } from '../data/once';
 
@@ -22,17 +22,23 @@ interface ExplainProps {
   readonly name: string;
   /** Describes the failure. The servers are asked again when it changes. */
   readonly version?: string;
+  /** Show nothing unless a cause is found. */
+  readonly isQuiet?: boolean;
+  /** Further hints, which stand before the servers' answer. */
+  readonly children?: ComponentChildren;
 }
 
 /** The cause of a failure and its cure, as `konsul explain` finds them. */
-export function Explain({ name, version }: ExplainProps): JSX.Element {
+export function Explain({ name, version, isQuiet, children }: ExplainProps): JSX.Element | null {
   const { value, error } = useOnce<Explanation>(
     `internal/explain/${encodeURIComponent(name)}`,
     version,
   );
+  if (isQuiet && (value?.Causes.length ?? 0) === 0) return null;
   return (
     <div class="explanation" role="status">
       <p class="label">Cause</p>
+      {children}
       {value === undefined && error === undefined && <p class="waiting">Looking for the cause …</p>}
       {error !== undefined && (
         <p>{isDenied(error) ? 'Explanations need a token with operator:read.' : reasonOf(error)}</p>

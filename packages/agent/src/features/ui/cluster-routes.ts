@@ -10,7 +10,14 @@ import { nowView } from './now-view.js';
 import { uiOpinions } from './opinions.js';
 import { part, partOptions } from './parts.js';
 import { historyOfNode, historyOfService } from './recent-changes.js';
-import { changeView, globalDataView, opinionView, serversView, wayView } from './views.js';
+import {
+  changeView,
+  globalDataView,
+  opinionView,
+  serversView,
+  suspectView,
+  wayView,
+} from './views.js';
 import { answerView } from './wait-views.js';
 
 type MakeView = (context: RouteContext, request: ApiRequest) => Promise<object>;
@@ -71,8 +78,11 @@ async function mapView({ gateway, config }: RouteContext, request: ApiRequest): 
 
 async function changesView({ gateway }: RouteContext, request: ApiRequest): Promise<object> {
   const [service, node] = [request.text('of-service'), request.text('of-node')];
-  let changes = await gateway.serve(uiChanges, {}, request.options);
-  if (service !== '') changes = historyOfService(changes, service);
-  if (node !== '') changes = historyOfNode(changes, node);
-  return changes.map(changeView);
+  const all = await gateway.serve(uiChanges, {}, request.options);
+  const changes = node === '' ? all : historyOfNode(all, node);
+  if (service === '') return changes.map(changeView);
+  return historyOfService(changes, service).map((change) => ({
+    ...changeView(change),
+    JustBefore: change.after === 'critical' ? suspectView(changes, change.atMs) : null,
+  }));
 }

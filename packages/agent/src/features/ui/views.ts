@@ -120,14 +120,19 @@ export function changeView({ atMs, ...change }: Change): View {
   };
 }
 
+/** The change of global data that came just before a failure; null if there was none. */
+export function suspectView(changes: readonly Change[], failedAtMs: number): View | null {
+  const suspect = suspectBefore(changes, failedAtMs);
+  return suspect === undefined ? null : changeView(suspect);
+}
+
 /** A reason why checks are critical, with its beginning according to the recent changes. */
 export function causeView(cause: Cause, changes: readonly Change[]): View {
   const sinceMs = sinceOf(changes, cause);
   // A change of data cannot stop a machine, so only failures of services have a suspect.
-  const suspect =
-    sinceMs === undefined || cause.service === '' ? undefined : suspectBefore(changes, sinceMs);
+  const hasSuspect = sinceMs !== undefined && cause.service !== '';
   return {
-    JustBefore: suspect === undefined ? null : changeView(suspect),
+    JustBefore: hasSuspect ? suspectView(changes, sinceMs) : null,
     Since: sinceMs === undefined ? null : new Date(sinceMs).toISOString(),
     Status: cause.status,
     Service: cause.service,
