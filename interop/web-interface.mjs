@@ -35,6 +35,7 @@ const steps = [
   pages.showManyInstances,
   outage.loseNode,
   outage.loseMajority,
+  outage.loseOwnAgent,
 ];
 
 async function main() {

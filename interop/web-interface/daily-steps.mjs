@@ -15,7 +15,7 @@ export async function editAgainstOther(visitor, { servers: [agent] }) {
   await visitor.sees('Somebody else has changed this key');
   assert(await page.getByRole('button', { name: 'Save' }).isDisabled());
   await visitor.takePicture('editor');
-  await visitor.press('Continue from their value');
+  await visitor.press('Keep my text');
   await page.getByLabel('Value').press('Control+Enter');
   await visitor.press('Undo your last change');
   await shows('hello from elsewhere');
@@ -52,9 +52,8 @@ export async function endSession(visitor, { servers: [agent] }) {
   await agent.put(`/v1/kv/jobs/backup?acquire=${await create('nightly backup')}`, 'busy');
   await visitor.turnTo('keys/jobs/backup');
   await visitor.follow('A session has locked this key.');
-  await visitor.sees('nightly backup');
-  await visitor.press('End');
-  await visitor.press('End');
+  await visitor.page.getByRole('cell', { name: 'nightly backup' }).waitFor();
+  await visitor.confirm('End');
   await visitor.sees('1 session.');
   assert.equal((await agent.get('/v1/kv/jobs/backup'))[0].Session, undefined);
 }
@@ -66,8 +65,7 @@ export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.fill('Destination', 'db');
   await visitor.press('Check');
   await visitor.sees('web may not connect to db.');
-  await visitor.press('Allow');
-  await visitor.press('Allow');
+  await visitor.confirm('Allow');
   await visitor.sees('web may connect to db.');
   const [{ SourceName, Action }] = await agent.get('/v1/connect/intentions');
   assert.deepEqual([SourceName, Action], ['web', 'allow']);
@@ -97,8 +95,7 @@ export async function useNarrowToken(visitor, { servers: [agent] }) {
   await visitor.turnTo('tokens');
   await visitor.follow('Web team');
   await visitor.sees(Rules);
-  await visitor.press('Revoke');
-  await visitor.press('Revoke');
+  await visitor.confirm('Revoke');
   await visitor.sees('2 tokens.');
 }
 

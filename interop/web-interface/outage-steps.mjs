@@ -57,8 +57,7 @@ export async function loseNode(visitor, { client }) {
   await client.stop('SIGKILL');
   await visitor.follow('Node edge-1 is down');
   await visitor.page.locator('.explanation').getByText('nothing listens on its port').waitFor();
-  await visitor.press('Remove this node');
-  await visitor.press('Remove this node');
+  await visitor.confirm('Remove this node');
   await visitor.sees('No node of this name is visible.');
 }
 
@@ -94,4 +93,12 @@ export async function loseMajority(visitor, { servers: [, ...others] }) {
   await visitor.turnTo('keys/motd');
   await visitor.sees('There is no leader.');
   await visitor.sees('the last word');
+}
+
+/** The agent itself dies. Its page must not present the last state as the present one. */
+export async function loseOwnAgent(visitor, { servers: [agent] }) {
+  await visitor.turnTo('now');
+  await agent.stop('SIGKILL');
+  await visitor.sees('The state is unknown');
+  await visitor.sees('The agent cannot be reached.');
 }

@@ -27,8 +27,7 @@ export async function steerRollouts(visitor, { far: [canary, primary] }) {
   await visitor.press('Pause');
   await visitor.press('Continue');
   await visitor.sees('This rollout is open at wave 1 of 2.');
-  await visitor.press('Abort');
-  await visitor.press('Abort');
+  await visitor.confirm('Abort');
   await visitor.sees('An operator took it back');
 
   const { ID } = JSON.parse(await start(primary, 'No pool', 'pool = 0'));

@@ -55,9 +55,14 @@ export class Visitor {
     return this.page.getByText(text).first().waitFor();
   }
 
-  /** Clicks a button. If a dialog is open, its button is meant. */
   press(name) {
-    return this.page.getByRole('button', { name, exact: true }).last().click();
+    return this.page.getByRole('button', { name, exact: true }).click();
+  }
+
+  /** Clicks a button, and the button of the same name in the dialog that opens. */
+  async confirm(name) {
+    await this.press(name);
+    await this.page.getByRole('dialog').getByRole('button', { name }).click();
   }
 
   follow(name) {

@@ -64,8 +64,8 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
             )}
             keyOf={queryOf}
             columns={[
-              { title: 'Source', cell: ({ SourceName }) => SourceName },
-              { title: 'Destination', cell: ({ DestinationName }) => DestinationName },
+              { title: 'From', cell: ({ SourceName }) => SourceName },
+              { title: 'To', cell: ({ DestinationName }) => DestinationName },
               {
                 title: 'Rule',
                 cell: ({ Action = 'by request' }) => (

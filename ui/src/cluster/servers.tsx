@@ -15,7 +15,7 @@ interface ServersAnswer extends Pick<NowAnswer, 'Leader' | 'Raft'> {
 
 /** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
 export function Servers(): JSX.Element {
-  // Progress alone does not end a wait, so wait only briefly.
+  // Log positions and call times do not wake a blocking query, so use a short wait.
   const live = useLive<ServersAnswer>('internal/ui/servers', 2);
   const { value } = live;
   const servers = value?.Raft.Value?.Servers ?? [];
@@ -44,7 +44,6 @@ export function Servers(): JSX.Element {
             {
               title: 'State',
               cell: (server) => <State server={server} hasLeader={hasLeader} />,
-              isWide: true,
             },
             { title: 'Log', cell: (server) => logOf(server, newest), isNumber: true },
             {

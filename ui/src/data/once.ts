@@ -8,7 +8,7 @@ export interface Once<T> {
 }
 
 /**
- * Reads something beside the waiting read of a view.
+ * Reads something once, beside the blocking query of a view.
  *
  * @param version - the read is repeated when this changes. The old result stays until the new one is there.
  */

@@ -164,7 +164,7 @@ function Editor({ draft, present, onChange, onSave }: EditorProps): JSX.Element 
           <Mark tone="warning">Somebody else has changed this key since you began.</Mark> The lines
           below compare your text with their value.{' '}
           <button type="button" onClick={() => onChange({ base: present, text })}>
-            Continue from their value
+            Keep my text
           </button>
         </p>
       )}

@@ -24,7 +24,6 @@ const keyColumn: Column<FoundKey> = {
       <a href={linkTo('keys', Key)}>{Key}</a> {Locked && <span class="small">locked</span>}
     </>
   ),
-  isWide: true,
 };
 const excerptColumn: Column<FoundKey> = {
   title: 'In the value',

@@ -63,12 +63,20 @@ export function stateOf({ State, Wave, Waves }: Pick<Rollout, 'State' | 'Wave' |
 const MEANINGS: Readonly<Record<string, string>> = {
   paused: 'No further wave opens. The open waves keep the new values while their checks pass.',
   done: 'All datacenters have the new values.',
-  halted: 'It was taken back by itself: all datacenters have the old values.',
+  halted: 'It was taken back automatically: all datacenters have the old values.',
   aborted: 'An operator took it back: all datacenters have the old values.',
   reverted: 'An operator wrote the old values back after its end.',
 };
 
+/** A duration of the API without fractions and trailing zeros: `1h0m0s` becomes `1h`. */
+export function durationOf(text: string): string {
+  return text.replace(/\.\d+(?=m?s$)/, '').replace(/(?<=[hm])(0m)?0s$/, '');
+}
+
 /** The meaning of a rollout's state for the datacenters. */
 export function meaningOf({ State, Hold }: Pick<Rollout, 'State' | 'Hold'>): string {
-  return MEANINGS[State] ?? `Each wave must stay healthy for ${Hold} before the rollout continues.`;
+  return (
+    MEANINGS[State] ??
+    `Each wave must stay healthy for ${durationOf(Hold)} before the rollout continues.`
+  );
 }

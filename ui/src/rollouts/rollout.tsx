@@ -104,7 +104,7 @@ function OneChange({ change }: { readonly change: RolloutChange }): JSX.Element 
   return (
     <li>
       <h3>
-        {Name} <span class="small">{`${Action} ${Kind}`}</span>
+        {Name} <span class="small">{`${Kind}, ${Action}d`}</span>
       </h3>
       {before !== undefined && after !== undefined && <Difference before={before} after={after} />}
     </li>

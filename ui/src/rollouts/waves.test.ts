@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { durationOf } from './rollout-answer';
 import { stateOfWave } from './waves';
 
 function statesOf(State: string, Wave: number): readonly string[] {
@@ -13,4 +14,9 @@ test('the waves show how far a rollout has come, and where it was halted', () =>
     'quiet: never opened',
   ]);
   expect(statesOf('aborted', 1)[0]).toBe('quiet: taken back');
+});
+
+test('durations are short', () => {
+  const texts = ['1h0m0s', '10m0s', '1m30.25s', '0s', '20s'];
+  expect(texts.map(durationOf)).toEqual(['1h', '10m', '1m30s', '0s', '20s']);
 });

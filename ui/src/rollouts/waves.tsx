@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { useOnce } from '../data/once';
 import { momentOf } from '../data/words';
 import { Mark, type Tone } from '../parts/mark';
-import { isActive, type Rollout, type Wave } from './rollout-answer';
+import { durationOf, isActive, type Rollout, type Wave } from './rollout-answer';
 
 /** The part of one datacenter in a rollout, as it reports it. */
 interface Report {
@@ -80,7 +80,7 @@ export function stateOfWave(
 function reportText({ Datacenter, Status, Reason, HealthyFor }: Report): string {
   switch (Status) {
     case 'showing':
-      return `${Datacenter} has been healthy for ${HealthyFor?.replace(/\.\d+s$/, 's')}. ${Reason}`;
+      return `${Datacenter} has been healthy for ${durationOf(HealthyFor ?? '0s')}. ${Reason}`;
     case 'taken-back':
       return `${Datacenter} took the change back: ${Reason}`;
     case 'unwatched':

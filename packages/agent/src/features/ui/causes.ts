@@ -47,7 +47,7 @@ function causeOnNode(state: State, check: HealthCheck): Cause {
     services.add(value.service);
   }
   return {
-    ...told(check),
+    ...summaryOf(check),
     service: '',
     nodes: [check.node],
     services: [...services].slice(0, NAME_COUNT_MAX),
@@ -75,11 +75,11 @@ function sharedCauses(checks: readonly HealthCheck[]): Cause[] {
     const instances = new Set(group.map(({ node, serviceId }) => tableKey(node, serviceId)));
     const nodes = [...new Set(group.map(({ node }) => node))].slice(0, NAME_COUNT_MAX);
     const { serviceName: service } = first;
-    return [{ ...told(first), service, nodes, services: [], instanceCount: instances.size }];
+    return [{ ...summaryOf(first), service, nodes, services: [], instanceCount: instances.size }];
   });
 }
 
-function told(check: HealthCheck): Pick<Cause, 'status' | 'checkId' | 'checkName' | 'output'> {
+function summaryOf(check: HealthCheck): Pick<Cause, 'status' | 'checkId' | 'checkName' | 'output'> {
   return {
     status: check.status,
     checkId: check.checkId,

@@ -8,7 +8,7 @@ import type { RouteContext } from '../route-context.js';
 import { uiChanges } from './endpoints.js';
 import { nowView } from './now-view.js';
 import { uiOpinions } from './opinions.js';
-import { part, partOptions } from './parts.js';
+import { part, partOptions } from './part-views.js';
 import { historyOfNode, historyOfService } from './recent-changes.js';
 import {
   changeView,
@@ -48,7 +48,7 @@ export function clusterRoutes(context: RouteContext): readonly Route[] {
     {
       path: '/v1/internal/ui/changes',
       summary:
-        'The last changes of checks, members, leaders, links, global keys and config entries, the newest first.',
+        'The last changes of checks, members, leaders, links, global keys, config entries and rollouts, the newest first.',
       methods: answering(changesView),
     },
   ];

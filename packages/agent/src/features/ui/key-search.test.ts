@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import type { AclVerdict } from '../../request/access-rule.js';
 import { toByteString } from '../../store/byte-string.js';
 import { allOf } from '../../store/sifted.js';
 import type { KvPair } from '../kv/table.js';
-import { matchingKeys } from './key-search.js';
+import { matchingKeys, uiKeys } from './key-search.js';
 
 function pair(key: string, value: string): KvPair {
   const rest = { flags: 0n, lockIndex: 0, session: '', createIndex: 1, modifyIndex: 1 };
@@ -29,4 +30,13 @@ test('values are searched only on demand', () => {
 test('a long value takes many steps, so that the reader can pause before the next one', () => {
   const steps = [...matchingKeys([pair('a', 'x'.repeat(65_536))], { text: 'y', isInValues: true })];
   expect(steps).toHaveLength(512);
+});
+
+test('the answer does not reveal whether a hidden value matches', () => {
+  const may: AclVerdict = ({ name }) => name === 'axb';
+  const [right, wrong] = ['host = D', 'host = X'].map((text) =>
+    uiKeys.rule.show(allOf(matchingKeys(pairs, { text, isInValues: true })), may),
+  );
+  expect(right).toEqual({ value: [], isTrimmed: true });
+  expect(wrong).toEqual(right);
 });

@@ -1,4 +1,3 @@
-import { listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import { byteString, count, flag, listCodec, messageCodec, text } from '../../store/message.js';
@@ -38,7 +37,12 @@ export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Sifted<FoundKe
   name: 'Ui.Keys',
   kind: 'read',
   rule: {
-    ...listOf<FoundKey>(({ key }, may) => may({ resource: 'key', name: key, access: 'read' })),
+    // Say that keys are hidden whether or not one of them matches. Otherwise a caller could guess a
+    // hidden value letter by letter.
+    show: (found, may) => ({
+      value: found.filter(({ key }) => may({ resource: 'key', name: key, access: 'read' })),
+      isTrimmed: !may({ resource: 'key', name: '', access: 'read', isPrefix: true }),
+    }),
     authorise: (_search, state, may) => kvList.rule.authorise(ALL_KEYS, state, may),
   },
   request: messageCodec<KeySearch>({ text: text(1), isInValues: flag(2) }),

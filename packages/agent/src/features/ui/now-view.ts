@@ -9,7 +9,7 @@ import { rolloutView } from '../rollouts/views.js';
 import type { RouteContext } from '../route-context.js';
 import { uiCauses, uiChanges } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
-import { mapPart, part, partOptions } from './parts.js';
+import { mapPart, part, partOptions } from './part-views.js';
 import {
   causeView,
   certificateView,

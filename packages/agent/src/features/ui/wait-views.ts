@@ -11,7 +11,7 @@ import type { RouteContext } from '../route-context.js';
 const LOOK_INTERVAL_MS = 1000;
 
 /** Fields that change all the time. A change in these alone does not end a blocking request. */
-const RESTLESS: ReadonlySet<string> = new Set([
+const VOLATILE: ReadonlySet<string> = new Set([
   'LastContactMs',
   'LastIndex',
   'StableSince',
@@ -45,7 +45,7 @@ export async function answerView(
 }
 
 function hashOf(view: object): string {
-  const text = JSON.stringify(view, (name, value) => (RESTLESS.has(name) ? undefined : value));
+  const text = JSON.stringify(view, (name, value) => (VOLATILE.has(name) ? undefined : value));
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
