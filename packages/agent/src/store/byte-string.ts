@@ -12,6 +12,8 @@ export type ByteString = string;
  */
 const notPlain = /[^ -~]/;
 const upperCase = /[A-Z]/;
+/** Finds the characters that differ in a table key: upper case, and all beyond ASCII. */
+const needsChange = /[A-Z\x80-\uffff]/;
 
 /** The UTF-8 form of a text. A lone surrogate becomes U+FFFD. */
 export function toByteString(text: string): ByteString {
@@ -108,7 +110,7 @@ export function foldCase(text: string): string {
  * these parts.
  */
 export function tableKey(...names: readonly string[]): ByteString {
-  let key = '';
-  for (const name of names) key += `${toByteString(foldCase(name))}\0`;
-  return key;
+  // Join the parts instead of adding them, which would leave a chain of pieces in memory.
+  const key = [...names, ''].join('\0');
+  return needsChange.test(key) ? toByteString(foldCase(key)) : key;
 }

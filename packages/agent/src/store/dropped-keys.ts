@@ -20,8 +20,8 @@ export function droppedKeys<Value>(root: RadixNode<Value>, prefix: ByteString): 
   const kept = new RadixNode<Value>(owner, '');
   if (depth > 0) {
     const [first] = entriesOf(node);
-    top.edge = first?.key.slice(0, depth) ?? '';
-    kept.children.push(top);
+    top.setEdge(first?.key.slice(0, depth) ?? '');
+    kept.insertChild(0, top);
   }
   const dropped = depth === 0 ? top : kept;
   return {

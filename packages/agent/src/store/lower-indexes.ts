@@ -6,6 +6,7 @@ import type { AnyTable } from './table.js';
  * queries for a higher index would miss them.
  */
 export function lowerIndexes<Value>(table: AnyTable, value: Value, indexMax: number): Value {
+  if (indexMax === Number.POSITIVE_INFINITY) return value;
   const fields = value as Readonly<Record<string, unknown>>;
   const high = table.indexFields.filter((name) => Number(fields[name] ?? 0) > indexMax);
   if (high.length === 0) return value;

@@ -8,6 +8,9 @@ export interface RadixEntry<Value> {
   readonly value: Value;
 }
 
+/** The children of every leaf. Most nodes are leaves, and an array for each would waste memory. */
+export const NO_CHILDREN: readonly never[] = [];
+
 /**
  * One node of a radix tree. Nodes of a committed tree are never changed. Only the transaction that
  * made a node, identified by `owner`, may change it, and only until it commits.
@@ -16,9 +19,11 @@ export class RadixNode<Value> {
   owner: object | undefined;
   /** The bytes between the parent's part of the key and this node; empty only at the root. */
   edge: ByteString;
+  /** The first byte of the edge. A search reads it here, without loading the string. */
+  first: number;
   entry: RadixEntry<Value> | undefined;
   /** The child nodes, sorted by the first byte of their edges, which all differ. */
-  children: RadixNode<Value>[];
+  children: readonly RadixNode<Value>[];
   /** The newest log index at which a value in this subtree was changed; 0: no value has one. */
   newestIndex: number;
   /** The number of entries in this subtree. */
@@ -27,8 +32,9 @@ export class RadixNode<Value> {
   constructor(owner: object | undefined, edge: ByteString) {
     this.owner = owner;
     this.edge = edge;
+    this.first = edge === '' ? 0 : edge.charCodeAt(0);
     this.entry = undefined;
-    this.children = [];
+    this.children = NO_CHILDREN;
     this.newestIndex = 0;
     this.entryCount = 0;
   }
@@ -37,7 +43,7 @@ export class RadixNode<Value> {
   copyFor(owner: object): RadixNode<Value> {
     const copy = new RadixNode<Value>(owner, this.edge);
     copy.entry = this.entry;
-    copy.children = this.children.slice();
+    if (this.children.length > 0) copy.children = this.children.slice();
     copy.newestIndex = this.newestIndex;
     copy.entryCount = this.entryCount;
     return copy;
@@ -58,6 +64,28 @@ export class RadixNode<Value> {
     this.entryCount = count;
   }
 
+  /** Replaces the edge by another one, which may begin with another byte. */
+  setEdge(edge: ByteString): void {
+    this.edge = edge;
+    this.first = edge.charCodeAt(0);
+  }
+
+  /** Replaces the child at a position. */
+  setChild(position: number, child: RadixNode<Value>): void {
+    (this.children as RadixNode<Value>[])[position] = child;
+  }
+
+  /** Adds a child. The array is replaced, because one that grows reserves room for 17 children. */
+  insertChild(position: number, child: RadixNode<Value>): void {
+    const before = this.children;
+    const children = new Array<RadixNode<Value>>(before.length + 1);
+    for (let at = 0; at < children.length; at += 1) {
+      children[at] =
+        at === position ? child : (before[at < position ? at : at - 1] as typeof child);
+    }
+    this.children = children;
+  }
+
   /** The child whose edge begins with `code`. */
   child(code: number): RadixNode<Value> | undefined {
     const at = this.childPosition(code);
@@ -71,7 +99,7 @@ export class RadixNode<Value> {
     let high = children.length - 1;
     while (low <= high) {
       const middle = (low + high) >> 1;
-      const found = (children[middle] as RadixNode<Value>).edge.charCodeAt(0);
+      const found = (children[middle] as RadixNode<Value>).first;
       if (found === code) return middle;
       if (found < code) low = middle + 1;
       else high = middle - 1;

@@ -6,6 +6,7 @@ import {
   entriesOf,
   findEntry,
   findPrefix,
+  NO_CHILDREN,
   type RadixEntry,
   RadixNode,
 } from './radix-node.js';
@@ -163,16 +164,16 @@ export class RadixTransaction<Value> {
     this.#keys.push(key);
     // Log indexes only grow, so this index is the newest one in all subtrees that contain the key.
     const index = changeIndexOf(value);
-    const added = findEntry(this.#root, key) === undefined ? 1 : 0;
     let node = this.#ownRoot();
     let depth = 0;
     while (depth < key.length) {
       if (index > node.newestIndex) node.newestIndex = index;
-      node.entryCount += added;
+      // Count the key as new. If it is not, a second walk takes that back.
+      node.entryCount += 1;
       const position = node.childPosition(key.charCodeAt(depth));
       if (position < 0) {
         const leaf = new RadixNode<Value>(this.#owner, key.slice(depth));
-        node.children.splice(-1 - position, 0, leaf);
+        node.insertChild(-1 - position, leaf);
         node = leaf;
         break;
       }
@@ -182,8 +183,9 @@ export class RadixTransaction<Value> {
       node = shared === child.edge.length ? child : this.#split(node, position, shared);
     }
     if (index > node.newestIndex) node.newestIndex = index;
-    node.entryCount += added;
-    this.#size += added;
+    node.entryCount += 1;
+    if (node.entry === undefined) this.#size += 1;
+    else for (const passed of this.#ownPath(key)) passed.entryCount -= 1;
     node.entry = { key, value };
   }
 
@@ -214,7 +216,7 @@ export class RadixTransaction<Value> {
     const path = this.#ownPath(prefix);
     const node = path[path.length - 1] as RadixNode<Value>;
     node.entry = undefined;
-    node.children = [];
+    node.children = NO_CHILDREN;
     this.#contract(path);
     return count;
   }
@@ -242,7 +244,7 @@ export class RadixTransaction<Value> {
     const child = parent.children[position] as RadixNode<Value>;
     if (child.owner === this.#owner) return child;
     const copy = child.copyFor(this.#owner);
-    parent.children[position] = copy;
+    parent.setChild(position, copy);
     return copy;
   }
 
@@ -263,9 +265,9 @@ export class RadixTransaction<Value> {
     const fork = new RadixNode<Value>(this.#owner, child.edge.slice(0, shared));
     fork.newestIndex = child.newestIndex;
     fork.entryCount = child.entryCount;
-    child.edge = child.edge.slice(shared);
-    fork.children.push(child);
-    parent.children[position] = fork;
+    child.setEdge(child.edge.slice(shared));
+    fork.insertChild(0, child);
+    parent.setChild(position, fork);
     return fork;
   }
 
@@ -283,7 +285,7 @@ export class RadixTransaction<Value> {
     const parent = path[path.length - 2];
     if (parent === undefined) return;
     if (node.entry === undefined && node.children.length === 0) {
-      parent.children.splice(parent.childPosition(node.edge.charCodeAt(0)), 1);
+      parent.children = parent.children.filter((child) => child !== node);
       node = parent;
     }
     const isRoot = node === path[0];
@@ -295,10 +297,13 @@ export class RadixTransaction<Value> {
   }
 }
 
-/** How many bytes `edge` has in common with `key`, from position `depth` of the key. */
+/**
+ * How many bytes `edge` has in common with `key`, from position `depth` of the key. The first byte
+ * must be equal.
+ */
 function sharedLength(edge: ByteString, key: ByteString, depth: number): number {
-  if (key.startsWith(edge, depth)) return edge.length;
-  let shared = 0;
-  while (edge.charCodeAt(shared) === key.charCodeAt(depth + shared)) shared += 1;
+  const length = Math.min(edge.length, key.length - depth);
+  let shared = 1;
+  while (shared < length && edge.charCodeAt(shared) === key.charCodeAt(depth + shared)) shared += 1;
   return shared;
 }

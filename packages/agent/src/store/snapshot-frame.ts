@@ -2,7 +2,6 @@ import { Reader, Writer } from '@konsul/rpc/protobuf';
 import type { Codec } from './codec.js';
 import { codecOf } from './codec.js';
 import { count, fixed, messageCodec } from './message.js';
-import { writeNumbered } from './numbered.js';
 
 /** The numbers of the first and the last record of a snapshot. Tables use the other numbers. */
 export const HEADER_NUMBER = 1;
@@ -64,8 +63,3 @@ export const trailerCodec: Codec<SnapshotTrailer> = messageCodec({
   hashLow: fixed(2),
   hashHigh: fixed(3),
 });
-
-/** The bytes of a trailer's record. */
-export function encodeTrailer(trailer: SnapshotTrailer): Uint8Array {
-  return writeNumbered({ number: TRAILER_NUMBER, body: trailerCodec.encode(trailer) });
-}

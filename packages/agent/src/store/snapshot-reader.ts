@@ -1,6 +1,8 @@
-import { isMalformed, type Malformed } from './codec.js';
+import type { Codec } from './codec.js';
 import { lowerIndexes } from './lower-indexes.js';
+import { demand, type NestableCodec } from './message-fields.js';
 import { type Numbered, readNumbered } from './numbered.js';
+import { SharingReader } from './sharing-reader.js';
 import { concatenate, snapshotFormatVersion } from './snapshot.js';
 import {
   HEADER_NUMBER,
@@ -47,6 +49,7 @@ export class SnapshotReader {
   readonly #indexMax: number;
   readonly #transaction: StateTransaction = new StateTransaction(emptyState(), 0);
   readonly #hash: SnapshotHash = new SnapshotHash();
+  readonly #reader: SharingReader = new SharingReader(new Uint8Array(0));
   #pending: Uint8Array[] = [];
   #pendingBytes = 0;
   /** How many bytes are needed before the next record can be read, as far as that is known. */
@@ -156,8 +159,12 @@ export class SnapshotReader {
       this.#fail('FORMAT', `records of kind ${number} are not known to this release`);
       return;
     }
-    const record = demand(table.record.decode(body));
+    const record = this.#decode(table.record, body);
     this.#transaction.table(table).put(lowerIndexes(table, record, this.#indexMax));
+  }
+
+  #decode<Value>(codec: Codec<Value> | NestableCodec<Value>, body: Uint8Array): Value {
+    return 'read' in codec ? codec.read(this.#reader.begin(body)) : demand(codec.decode(body));
   }
 
   #takeHeader({ formatVersion, tableIndexes }: SnapshotHeader): void {
@@ -178,13 +185,4 @@ export class SnapshotReader {
       written.sort(([left], [right]) => (left < right ? -1 : 1)),
     );
   }
-}
-
-/**
- * @throws RangeError for malformed bytes. {@link SnapshotReader} reports it with the number of the
- * record.
- */
-function demand<Value>(decoded: Value | Malformed): Value {
-  if (isMalformed(decoded)) throw new RangeError(decoded.reason);
-  return decoded;
 }

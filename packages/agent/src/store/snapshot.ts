@@ -1,5 +1,6 @@
-import { writeNumbered } from './numbered.js';
-import { encodeTrailer, HEADER_NUMBER, headerCodec } from './snapshot-frame.js';
+import { Writer } from '@konsul/rpc/protobuf';
+import { partOf } from './message-fields.js';
+import { HEADER_NUMBER, headerCodec, TRAILER_NUMBER, trailerCodec } from './snapshot-frame.js';
 import { SnapshotHash } from './snapshot-hash.js';
 import { type State, treeOf } from './state.js';
 import type { StateSchema } from './state-schema.js';
@@ -9,6 +10,8 @@ export const snapshotFormatVersion = 1;
 
 /** The lowest number of a table that is newer than the first release. */
 const FIRST_NEW_NUMBER = 16;
+
+const CHUNK_BYTES = 65_536;
 
 /** Options of {@link encodeSnapshot}. */
 export interface EncodeSnapshotOptions {
@@ -29,24 +32,18 @@ export function* encodeSnapshot(
   state: State,
   options: EncodeSnapshotOptions = {},
 ): Generator<Uint8Array, void, undefined> {
-  const chunkBytes = options.chunkBytes ?? 65_536;
   const hash = new SnapshotHash();
-  let parts: Uint8Array[] = [];
-  let bytes = 0;
-  let recordCount = 0;
-  for (const record of recordsOf(schema, state)) {
-    const framed = frame(record);
-    hash.update(framed);
-    recordCount += 1;
-    parts.push(framed);
-    bytes += framed.length;
-    if (bytes < chunkBytes) continue;
-    yield concatenate(parts, bytes);
-    parts = [];
-    bytes = 0;
+  const chunk = new Chunk();
+  for (const bytes of writeRecords(schema, state, chunk, options.chunkBytes ?? CHUNK_BYTES)) {
+    hash.update(bytes);
+    yield bytes;
   }
-  const trailer = frame(encodeTrailer({ recordCount, ...hash.halves() }));
-  yield concatenate([...parts, trailer], bytes + trailer.length);
+  const last = chunk.take();
+  hash.update(last);
+  const { recordCount } = chunk;
+  chunk.add(partOf(TRAILER_NUMBER, trailerCodec), { recordCount, ...hash.halves() });
+  const trailer = chunk.take();
+  yield concatenate([last, trailer], last.length + trailer.length);
 }
 
 /**
@@ -55,21 +52,60 @@ export function* encodeSnapshot(
  */
 export function hashState(schema: StateSchema, state: State): string {
   const hash = new SnapshotHash();
-  for (const record of recordsOf(schema, state)) hash.update(frame(record));
+  const chunk = new Chunk();
+  for (const bytes of writeRecords(schema, state, chunk, CHUNK_BYTES)) hash.update(bytes);
+  hash.update(chunk.take());
   const { hashLow, hashHigh } = hash.halves();
   return [hashHigh, hashLow].map((half) => half.toString(16).padStart(8, '0')).join('');
 }
 
-function* recordsOf(schema: StateSchema, state: State): Generator<Uint8Array> {
-  const header = {
-    formatVersion: snapshotFormatVersion,
-    tableIndexes: headerIndexes(schema, state),
-  };
-  yield writeNumbered({ number: HEADER_NUMBER, body: headerCodec.encode(header) });
+/** Writes the header and all records. Yields each full chunk; the rest stays in `chunk`. */
+function* writeRecords(
+  schema: StateSchema,
+  state: State,
+  chunk: Chunk,
+  chunkBytes: number,
+): Generator<Uint8Array> {
+  const tableIndexes = headerIndexes(schema, state);
+  const header = { formatVersion: snapshotFormatVersion, tableIndexes };
+  if (chunk.add(partOf(HEADER_NUMBER, headerCodec), header) >= chunkBytes) yield chunk.take();
   for (const table of schema.tables) {
+    const field = partOf(table.number, table.record);
     for (const { value } of treeOf(state, table).entries()) {
-      yield writeNumbered({ number: table.number, body: table.record.encode(value) });
+      if (chunk.add(field, value) >= chunkBytes) yield chunk.take();
     }
+  }
+}
+
+/** Collects records in one buffer, since a buffer for each would cost more than the encoding. */
+class Chunk {
+  /** The number of records in this chunk and all earlier ones. */
+  recordCount = 0;
+  #writer: Writer = Writer.create();
+  /** The position at which each record ends. */
+  #ends: number[] = [];
+
+  /** Adds a record as a message with one field. @returns the size of the chunk. */
+  add<Value>(field: { write(writer: Writer, value: Value): void }, value: Value): number {
+    // Leave room for the length, which is known only afterwards.
+    field.write(this.#writer.fixed32(0), value);
+    this.#ends.push(this.#writer.pos);
+    this.recordCount += 1;
+    return this.#writer.pos;
+  }
+
+  /** Returns the collected bytes, and begins the next chunk. */
+  take(): Uint8Array {
+    const { buffer, byteOffset, length } = this.#writer.finish();
+    const view = new DataView(buffer, byteOffset, length);
+    let start = 0;
+    for (const end of this.#ends) {
+      view.setUint32(start, end - start - 4, true);
+      start = end;
+    }
+    this.#writer = Writer.create();
+    this.#ends = [];
+    return new Uint8Array(buffer, byteOffset, length);
   }
 }
 
@@ -87,13 +123,6 @@ function headerIndexes(
     if (isIndexed && (index !== undefined || number < FIRST_NEW_NUMBER)) indexes[name] = index ?? 0;
   }
   return indexes;
-}
-
-function frame(body: Uint8Array): Uint8Array {
-  const framed = new Uint8Array(4 + body.length);
-  new DataView(framed.buffer).setUint32(0, body.length, true);
-  framed.set(body, 4);
-  return framed;
 }
 
 /** Joins byte arrays. `bytes` is their total length. */
