@@ -29,3 +29,4 @@ await Promise.all(
     });
   }),
 );
+await import('./bundle-command-line.mjs');

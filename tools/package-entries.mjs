@@ -3,11 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 const packages = fileURLToPath(new URL('../packages/', import.meta.url));
-/**
- * The possible main files of a package's command line. The agent's command line is one of its
- * surfaces.
- */
-const COMMAND_LINES = ['src/cli/main.ts', 'src/surfaces/cli/main.ts'];
+/** The main file of a package's command line. `bundle-command-line.mjs` builds that of the agent. */
+const COMMAND_LINE = 'src/cli/main.ts';
 
 /**
  * Finds the sources to build: `./core` is `src/core/index.ts` and becomes `dist/core.js`.
@@ -26,8 +23,8 @@ export function packageEntries(directory) {
     if (name === '') libraries['index'] = 'src/index.ts';
     else libraries[name] = `src/${name}/index.ts`;
   }
-  const cli = COMMAND_LINES.find((path) => existsSync(`${directory}/${path}`));
-  return { libraries, programs: cli === undefined ? {} : { cli } };
+  const hasProgram = existsSync(`${directory}/${COMMAND_LINE}`);
+  return { libraries, programs: hasProgram ? { cli: COMMAND_LINE } : {} };
 }
 
 /** The directories of all packages with something to build. */

@@ -1,7 +1,8 @@
 // Bundles the command line into one CommonJS file, the only form that Node's single executables run.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
+import { licencesOf } from '../bundle-licences.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -52,15 +53,4 @@ export async function writeBundle(file) {
     },
   });
   return licencesOf(output[0].moduleIds);
-}
-
-function licencesOf(paths) {
-  const folders = paths.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
-  const texts = [...new Set(folders)].sort().map((folder) => {
-    const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8'));
-    const file = readdirSync(folder).find((one) => /^licen[cs]e/i.test(one));
-    const text = file === undefined ? '' : readFileSync(`${folder}/${file}`, 'utf8');
-    return `== ${name} ${version} (${license})\n\n${text}`;
-  });
-  return texts.join('\n');
 }

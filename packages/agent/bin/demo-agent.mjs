@@ -1,6 +1,8 @@
 // An agent of the demo must not outlive the demo. It exits when the channel to the demo's process
 // closes, which happens however the demo ends.
-import { main } from '../dist/cli.js';
+import { createRequire } from 'node:module';
+
+const { main } = createRequire(import.meta.url)('../dist/cli.cjs');
 
 process.on('disconnect', () => process.exit(1));
 if (!process.connected) process.exit(1);

@@ -1,4 +1,11 @@
 #!/usr/bin/env node
-import { main } from '../dist/cli.js';
+import module from 'node:module';
 
+// From Node 22 on, keep the compiled code, so that later starts are shorter. Do not use Node's default
+// folder below /tmp: another user could put code there.
+const { XDG_CACHE_HOME, HOME } = process.env;
+const cache = XDG_CACHE_HOME || (HOME && `${HOME}/.cache`);
+if (cache) module.enableCompileCache?.(`${cache}/konsul`);
+
+const { main } = module.createRequire(import.meta.url)('../dist/cli.cjs');
 process.exitCode = await main(process.argv.slice(2));

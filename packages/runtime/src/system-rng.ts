@@ -1,4 +1,3 @@
-import { randomFillSync } from 'node:crypto';
 import type { Rng } from './core/rng.js';
 
 const BUFFERED_WORDS = 256;
@@ -10,7 +9,8 @@ export function createSystemRng(): Rng {
   return {
     uint32(): number {
       if (next === BUFFERED_WORDS) {
-        randomFillSync(words);
+        // Node loads the global `crypto` at its first use. An import would slow down every start.
+        crypto.getRandomValues(words);
         next = 0;
       }
       const word = words[next] ?? 0;

@@ -1,4 +1,3 @@
-import { lookup } from 'node:dns/promises';
 import { accessSync, constants, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { dirname, resolve } from 'node:path';
@@ -76,6 +75,7 @@ export const nodeConfigHost: ConfigHost = {
     }
   },
   async lookup(name) {
+    const { lookup } = await import('node:dns/promises');
     const found = await lookup(name, { all: true });
     return [...new Set(found.map(({ address }) => address))];
   },

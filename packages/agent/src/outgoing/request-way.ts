@@ -2,7 +2,7 @@ import { type ClientRequest, type RequestOptions, request as requestHttp } from 
 import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
-import { type ProxyEnvironment, proxyFor } from './proxy-rule.js';
+import type { ProxyEnvironment } from './proxy-rule.js';
 
 /** The time that a proxy has to connect to a host. */
 const TUNNEL_TIMEOUT_MS = 30_000;
@@ -44,7 +44,11 @@ export interface RequestWay {
  */
 export async function findWay(url: URL, options: WayOptions): Promise<RequestWay> {
   const target = urlToHttpOptions(url) as RequestOptions;
-  const proxy = proxyFor(url, options.env);
+  const { env } = options;
+  // Load the rules for proxies only if there is one, because they need a library.
+  const hasProxy =
+    env['HTTP_PROXY'] || env['http_proxy'] || env['HTTPS_PROXY'] || env['https_proxy'];
+  const proxy = hasProxy ? (await import('./proxy-rule.js')).proxyFor(url, env) : undefined;
   const isProtected = url.protocol === 'https:';
   if (proxy === undefined) {
     const send = isProtected ? (await import('node:https')).request : requestHttp;

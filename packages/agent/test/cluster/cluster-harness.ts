@@ -9,7 +9,7 @@ import { afterAll, afterEach, vi } from 'vitest';
 
 const preloadUrl = new URL('./end-with-parent.mjs', import.meta.url).href;
 const konsulPath = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
-const builtPath = fileURLToPath(new URL('../../dist/cli.js', import.meta.url));
+const builtPath = fileURLToPath(new URL('../../dist/cli.cjs', import.meta.url));
 
 /** Every agent has its own loopback address, so all agents use Konsul's default ports. */
 export const HTTP_PORT = 8500;

@@ -1,6 +1,7 @@
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { silentLogger, systemReason, trustAnchors } from '@konsul/runtime';
 import { AgentError } from '../../errors.js';
+import { findWay } from '../../outgoing/request-way.js';
 import { readNamedFile } from './read-named-file.js';
 
 /** A request to an agent. */
@@ -73,7 +74,6 @@ interface TransportWorld {
 
 async function sendRequest(request: HttpRequest, world: TransportWorld): Promise<HttpResponse> {
   const { url, method, headers, body, signal } = request;
-  const { findWay } = await import('../../outgoing/request-way.js');
   const tls = url.protocol === 'https:' ? await tlsOptions(request.tls, world) : {};
   const way = await findWay(url, {
     // Use no proxy for a unix socket: it is on this machine.

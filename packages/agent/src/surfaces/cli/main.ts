@@ -1,6 +1,4 @@
 import { Buffer } from 'node:buffer';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createSystemRng, systemClock } from '@konsul/runtime';
 import { type CommandProcess, commandProcess } from '@konsul/runtime/command-line';
 import { nodeConfigHost } from '../../config/config-host.js';
@@ -8,8 +6,7 @@ import type { CliHost } from './command.js';
 import { nodeHttpTransport } from './http-transport.js';
 import { runCli } from './program.js';
 import { readNamedFile } from './read-named-file.js';
-import { runProgram } from './run-program.js';
-import { writeSecret } from './write-secret.js';
+import type { ProgramCall, RunningProgram } from './run-program.js';
 
 /** Runs the command line of this process. @returns the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
@@ -29,16 +26,18 @@ async function runShowingProgress(argv: readonly string[], host: CliHost): Promi
   return await withProgress(host, options, (shown) => runCli(argv, shown));
 }
 
+/** The functions of this machine. Each loads its modules when it is called: most commands use few. */
 function machineHost(around: CommandProcess): CliHost {
+  const files = (): Promise<typeof import('node:fs/promises')> => import('node:fs/promises');
   return {
     ...around,
     http: nodeHttpTransport,
     readFile: readNamedFile,
     readStdin,
-    writeFile,
-    writeSecret,
-    makeFolder: async (path) => void (await mkdir(path, { recursive: true })),
-    removeFile: (path) => rm(path, { force: true }),
+    writeFile: async (...call) => await (await files()).writeFile(...call),
+    writeSecret: async (...call) => await (await import('./write-secret.js')).writeSecret(...call),
+    makeFolder: async (path) => void (await (await files()).mkdir(path, { recursive: true })),
+    removeFile: async (path) => await (await files()).rm(path, { force: true }),
     configHost: nodeConfigHost,
     rng: createSystemRng(),
     processId: process.pid,
@@ -47,7 +46,6 @@ function machineHost(around: CommandProcess): CliHost {
     pause,
     ...terminal(),
     runProgram,
-    // Load the agent's code only for commands that start one, so that all others start quickly.
     startAgent: async (config, load) =>
       await (await import('../../start-agent.js')).startProcessAgent(config, load),
   };
@@ -71,7 +69,17 @@ function terminal(): Pick<CliHost, 'ask'> {
   };
 }
 
+function runProgram(call: ProgramCall): RunningProgram {
+  const started = import('./run-program.js').then((module) => module.runProgram(call));
+  return {
+    ended: started.then(({ ended }) => ended),
+    // If the start fails, `ended` reports that.
+    kill: (signal) => void started.then((program) => program.kill(signal)).catch(() => undefined),
+  };
+}
+
 async function pause(durationMs: number, signal?: AbortSignal): Promise<void> {
+  const { setTimeout: sleep } = await import('node:timers/promises');
   await sleep(durationMs, undefined, signal && { signal }).catch(() => undefined);
 }
 

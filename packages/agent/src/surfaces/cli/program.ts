@@ -3,6 +3,7 @@ import { AgentError, isAgentError } from '../../errors.js';
 import type { CliHost, CommandContext } from './command.js';
 import { commandTree } from './command-tree.js';
 import { consulCommands } from './consul-commands.js';
+import { ApiClient } from './http-client.js';
 
 /**
  * Runs a command line.
@@ -19,9 +20,7 @@ export function runCli(argv: readonly string[], host: CliHost): Promise<number> 
     areFlagsMixed: true,
     stdout: host.stdout,
     stderr: host.stderr,
-    contextOf: async (call) => {
-      // Load the HTTP client only if the command may need it.
-      const { ApiClient } = await import('./http-client.js');
+    contextOf: (call) => {
       return { ...call, host, client: new ApiClient(call.flags, host), runCommandLine: runCli };
     },
     fail: (problem) => {

@@ -1,11 +1,11 @@
 import type { Buffer } from 'node:buffer';
-import { readFile } from 'node:fs/promises';
 
 /**
  * Reads a file. Every error contains the file's name. Node's own message does not if the path can
  * be opened but not read, for example for a folder.
  */
 export async function readNamedFile(path: string): Promise<Buffer> {
+  const { readFile } = await import('node:fs/promises');
   try {
     return await readFile(path);
   } catch (error) {

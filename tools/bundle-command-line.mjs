@@ -1,0 +1,53 @@
+// Bundles the program `konsul` into packages/agent/dist/cli.cjs, and files that commands load as
+// they need them.
+//
+// Scripts run the program thousands of times, so its start must be short. Therefore the bundle
+// contains the code that it uses of our other packages, and is CommonJS. Node needs about three
+// times as long for each ES module, and an ES import of a built-in module loads all its lazy parts.
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { build } from 'rolldown';
+import { licencesOf } from './bundle-licences.mjs';
+
+const root = fileURLToPath(new URL('../', import.meta.url));
+const agent = `${root}packages/agent`;
+/** Dependencies that are bundled: zod has 95 files, and CommonJS cannot load jose on Node 20. */
+const BUNDLED = /^(@konsul\/|zod$|jose$)/;
+/** Nearly every command needs these modules. They share one file with all that they import. */
+const COMMON = [
+  /cli[\\/](program|http-transport|attempt|json-view|client-flags)\.ts$/,
+  /[\\/](config-host|clock|system-rng)\.ts$/,
+  /command-line[\\/](process|flag-spec|format-table)\.ts$/,
+];
+
+const manifest = JSON.parse(readFileSync(`${agent}/package.json`, 'utf8'));
+const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
+  (name) => !BUNDLED.test(name),
+);
+
+const { output } = await build({
+  input: { cli: `${agent}/src/surfaces/cli/main.ts` },
+  platform: 'node',
+  tsconfig: `${root}tsconfig.base.json`,
+  transform: { target: 'node20' },
+  external: (id) => installed.some((name) => id === name || id.startsWith(`${name}/`)),
+  onLog(level, log, report) {
+    report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log);
+  },
+  output: {
+    dir: `${agent}/dist`,
+    format: 'cjs',
+    entryFileNames: '[name].cjs',
+    chunkFileNames: 'cli-[name]-[hash].cjs',
+    comments: false,
+    codeSplitting: {
+      groups: [{ name: 'common', test: (id) => COMMON.some((pattern) => pattern.test(id)) }],
+    },
+  },
+});
+const written = new Set(output.map(({ fileName }) => fileName));
+for (const name of readdirSync(`${agent}/dist`)) {
+  if (/^cli-.*\.cjs$/.test(name) && !written.has(name)) rmSync(`${agent}/dist/${name}`);
+}
+const paths = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+writeFileSync(`${agent}/dist/cli-licences.txt`, licencesOf(paths));
