@@ -1,14 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import type { FederationRouter } from '@konsul/federation-router';
 import type { TlsCredentials } from '@konsul/rpc';
 import { createSystemRng, systemClock } from '@konsul/runtime';
-import type { Serf } from '@konsul/serf';
 import type { Agent, ReloadOptions, RunOptions } from './agent-options.js';
 import type { Parts } from './agent-parts.js';
 import { startOwnProxies } from './agent-proxies.js';
 import {
   compareClocks,
-  createAgentAuthorizer,
   createAgentConnections,
   createAgentWatches,
   createRequestPath,
@@ -19,36 +16,29 @@ import {
 import { Client } from './cluster/client.js';
 import { openKeyrings } from './cluster/gossip/keyrings.js';
 import { decodeServerTags } from './cluster/gossip/member-tags.js';
-import { LAN_AREA_ID, type PoolContext } from './cluster/gossip/pools.js';
+import type { PoolContext } from './cluster/gossip/pools.js';
 import { joinPools } from './cluster/join-pools.js';
 import { createRouter } from './cluster/router.js';
 import { Server } from './cluster/server.js';
 import type { AgentConfig } from './config/agent-config.js';
-import { type DataDirectory, openDataDirectory } from './config/data-directory.js';
+import { openDataDirectory } from './config/data-directory.js';
 import { dialsWithTls, loadServerCredentials } from './config/tls-material.js';
-import { createAgentControl } from './control/agent-control.js';
 import { KeptTokens } from './control/agent-tokens.js';
-import { takeEvents } from './control/event-intake.js';
-import { createLiveConfig, type LiveConfig } from './control/live-config.js';
+import { createLiveConfig } from './control/live-config.js';
 import { leaveInTime, stopInSteps } from './control/stop-steps.js';
 import { AgentError, isAgentError } from './errors.js';
-import type { AgentControl, LocalAgent } from './features/agent/local-agent.js';
 import { ServedLeaves } from './features/authority/leaves/served-leaves.js';
-import { RecentEvents } from './features/events/recent-events.js';
 import { Prober } from './features/explain/server/prober.js';
 import { FarServers } from './features/operator/server/far-servers.js';
 import { pingServer } from './features/operator/server/ping.js';
-import { createRecovery } from './features/operator/server/server-recovery.js';
+import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
 import { createLocalServices } from './machine/local-services.js';
-import type { LocalServicesRuntime } from './machine/local-services-options.js';
-import { createSyncedServices } from './machine/synced-services.js';
 import { reloadAgent } from './reload-agent.js';
-import type { RequestGateway } from './request/gateway.js';
 import { RequestError } from './request/request-error.js';
 import { Turns } from './request/turns.js';
 import { createDnsListeners } from './surfaces/dns/dns-listeners.js';
 import { createHttpListeners } from './surfaces/http/http-listeners.js';
-import { startTelemetry, type Telemetry } from './telemetry/start-telemetry.js';
+import { startTelemetry } from './telemetry/start-telemetry.js';
 
 /**
  * Builds an agent from its configuration and starts it.
@@ -101,14 +91,6 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
   }
 }
 
-/** The objects that only the agent itself needs, not its gossip pools. */
-interface AgentInsides extends RunOptions {
-  readonly live: LiveConfig;
-  readonly tokens: KeptTokens;
-  readonly dataDirectory: DataDirectory | undefined;
-  readonly telemetry: Telemetry;
-}
-
 class RunningAgent implements Agent {
   readonly nodeId: string;
   readonly isGossipEncrypted: boolean;
@@ -157,7 +139,6 @@ class RunningAgent implements Agent {
     const cluster = { context: this.#context, router, lan: member.lan };
     const gateway = certificate?.connect(cluster, requests) ?? requests;
     this.gateway = gateway;
-    await member.start(requests);
     const local = createLocalServices({
       config,
       nodeId: this.nodeId,
@@ -170,9 +151,23 @@ class RunningAgent implements Agent {
       metrics: this.#context.metrics,
       ...(dataDirectory === undefined ? {} : { dataDirectory }),
     });
+    const servedLeaves = new ServedLeaves();
+    const wan = member instanceof Server ? member.wan : undefined;
+    const shown = createLocalAgent(this.#context, this.#options, {
+      ...{ member, router, local, gateway, servedLeaves },
+      prober: new Prober({ ...way, context: this.#context, lan: member.lan, wan }),
+      leave: () => this.#leaveOnRequest(member),
+      reload: (options) => this.#reloadAnew(options),
+    });
+    const http = createHttpListeners({ config, gateway, local: shown, context: this.#context });
+    this.#parts = { ...this.#parts, http };
+    // A server that was part of a cluster may need seconds to load its state. Tell callers so.
+    const loading = member instanceof Server && dataDirectory?.clusterId ? member.group : undefined;
+    if (loading !== undefined)
+      await http.start(() => `the agent is starting: ${loading.progress()}`);
+    await member.start(requests);
     this.#parts = { ...this.#parts, local };
     await local.start();
-    const servedLeaves = new ServedLeaves();
     this.#cancellations.push(
       ...reportOwnHealth(this.#context, { member, local, servedLeaves, dataDirectory }),
       sendCoordinates(this.#context, { member, gateway }),
@@ -181,16 +176,7 @@ class RunningAgent implements Agent {
     member.lan.on('member-join', (members) => {
       if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
     });
-    const wan = member instanceof Server ? member.wan : undefined;
-    const prober = new Prober({ ...way, context: this.#context, lan: member.lan, wan });
-    const shown = this.#createLocalAgent(member, { router, local, gateway, servedLeaves, prober });
-    const http = createHttpListeners({
-      config,
-      gateway,
-      local: shown,
-      context: this.#context,
-    });
-    this.#parts = { ...this.#parts, http };
+    if (member instanceof Server) await member.group.replayed();
     await http.start();
     const dns = createDnsListeners({ config, gateway, context: this.#context });
     this.#parts = { ...this.#parts, dns };
@@ -215,6 +201,13 @@ class RunningAgent implements Agent {
       });
     }
     await this.stop();
+  }
+
+  /** Leaves because of a request over HTTP. */
+  async #leaveOnRequest(member: Server | Client): Promise<void> {
+    await this.#leavePools(member);
+    // Send the answer to the HTTP caller before the port closes.
+    this.#context.clock.defer(() => void this.#end(0));
   }
 
   async #leavePools(member: Server | Client): Promise<void> {
@@ -275,6 +268,8 @@ class RunningAgent implements Agent {
     await this.#parts.proxies?.stop();
     const unfinished = await stopInSteps(
       [
+        // Take the snapshot first, while the server still answers, so that it adds no downtime.
+        { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
         { name: 'watches', stop: () => watches?.stop() },
         { name: 'DNS', stop: () => dns?.stop() },
         { name: 'HTTP API', stop: () => http?.stop() },
@@ -289,74 +284,6 @@ class RunningAgent implements Agent {
     // Keep the data directory locked if a part may still write to it. The lock then ends with the
     // process.
     if (unfinished.length === 0) await this.#options.dataDirectory?.release();
-  }
-
-  /** The operations and data of this machine that the HTTP API offers. */
-  #createLocalAgent(
-    member: Server | Client,
-    parts: {
-      readonly router: FederationRouter;
-      readonly local: LocalServicesRuntime;
-      readonly gateway: RequestGateway;
-      readonly servedLeaves: ServedLeaves;
-      readonly prober: Prober;
-    },
-  ): LocalAgent {
-    const { config, logger } = this.#context;
-    const { tokens } = this.#options;
-    tokens.onChanged((name) => {
-      if (name === 'agent' || name === 'default') parts.local.tokensChanged();
-    });
-    const services = createSyncedServices(parts.local);
-    const events = new RecentEvents();
-    takeEvents(member.lan, { ...config, services, events, logger });
-    return {
-      services,
-      control: this.#createControl(member, parts),
-      events,
-      authorizer: createAgentAuthorizer(this.#context, { member, gateway: parts.gateway }),
-      tokens,
-      servedLeaves: parts.servedLeaves,
-      prober: parts.prober,
-    };
-  }
-
-  #createControl(
-    member: Server | Client,
-    parts: { readonly router: FederationRouter; readonly local: LocalServicesRuntime },
-  ): AgentControl {
-    const { config, logger } = this.#context;
-    const { metrics } = this.#options.telemetry;
-    const { router, local } = parts;
-    const server = member instanceof Server ? member : undefined;
-    return createAgentControl({
-      config,
-      nodeId: this.nodeId,
-      clock: this.#context.clock,
-      lan: member.lan,
-      wan: server?.wan,
-      segments: server?.segments ?? new Map<string, Serf>(),
-      stats: {
-        lan: member.lan,
-        wan: server?.wan,
-        raft: server?.group.raft,
-        serviceCount: () => local.services().size,
-        isGossipEncrypted: this.isGossipEncrypted,
-        checkTypes: () => [...local.checks().values()].map(({ type }) => type),
-        knownDatacenters: () => router.datacentersByDistance().length,
-        knownServers: () => router.servers(LAN_AREA_ID, config.datacenter).length,
-      },
-      metrics,
-      logs: this.#options.logger.buffer,
-      logger,
-      leave: async () => {
-        await this.#leavePools(member);
-        // Send the answer to the HTTP caller before the port closes.
-        this.#context.clock.defer(() => void this.#end(0));
-      },
-      reload: (options) => this.#reloadAnew(options),
-      recovery: server && createRecovery(server, this.#context, this.#options),
-    });
   }
 
   /**

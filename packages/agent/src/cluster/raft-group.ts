@@ -20,8 +20,11 @@ import type { PoolContext } from './gossip/pools.js';
 import { LeaderContact } from './leader-contact.js';
 import { presentEndpoint } from './moved-servers.js';
 import { ReplicatedState, type StateRules } from './replicated-state.js';
+import { SnapshotSchedule } from './snapshot-schedule.js';
 
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
+/** Time between two checks whether the log is replayed. Raft has no event for that. */
+const POLL_MS = 10;
 
 /** The Raft group as one of its servers sees it, and the state that the group replicates. */
 export interface RaftGroup {
@@ -31,7 +34,17 @@ export interface RaftGroup {
   readonly contact: LeaderContact;
   /** The address at which other members reach this server. */
   readonly address: string;
+  /** Loads the last snapshot, and begins to replay the log. */
   start(): Promise<void>;
+  /**
+   * Resolves when the state has all entries that were committed before the start. Rejects if Raft
+   * fails before.
+   */
+  replayed(): Promise<void>;
+  /** Says how far the start is, as a text for callers. */
+  progress(): string;
+  /** Takes the snapshot before a stop, if it shortens the next start. Never rejects. */
+  lastSnapshot(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -99,25 +112,58 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
     logger,
     metrics,
   });
-  let committedBefore = Number.POSITIVE_INFINITY;
+  return { raft, replicated, address, ...lifeOf(raft, replicated, options) };
+}
+
+/** The start and the stop of a Raft group. */
+function lifeOf(
+  raft: Raft<CommandResult>,
+  replicated: ReplicatedState,
+  { context, dataDirectory }: RaftGroupOptions,
+): Omit<RaftGroup, 'raft' | 'replicated' | 'address'> {
+  const { clock, rng, logger } = context;
+  let committedBefore: number | undefined;
+  let snapshots: SnapshotSchedule | undefined;
+  let fault: unknown;
+  raft.on('fault', (error) => {
+    fault = error;
+  });
+  const isReplayed = (): boolean =>
+    committedBefore !== undefined && raft.status().appliedIndex >= committedBefore;
   const contact = new LeaderContact({
     contactMs: () => raft.status().leaderContactMs,
-    isRecovered: () => raft.status().appliedIndex >= committedBefore,
-    directory: options.dataDirectory,
+    isRecovered: isReplayed,
+    directory: dataDirectory,
     clock,
     rng,
     logger,
   });
   return {
-    raft,
-    replicated,
     contact,
-    address,
     async start() {
       await raft.start();
       committedBefore = raft.status().commitIndex;
       await contact.start(committedBefore > 0);
     },
+    async replayed() {
+      while (fault === undefined && !isReplayed()) {
+        await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + POLL_MS, resolve));
+      }
+      if (fault !== undefined) throw fault;
+      if (dataDirectory === undefined) return;
+      // Take no snapshots earlier: they would slow down the replay.
+      const schedule = new SnapshotSchedule({ raft, cost: replicated, clock, logger });
+      replicated.holder.onChanged(() => schedule.consider());
+      snapshots = schedule;
+    },
+    progress() {
+      const share = replicated.restoredShare;
+      if (share !== undefined) return `it has loaded ${Math.floor(share * 100)} % of its snapshot`;
+      if (committedBefore === undefined) return 'it is reading its log';
+      const { appliedIndex } = raft.status();
+      return `it has replayed its log up to entry ${appliedIndex} of ${committedBefore}`;
+    },
+    lastSnapshot: async () => await snapshots?.beforeStop(),
     async stop() {
       await contact.stop();
       await raft.stop();

@@ -16,6 +16,7 @@ import type { State } from '../store/state.js';
 import { StateHolder } from '../store/state-holder.js';
 import type { StateSchema } from '../store/state-schema.js';
 import { StateTransaction } from '../store/state-transaction.js';
+import type { RestartCost } from './snapshot-schedule.js';
 
 /**
  * Maximum number of steps in one turn of the event loop. A step applies an entry, or ends one of
@@ -41,8 +42,13 @@ type Step = number | undefined;
  * reads snapshots. Long work, such as applying a long log or reading a snapshot, is divided into
  * turns of the event loop.
  */
-export class ReplicatedState implements StateMachine<CommandResult> {
+export class ReplicatedState implements StateMachine<CommandResult>, RestartCost {
   readonly holder: StateHolder;
+  replayMs = 0;
+  snapshotMs = 0;
+  /** The share of a snapshot that has been restored, from 0 to 1; undefined: none is being read. */
+  restoredShare: number | undefined;
+  readonly #nowMs: () => number;
   readonly #rules: StateRules;
   readonly #turns: Pick<Turns, 'next'>;
   readonly #budget: TurnBudget;
@@ -62,6 +68,7 @@ export class ReplicatedState implements StateMachine<CommandResult> {
       (state, bytes, raftIndex): AppliedCommand => applyEntry(schema, { state, bytes, raftIndex }),
     );
     this.#turns = turns;
+    this.#nowMs = nowMs;
     this.#budget = new TurnBudget(nowMs, { itemsMax: STEPS_PER_TURN, ...limits });
   }
 
@@ -78,17 +85,25 @@ export class ReplicatedState implements StateMachine<CommandResult> {
 
   /** Returns the state itself as the snapshot: it is immutable. */
   snapshot(): StateMachineSnapshot {
+    this.replayMs = 0;
     return { data: this.#image(this.holder.state) };
   }
 
   async restore(
-    { id, index }: Pick<SnapshotMetadata, 'id' | 'index'>,
+    { id, index, sizeBytes = 0 }: Pick<SnapshotMetadata, 'id' | 'index'> & { sizeBytes?: number },
     data: AsyncIterable<Uint8Array>,
   ): Promise<void> {
-    const restored = await this.#read(data);
+    const startedAtMs = this.#nowMs();
+    const restored = await this.#read(data, (readBytes) => {
+      this.restoredShare = readBytes / Math.max(sizeBytes, readBytes);
+    }).finally(() => {
+      this.restoredShare = undefined;
+    });
+    this.snapshotMs = this.#nowMs() - startedAtMs;
     const state = isBackupId(id)
       ? await this.#stepThrough(this.#withDelays(restored, index))
       : restored;
+    this.replayMs = 0;
     this.holder.abandon(state, index);
   }
 
@@ -125,12 +140,12 @@ export class ReplicatedState implements StateMachine<CommandResult> {
    * done.
    */
   #stepOn<Outcome>(steps: Generator<Step, Outcome>): Outcome | undefined {
+    const startedAtMs = this.#nowMs();
     this.#budget.begin();
-    for (;;) {
-      const { done, value } = steps.next();
-      if (done) return value;
-      if (this.#budget.spend(value)) return undefined;
-    }
+    let step = steps.next();
+    while (step.done !== true && !this.#budget.spend(step.value)) step = steps.next();
+    this.replayMs += this.#nowMs() - startedAtMs;
+    return step.done === true ? step.value : undefined;
   }
 
   async #stepThrough<Outcome>(steps: Generator<Step, Outcome>): Promise<Outcome> {
@@ -142,15 +157,21 @@ export class ReplicatedState implements StateMachine<CommandResult> {
   }
 
   async *#image(state: State): AsyncGenerator<Uint8Array> {
+    const startedAtMs = this.#nowMs();
     for (const chunk of encodeSnapshot(this.#rules.schema, state, {
       chunkBytes: PART_WEIGHT_MAX,
     })) {
       yield chunk;
       await this.#turns.next();
     }
+    this.snapshotMs = this.#nowMs() - startedAtMs;
   }
 
-  async #read(data: AsyncIterable<Uint8Array>): Promise<State> {
+  async #read(
+    data: AsyncIterable<Uint8Array>,
+    onProgress?: (readBytes: number) => void,
+  ): Promise<State> {
+    let readBytes = 0;
     const reader = new SnapshotReader(this.#rules.schema);
     for await (const chunk of data) {
       for (let at = 0; at < chunk.length; at += PART_WEIGHT_MAX) {
@@ -158,6 +179,8 @@ export class ReplicatedState implements StateMachine<CommandResult> {
         if (failure !== undefined) throw new Error(failure.message);
         await this.#turns.next();
       }
+      readBytes += chunk.length;
+      onProgress?.(readBytes);
     }
     const restored = reader.finish();
     if ('message' in restored) throw new Error(restored.message);

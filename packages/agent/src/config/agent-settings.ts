@@ -181,7 +181,7 @@ export const serverFields = {
   ],
   raftSnapshotThreshold: [
     'count',
-    'Entries of the log between two snapshots.',
+    'Entries of the log between two snapshots, at most. Entries that are slow to replay cause one sooner.',
     { default: 16_384, min: 1 },
   ],
   raftSnapshotIntervalMs: [

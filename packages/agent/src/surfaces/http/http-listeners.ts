@@ -15,8 +15,11 @@ export interface HttpListeners {
   /**
    * Starts all listeners. Rejects with AgentError: LISTEN_FAILED if an address cannot be used,
    * INVALID_CONFIG if a certificate cannot be read. None of them listens then.
+   *
+   * @param unavailable - gives the reason with which all requests are refused, with status 503,
+   * until `start` is called again without it.
    */
-  start(): Promise<void>;
+  start(unavailable?: () => string): Promise<void>;
   /** Reads the certificates of a configuration again, and uses them for new connections. */
   reload(config: AgentConfig): void;
   stop(): Promise<void>;
@@ -42,13 +45,17 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
     trail && createAuditor({ trail, config, authorizer: local.authorizer, clock: context.clock });
   // Each reload and each change of a token replaces the settings.
   const configVersion = (): unknown => config.settings;
-  const shared = { ...context, config, configVersion, gateway, local, audit };
+  let reason: (() => string) | undefined;
+  const whyUnavailable = (): string | undefined => reason?.();
+  const shared = { ...context, config, configVersion, gateway, local, audit, whyUnavailable };
   const stop = async (): Promise<void> => {
     await Promise.all(started.splice(0).map((server) => server.stop()));
     await trail?.settled();
   };
   return {
-    async start(): Promise<void> {
+    async start(unavailable): Promise<void> {
+      reason = unavailable;
+      if (started.length > 0) return;
       const { http, https, httpSockets } = config.listeners;
       const rights = config.unixSockets;
       const tls = https.length === 0 ? undefined : loadCertificate(config);

@@ -62,6 +62,8 @@ export interface HttpServerOptions {
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;
   readonly limits?: HttpLimits;
+  /** The reason why requests get status 503 at the moment; undefined: they are answered. */
+  readonly whyUnavailable?: () => string | undefined;
   /** Records requests and their callers. */
   readonly audit?: Auditor | undefined;
   /** Limits how long all long-running work together keeps the event loop busy. */

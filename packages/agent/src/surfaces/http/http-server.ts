@@ -221,6 +221,11 @@ class NodeHttpServer implements HttpServer {
       const refusal = text(429, TOO_MANY_CONNECTIONS, { Connection: 'close' });
       return this.#send(exchange, response, this.#responder.render(exchange, refusal));
     }
+    const reason = this.#options.whyUnavailable?.();
+    if (reason !== undefined) {
+      const refusal = text(503, reason, { 'Retry-After': '1' });
+      return this.#send(exchange, response, this.#responder.render(exchange, refusal));
+    }
     const plan = this.#responder.plan(exchange);
     if (plan.type === 'work')
       return this.#send(exchange, response, this.#run(exchange, response, plan));

@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemClock } from '@konsul/runtime';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { loadConfig } from '../src/config/load-config.js';
+import { type Agent, startAgent } from '../src/index.js';
+import { createAgentLogger } from '../src/telemetry/agent-logger.js';
+
+const HOST = '127.0.5.231';
+const WAIT = { timeout: 20_000 };
+const logger = createAgentLogger({
+  clock: systemClock,
+  level: 'error',
+  isJson: false,
+  write: () => undefined,
+});
+
+let directory: string;
+let agent: Agent | undefined;
+
+async function start(): Promise<void> {
+  const addresses = `bind_addr = "${HOST}" client_addr = "${HOST}"`;
+  const hcl = [`server = true bootstrap = true data_dir = "${directory}" ${addresses}`];
+  agent = await startAgent(await loadConfig({ hcl }), { logger });
+}
+
+function ask(path: string, init: RequestInit = {}): Promise<Response> {
+  return fetch(`http://${HOST}:8500/v1/${path}`, { ...init, headers: { connection: 'close' } });
+}
+
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'konsul-restart-'));
+  await start();
+  const write = (): Promise<Response> => ask('kv/a', { method: 'PUT', body: 'kept' });
+  await vi.waitFor(async () => expect((await write()).status).toBe(200), WAIT);
+  await agent?.stop();
+});
+
+afterEach(async () => {
+  await agent?.stop();
+  await rm(directory, { recursive: true, force: true });
+});
+
+test('a clean stop leaves a snapshot, and the first stale read after it is right', async () => {
+  expect(await readdir(`${directory}/raft/snapshots`)).not.toEqual([]);
+  await start();
+  expect(await (await ask('kv/a?stale&raw')).text()).toBe('kept');
+});
+
+test('a server answers 503 with the reason until it has started', async () => {
+  // Hold the start: the server reads this file after its snapshot, and a pipe makes it wait.
+  const path = `${directory}/leader-contact.json`;
+  const contact = await readFile(path);
+  await rm(path);
+  execFileSync('mkfifo', [path]);
+  const starting = start();
+  try {
+    for (const method of ['GET', 'PUT']) {
+      const response = await vi.waitFor(() => ask('kv/a?stale', { method }), WAIT);
+      expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
+      expect(await response.text()).toMatch(/^the agent is starting: it .* its (log|snapshot)/);
+    }
+  } finally {
+    await writeFile(path, contact);
+    await starting;
+  }
+  expect(await (await ask('kv/a?raw')).text()).toBe('kept');
+});
