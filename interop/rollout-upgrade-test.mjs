@@ -76,6 +76,28 @@ async function rollOut(entries, id, { before, more }) {
   });
 }
 
+/** Hands the part of the primary from one datacenter to another. */
+async function switchPrimary(from, to) {
+  await eventually(`${to} becomes the primary`, async () => {
+    const { Primary, Epoch } = await from.get('/v1/operator/federation');
+    if (Primary === to) return;
+    await from.put(`/v1/operator/federation/switch?name=${to}&epoch=${Epoch}`);
+    throw new Error(`${Primary} still is`);
+  });
+}
+
+/** Aborts a rollout after dc3, which has the older release, has become the primary. */
+async function abortWithOlderPrimary(entries, before) {
+  const [dc1, dc2, dc3] = entries;
+  const { status, text } = await start(dc1, 'stopped', { AllowOlder: true });
+  assert.equal(status, 200, text);
+  await becomes(entries, [before, 'stopped', before]);
+  await switchPrimary(dc1, 'dc3');
+  await dc2.put('/v1/rollout/stopped/abort');
+  await becomes(entries, [before, before, before]);
+  await switchPrimary(dc3, 'dc1');
+}
+
 await runScript('rollout-upgrade', async (directory) => {
   const release = await builtRelease(values.from, log);
   const datacenters = [1, 3, 1].map((size, at) => datacenter(directory, at + 1, size));
@@ -104,6 +126,8 @@ await runScript('rollout-upgrade', async (directory) => {
     const more = { AllowOlder: true };
     assert.deepEqual(await rollOut(entries, 'second', { before: 'first', more }), ['dc3']);
     log('with AllowOlder a rollout is done, and names dc3 as not watched');
+    await abortWithOlderPrimary(entries, 'second');
+    log('a rollout is aborted while the older dc3 is the primary');
   }
   assert.deepEqual(await rollOut(entries, 'third', { before: 'second' }), []);
   log('a rollout is done, with all datacenters watched');

@@ -60,7 +60,7 @@ export class World {
     for (const site of world.sites) site.elect();
     const [primary = '', ...others] = world.sites.map(({ name }) => name);
     await world.act(primary, 'found');
-    for (const name of others) await world.act(name, 'join', primary);
+    await world.finish(Promise.all(others.map((name) => world.beginAct(name, 'join', primary))));
     await world.until(() => world.isLevel());
     return world;
   }
