@@ -206,8 +206,9 @@ class Run {
         ({ id }) => !/open|paused/.test(rolloutAt(primary, id)?.state ?? ''),
       );
     };
-    if (!(await world.within(SETTLE_MS_MAX, isOver))) oracle.report(5, 'a rollout never ends');
-    else this.#checkEnd();
+    if (await world.within(SETTLE_MS_MAX, isOver)) this.#checkEnd();
+    else if (world.isLevel()) oracle.report(5, 'a rollout never ends');
+    else oracle.report('replication', 'the datacenters do not become level');
   }
 
   #checkEnd(): void {

@@ -80,6 +80,8 @@ export class Puller {
   #provenAtMs: number | undefined;
   #lastError: string | undefined;
   #failureCount = 0;
+  /** The failures that lengthen the next pause: those since the connection last came back. */
+  #backoffCount = 0;
   /**
    * Whether the last failure was one of the connection. The next message from the source then ends
    * the pause.
@@ -138,6 +140,7 @@ export class Puller {
     if (closed === undefined && isLevel === true) this.#levelAtMs = nowMs;
     if (this.#pull !== undefined || !this.#isLinkLost) return;
     this.#isLinkLost = false;
+    this.#backoffCount = 0;
     this.#nextAtMs = Math.min(this.#nextAtMs, nowMs + this.#parts.retryDelayMs(1));
   }
 
@@ -324,8 +327,9 @@ export class Puller {
     this.#isDoubtful = true;
     this.#isLinkLost = false;
     this.#failureCount += 1;
+    this.#backoffCount = Math.min(this.#backoffCount + 1, this.#failureCount);
     this.#lastError = reason;
-    this.#nextAtMs = nowMs + this.#parts.retryDelayMs(this.#failureCount);
+    this.#nextAtMs = nowMs + this.#parts.retryDelayMs(this.#backoffCount);
     if (this.#parts.state.closed !== undefined) this.#parts.doubted.add(source);
     this.#parts.report({ type: 'failed', source, reason });
   }

@@ -84,7 +84,7 @@ export class FederationStore implements ReplicationTarget {
    */
   #noteTime(atIndex: number): void {
     const { propose, clock } = this.#options;
-    const entry = entryOf(dateSetAsideCommand, { atIndex, setAsideMs: clock.wallMs() });
+    const entry = entryOf(dateSetAsideCommand, { atIndex, setAsideMs: Math.round(clock.wallMs()) });
     propose(entry).catch(() => undefined);
   }
 
