@@ -100,6 +100,7 @@ describe('a service-resolver entry in DNS', () => {
     [{ Subsets: { v1: { Filter: 'Service.Nope == 1' } } }, 'Subsets.v1.Filter: '],
     [{ Subsets: { 'V.1': {} } }, 'the name "V.1" must have'],
     [{ DefaultSubset: 'v1' }, 'DefaultSubset: "v1" is not among the Subsets of "db"'],
+    [{ Redirect: { Service: 'x' }, Failover: { '*': {} } }, 'put it into the entry of "x"'],
     [{ Failover: { v3: { Service: 'x' } } }, 'Failover: "v3" is not among'],
     [{ Failover: { '*': { Targets: [{ ServiceSubset: 'v3' }] } } }, 'ServiceSubset: "v3"'],
     [{ Failover: { '*': { Datacenters: 'dc2' } } }, 'must be a list of names'],

@@ -46,6 +46,16 @@ describe('a connection of a server', () => {
     expect(await (await doorTo([])).open('')).toBe(49);
   });
 
+  test('passes while the agent lists no server for a moment, and not for longer', async () => {
+    const { mesh, clock, open } = await doorTo(members);
+    await open('');
+    mesh.agent.set(MEMBERS, []);
+    for (const alert of [112, 49]) {
+      clock.advanceBy(30_000);
+      expect(await open('s4.server.dc2.from.dc1')).toBe(alert);
+    }
+  });
+
   test('passes while the agent of the gateway is away', async () => {
     const { mesh, clock, open } = await doorTo(members);
     await open('');

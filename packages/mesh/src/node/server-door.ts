@@ -19,6 +19,8 @@ const SERVERS_PATH = `/v1/agent/members?filter=${encodeURIComponent('"wan_gatewa
 /** A list of this age is read again when it is used. */
 const FRESH_MS = 1000;
 const READ_MS_MAX = 2000;
+/** How long known servers stay in use after the agent has begun to list none. */
+const EMPTY_MS_MAX = 30_000;
 /** Callers name their datacenter without proof. Further names count as `unknown` in metrics. */
 const SOURCE_COUNT_MAX = 100;
 const ALIVE = 1;
@@ -46,6 +48,7 @@ export class ServerDoor {
   readonly #sources = new Set<string>();
   #servers: readonly KnownServer[] = [];
   #readAtMs = -Infinity;
+  #emptySinceMs: number | undefined;
   #reading: Promise<void> | undefined;
 
   constructor(world: MeshWorld, datacenter: string) {
@@ -109,7 +112,10 @@ export class ServerDoor {
         ...{ host: Addr, port: Number(Tags['port']) },
         ...{ node: nodeLabelOf(Name), isAlive: Status === ALIVE },
       }));
+    const nowMs = this.#world.clock.nowMs();
+    this.#emptySinceMs = servers.length > 0 ? undefined : (this.#emptySinceMs ?? nowMs);
     // An agent that has just started again knows no other member yet.
-    if (servers.length > 0 || this.#servers.length === 0) this.#servers = servers;
+    if (this.#emptySinceMs === undefined || nowMs - this.#emptySinceMs >= EMPTY_MS_MAX)
+      this.#servers = servers;
   }
 }

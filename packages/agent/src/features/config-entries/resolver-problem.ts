@@ -20,6 +20,8 @@ export function resolverProblem(name: string, content: JsonObject): string | und
     if (filter && filter.type === 'failure') return `Subsets.${subset}.Filter: ${filter.message}`;
   }
   const failovers = Object.entries(Failover ?? {});
+  if (Redirect?.Service && Redirect.Service !== name && failovers.length > 0)
+    return `Failover has no effect beside a Redirect: put it into the entry of "${Redirect.Service}"`;
   const places = failovers.flatMap(([key, failover]) => {
     const { Targets } = failover ?? {};
     const all = [failover, ...(Array.isArray(Targets) ? Targets : [])];
