@@ -46,6 +46,8 @@ export class ClosedDatacenter {
           security_file: join(directory, `konsul-${role}-security.json`),
           retry_join: SERVERS_AT.map((server) => site.host(server)),
           retry_interval: '1s',
+          // Some twenty processes share this machine. An election must come from a kill, not from them.
+          performance: { raft_multiplier: 5 },
           ...config,
         },
       });

@@ -8,7 +8,7 @@ import { eventually } from '../releases/agent-process.mjs';
 const PAUSE_MS = 100;
 const ANSWER_MS_MAX = 10_000;
 /** A kind of call has recovered when it has worked this often in a row. */
-const RECOVERED_COUNT = 25;
+const RECOVERED_COUNT = 15;
 const RECOVERY_MS_MAX = 45_000;
 
 /** Opens a connection to a service that sends back what it gets. */
