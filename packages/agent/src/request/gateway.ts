@@ -48,7 +48,8 @@ export interface KeepOptions {
   /**
    * Called with the basis of the answer if the answer may be given again. The caller must release
    * it, even if the read then fails. Blocking queries, consistent reads and reads in other
-   * datacenters have none. Only pass it for endpoints whose access rule ignores the state.
+   * datacenters have none. The endpoint's access rule must read no more of the state than the
+   * endpoint watches.
    */
   readonly onBasis?: (basis: AnswerBasis) => void;
   /** The request was already counted against this agent's rate limit. */

@@ -328,8 +328,9 @@ function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): b
   const isOpenToStale = endpoint.kind === 'read' || endpoint.standsIn === 'stale';
   const wanted = isOpenToStale ? options : endpoint.freshness?.(call.request);
   if (wanted === undefined) return endpoint.kind === 'server' && !endpoint.isLeaderOnly;
-  if (wanted.consistency !== 'stale' || role.lastContactMs === undefined) return false;
-  const isFreshEnough = wanted.maxStaleMs === 0 || role.lastContactMs <= wanted.maxStaleMs;
+  const lastContactMs = wanted.consistency === 'stale' ? role.lastContactMs : undefined;
+  if (lastContactMs === undefined) return false;
+  const isFreshEnough = wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
   // If there is no leader to ask, an old answer is better than none.
   return isFreshEnough || (!role.isReadyLeader && role.leaderEndpoint === undefined);
 }

@@ -81,6 +81,12 @@ const DEFAULT_INTERVAL_MS = 10_000;
 const DEFAULT_RETAINED_INTERVAL_COUNT = 6;
 const DEFAULT_SERIES_COUNT_MAX = 10_000;
 
+interface Series {
+  readonly key: string;
+  readonly name: string;
+  readonly labels: MetricLabels;
+}
+
 interface Aggregate {
   readonly name: string;
   readonly labels: MetricLabels;
@@ -121,6 +127,7 @@ export class MetricsSink implements Metrics {
   readonly #seriesCountMax: number;
   readonly #readGauges: () => Readonly<Record<string, number>>;
   readonly #gauges = new Map<string, Gauge>();
+  readonly #lastSeries = new Map<string, Series>();
   readonly #intervals: Interval[] = [];
   readonly #total: Interval;
   readonly #relay: MetricsRelay | undefined;
@@ -147,12 +154,11 @@ export class MetricsSink implements Metrics {
   }
 
   increment(name: string, by = 1, labels: MetricLabels = NO_LABELS): void {
-    const fullName = this.#prefix + name;
-    if (!this.#isKept(fullName)) return;
-    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
+    const series = this.#seriesOf(name, labels);
+    if (series === undefined) return;
     this.#observe(this.#current().counters, series, by);
     this.#observe(this.#total.counters, series, by);
-    this.#relay?.pass({ type: 'c', name: fullName, value: by, labels });
+    this.#relay?.pass({ type: 'c', name: series.name, value: by, labels });
   }
 
   gauge(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
@@ -171,14 +177,13 @@ export class MetricsSink implements Metrics {
   }
 
   sample(name: string, value: number, labels: MetricLabels = NO_LABELS): void {
-    const fullName = this.#prefix + name;
-    if (!this.#isKept(fullName)) return;
-    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
+    const series = this.#seriesOf(name, labels);
+    if (series === undefined) return;
     this.#observe(this.#current().samples, series, value);
     const total = this.#observe(this.#total.samples, series, value);
     if (total?.count === 1) total.histogram = TimeHistogram.of(name);
     total?.histogram?.add(value);
-    this.#relay?.pass({ type: 'ms', name: fullName, value, labels });
+    this.#relay?.pass({ type: 'ms', name: series.name, value, labels });
   }
 
   /** The last finished interval, or the running one if none has finished. */
@@ -238,9 +243,21 @@ export class MetricsSink implements Metrics {
   }
 
   /** @returns the series with the value added; undefined if there is no room for a new series. */
+  /** The series of a counter or sample; undefined: it is not kept. */
+  #seriesOf(name: string, labels: MetricLabels): Series | undefined {
+    // Reuse the key for the same object of labels: making it costs more than the rest of counting.
+    const last = this.#lastSeries.get(name);
+    if (last?.labels === labels) return last;
+    const fullName = this.#prefix + name;
+    if (!this.#isKept(fullName)) return undefined;
+    const series = { key: seriesKey(fullName, labels), name: fullName, labels };
+    this.#lastSeries.set(name, series);
+    return series;
+  }
+
   #observe(
     map: Map<string, Aggregate>,
-    { key, name, labels }: { key: string; name: string; labels: MetricLabels },
+    { key, name, labels }: Series,
     value: number,
   ): Aggregate | undefined {
     let known = map.get(key);
@@ -288,7 +305,7 @@ function seriesKey(name: string, labels: MetricLabels): string {
   return key;
 }
 
-function sorted<Series>(map: ReadonlyMap<string, Series>): Series[] {
+function sorted<Value>(map: ReadonlyMap<string, Value>): Value[] {
   return [...map.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, series]) => series);
 }
 

@@ -15,8 +15,8 @@ export const SECRETS: Readonly<Record<'root' | 'direct' | 'byRole' | 'expiring',
   byRole: idOf(3),
   expiring: idOf(4),
 };
-/** The life of the token `expiring`. */
-export const TOKEN_LIFE_MS = 1500;
+/** The time that the token `expiring` has left at the start. */
+const TOKEN_LIFE_MS = 1500;
 
 const POLICY_ID = idOf(5);
 const ROLE_ID = idOf(6);
@@ -85,7 +85,11 @@ export function firstCommands(wallMs: number): readonly Command[] {
     tokenOf(SECRETS.root, { policies: linkTo(builtInPolicies[0]?.id ?? '') }),
     tokenOf(SECRETS.direct, { policies }),
     tokenOf(SECRETS.byRole, { roles: linkTo(ROLE_ID) }),
-    tokenOf(SECRETS.expiring, { policies, expirationTimeMs: wallMs + TOKEN_LIFE_MS }),
+    tokenOf(SECRETS.expiring, {
+      policies,
+      createTimeMs: wallMs - 60_000,
+      expirationTimeMs: wallMs + TOKEN_LIFE_MS,
+    }),
   ];
   return [
     { type: 'acl-built-ins', policies: builtInPolicies, tokens: [anonymousToken] },

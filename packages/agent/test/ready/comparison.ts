@@ -67,7 +67,9 @@ export class Comparison {
     this.#cluster = new SmallCluster(mistakes);
     this.#mistakes = mistakes;
     this.#questions = questions;
-    for (const command of firstCommands(this.#cluster.clock.wallMs())) this.#commit(command);
+    for (const command of firstCommands(this.#cluster.clock.wallMs())) {
+      expect(this.#cluster.commit(encodeCommand(command)).type).not.toBe('failure');
+    }
   }
 
   async run(events: readonly Event[]): Promise<void> {
@@ -136,9 +138,7 @@ export class Comparison {
     this.#commit(command);
     await settle();
     const late = this.#questions.map((question) => this.#compare(question));
-    await settle();
-    cluster.deliver('plain');
-    await Promise.all([...early, ...late]);
+    await Promise.all([...early, ...late, settle().then(() => cluster.deliver('plain'))]);
   }
 
   async #compareAll(): Promise<void> {

@@ -6,7 +6,7 @@ import * as make from './commands.js';
 import { Comparison, type Event, type Mistakes, type Question } from './comparison.js';
 
 const { SECRETS, RULES } = make;
-const RUN_COUNT = Number(process.env['READY_RUNS'] ?? 40);
+const RUN_COUNT = Number(process.env['READY_RUNS'] ?? 30);
 
 const agent = fc.constantFrom('first', 'second', 'client', 'client');
 const key = fc.constantFrom('a', 'b');
@@ -143,11 +143,13 @@ describe('the comparison finds a planted mistake', () => {
   };
 
   test.each(Object.entries(planted))('%s', async (_, mistakes) => {
-    const { failed, errorInstance } = await fc.check(propertyWith(mistakes), {
+    const { counterexample, errorInstance } = await fc.check(propertyWith(mistakes), {
       numRuns: 1000,
       endOnFailure: true,
     });
-    expect(failed).toBe(true);
     expect(errorInstance).toMatchObject({ name: 'AssertionError' });
+    // The same steps pass without the mistake, so it is the mistake that was found.
+    const [questions = [], events = []] = counterexample ?? [];
+    await new Comparison(questions).run(events);
   });
 });

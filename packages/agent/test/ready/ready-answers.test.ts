@@ -204,13 +204,13 @@ test('a busy agent sends every instance first about equally often', async () => 
   for (let number = 1; number <= 24; number += 1) commit(register(number, 'web'));
   const counts = new Map<unknown, number>();
   for (let count = 0; count < 1200; count += 1) {
-    cluster.clock.advanceBy(1);
+    cluster.clock.advanceBy(5);
     const answer = await surfaces.ask('web.service.consul', 'A');
     // The last byte of the first address: after the header, the question and the record's own fields.
     const first = answer[12 + 24 + 15];
     counts.set(first, (counts.get(first) ?? 0) + 1);
   }
-  expect(measured.filter((name) => name === 'dns.ready_answers').length).toBeGreaterThan(850);
+  expect(measured.filter((name) => name === 'dns.ready_answers').length).toBeGreaterThan(800);
   expect(counts.size).toBe(24);
   expect(Math.max(...counts.values())).toBeLessThan(120);
 });

@@ -3,6 +3,8 @@ import type { ServerRole } from '../server-role.js';
 import type { AnswerBasis, Freshness, Validity } from './answer-basis.js';
 import type { ReadWatch } from './watched-read.js';
 
+const AT_LEADER: Freshness = { lastContactMs: 0, isLeaderKnown: true };
+
 /** The parts of a server that decide whether it still gives an answer. */
 export interface LocalBasisOptions {
   readonly role: ServerRole;
@@ -31,6 +33,8 @@ export class LocalBasis implements AnswerBasis {
     if (this.validity.standing !== 'current' || !mayAnswer()) return undefined;
     const { expiresAtWallMs } = this.#watch;
     if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
+    // Do not ask a leader for its last contact: that costs more than all other checks together.
+    if (role.isReadyLeader) return AT_LEADER;
     return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
   }
 

@@ -42,7 +42,10 @@ export class RemoteBasis implements AnswerBasis {
     this.#read = { ...this.#read, lastContactMs, isLeaderKnown };
     // Count from the sending of the read, so that the token expires here no later than at the server.
     this.#expiresAtMs = this.#read.atMs + validMs;
-    return session !== undefined && this.#options.subscription.accept(session);
+    const { subscription, now } = this.#options;
+    if (session === undefined || !subscription.accept(session)) return false;
+    if (subscription.isStale) subscription.noteUse(now().atMs);
+    return true;
   }
 
   check(): Freshness | 'unconfirmed' | undefined {
@@ -50,7 +53,7 @@ export class RemoteBasis implements AnswerBasis {
     const { atMs, writeCount } = now();
     if (!this.#holdsAt(atMs)) return undefined;
     if (!subscription.isStale) return 'unconfirmed';
-    subscription.noteUse();
+    subscription.noteUse(atMs);
     const { confirmation = this.#read } = subscription;
     const last = confirmation.atMs >= this.#read.atMs ? confirmation : this.#read;
     const ageMs = atMs - last.atMs;

@@ -54,7 +54,7 @@ export class Subscription {
   #next: { readonly promise: Promise<Confirmation | undefined>; resolve: Confirmed } | undefined;
   #confirming: 'no' | 'yes' | 'overdue' = 'no';
   #followerCount = 0;
-  #isUsed = false;
+  #usedAtMs = 0;
   #watch: AbortController | undefined;
 
   constructor(options: SubscriptionOptions) {
@@ -110,15 +110,15 @@ export class Subscription {
   /** Keeps the shared watch open. @returns a function that ends it. */
   follow(): () => void {
     this.#followerCount += 1;
-    this.noteUse();
+    this.noteUse(this.#options.clock.nowMs());
     return () => {
       this.#followerCount -= 1;
     };
   }
 
-  /** Keeps the shared watch open for one more call. */
-  noteUse(): void {
-    this.#isUsed = true;
+  /** Keeps the shared watch open for a while. */
+  noteUse(nowMs: number): void {
+    this.#usedAtMs = nowMs;
     if (this.#watch === undefined && this.#answers.size > 0) void this.#keepWatching();
   }
 
@@ -166,8 +166,7 @@ export class Subscription {
     const { signal } = watch;
     this.#watch = watch;
     try {
-      while (!signal.aborted && (this.#isUsed || this.#followerCount > 0)) {
-        this.#isUsed = false;
+      while (!signal.aborted && this.#isWatchWanted()) {
         await this.#ask({ minIndex: 1, waitMs: WATCH_WAIT_MS, signal });
       }
     } catch {
@@ -175,6 +174,11 @@ export class Subscription {
       if (!signal.aborted) this.end();
     }
     if (this.#watch === watch) this.#watch = undefined;
+  }
+
+  #isWatchWanted(): boolean {
+    const unusedMs = this.#options.clock.nowMs() - this.#usedAtMs;
+    return this.#followerCount > 0 || unusedMs < WATCH_WAIT_MS;
   }
 
   #stopWatching(): void {

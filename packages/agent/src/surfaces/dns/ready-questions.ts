@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { type Clock, pick, type Rng } from '@konsul/runtime';
+import { type Clock, pick, type Rng, TokenBucket } from '@konsul/runtime';
 import type { RequestGateway } from '../../request/gateway.js';
 import type { AnswerBasis } from '../../request/kept/answer-basis.js';
 import { type Keepable, KeptAnswers } from '../../request/kept/kept-answers.js';
@@ -21,11 +21,11 @@ const ORDER_COUNT_MIN = 8;
 /** How many of its newest responses a question keeps. */
 const ORDER_COUNT_MAX = 16;
 /**
- * One question in this time is shuffled anew, although it has enough responses. So an agent with
- * little load repeats no order, and a busy one replaces its orders in turn: over time, each instance
- * gets the same share of clients.
+ * This many questions are shuffled anew, although they have enough responses. So an agent with little
+ * load repeats no order, and a busy one replaces its orders in turn: over time, each instance gets the
+ * same share of clients.
  */
-const SHUFFLE_INTERVAL_MS = 4;
+const SHUFFLES_PER_SECOND = 50;
 
 export interface ReadyQuestionsOptions {
   readonly gateway: RequestGateway;
@@ -66,11 +66,13 @@ export class ReadyQuestions {
   readonly #options: ReadyQuestionsOptions;
   readonly #reads: KeptReads;
   readonly #questions = new KeptAnswers<ReadyQuestion>(RESPONSE_BYTES_MAX);
-  #shuffledAtMs = -Infinity;
+  readonly #shuffles: TokenBucket;
 
   constructor(options: ReadyQuestionsOptions) {
     this.#options = options;
     this.#reads = new KeptReads(options.gateway, READ_BYTES_MAX);
+    const size = { capacityCount: SHUFFLES_PER_SECOND, refillMs: 1000 / SHUFFLES_PER_SECOND };
+    this.#shuffles = new TokenBucket({ ...size, nowMs: options.clock.nowMs() });
   }
 
   /** The response to a message over UDP; undefined: it must be made. Never throws. */
@@ -78,11 +80,7 @@ export class ReadyQuestions {
     const key = keyOf(question);
     const ready = key === undefined ? undefined : this.#questions.find(key);
     if (ready === undefined || ready.orders.length < ORDER_COUNT_MIN) return undefined;
-    if (nowMs - this.#shuffledAtMs >= SHUFFLE_INTERVAL_MS) {
-      this.#shuffledAtMs = nowMs;
-      return undefined;
-    }
-    if (!this.#holds(ready)) return undefined;
+    if (this.#shuffles.take(nowMs) || !this.#holds(ready)) return undefined;
     try {
       for (const basis of ready.bases) basis.admit();
     } catch {

@@ -29,7 +29,8 @@ export class Dispatcher {
   readonly #metrics: Metrics;
   readonly #audit: Auditor | undefined;
   readonly #siteRule: SiteRule | undefined;
-  readonly #pathLabels = new Map<Route, string>();
+  /** The labels of `api.http` by route and method. Metrics are cheaper with the same object each time. */
+  readonly #labels = new Map<Route, Record<string, MetricLabels>>();
   #hasWarnedOfToken = false;
 
   constructor(
@@ -57,12 +58,18 @@ export class Dispatcher {
 
   /** Answers a request. Never rejects. */
   async answer(incoming: Incoming): Promise<ApiResponse> {
-    const note = incoming.isShared === true ? undefined : this.#audit?.(incoming);
+    if (incoming.isShared === true) return await this.#answerAll(incoming);
+    const note = this.#audit?.(incoming);
     const response = await this.#answerAll(incoming);
     const { status = 200 } = response;
     note?.(status);
-    if (status >= 400) this.#metrics.increment('http.errors', 1, { status: String(status) });
+    this.countStatus(status);
     return response;
+  }
+
+  /** Counts a response in `http.errors` if its status is that of an error. */
+  countStatus(status: number): void {
+    if (status >= 400) this.#metrics.increment('http.errors', 1, { status: String(status) });
   }
 
   /** The labels of the metric `api.http` for a GET request to a path. */
@@ -72,9 +79,10 @@ export class Dispatcher {
   }
 
   #labelsOf(route: Route, method: string): MetricLabels {
-    const path = this.#pathLabels.get(route) ?? route.path.slice(1).replaceAll(/[/:*]+/g, '_');
-    this.#pathLabels.set(route, path);
-    return { method, path };
+    const known = this.#labels.get(route) ?? {};
+    this.#labels.set(route, known);
+    known[method] ??= { method, path: route.path.slice(1).replaceAll(/[/:*]+/g, '_') };
+    return known[method];
   }
 
   async #answerAll(incoming: Incoming): Promise<ApiResponse> {

@@ -116,16 +116,21 @@ export class Responder {
 
   /** Records the request as its route would have. */
   #use(exchange: Exchange, { response, labels }: ReadyAnswer): WholeResponse {
-    const { metrics, audit, clock } = this.#options;
+    const { metrics, clock } = this.#options;
     metrics.sample('api.http', clock.nowMs() - exchange.startedAtMs, labels);
     metrics.increment('http.ready_answers');
-    audit?.(exchange.incoming)(response.status);
+    this.#note(exchange, response.status);
     return response;
+  }
+
+  #note(exchange: Exchange, status: number): void {
+    this.#options.audit?.(exchange.incoming)(status);
+    this.#options.dispatcher.countStatus(status);
   }
 
   async #refuse(exchange: Exchange, error: unknown): Promise<RenderedResponse> {
     const { status, text: reason, headers } = failedRead(error);
-    this.#options.audit?.(exchange.incoming)(status);
+    this.#note(exchange, status);
     return await this.render(exchange, text(status, reason, headers));
   }
 
@@ -137,12 +142,13 @@ export class Responder {
     const { dispatcher, config } = this.#options;
     const incoming: Incoming = { ...exchange.incoming, target, keeping: { isAdmitted } };
     const isKept = key !== undefined && isKeptQuery(target.query, config.datacenter);
-    if (isKept && this.#ready.kept.isRepeated(key)) {
-      return (await this.#ready.make(key, incoming, this.#formOf(exchange))).response;
-    }
-    const answer = await dispatcher.answer(incoming);
-    const isCut = this.#isStopping && exchange.isCancelled && answer.status === 500;
-    return await this.render(exchange, isCut ? text(500, 'the agent is shutting down') : answer);
+    const form = this.#formOf(exchange);
+    const response =
+      isKept && this.#ready.kept.isRepeated(key)
+        ? (await this.#ready.make(key, incoming, form)).response
+        : await render(await dispatcher.answer(incoming), form);
+    const isCut = this.#isStopping && exchange.isCancelled && response.status === 500;
+    return isCut ? await render(text(500, 'the agent is shutting down'), form) : response;
   }
 
   async #wait(exchange: Exchange): Promise<RenderedResponse> {

@@ -28,6 +28,8 @@ export class SiteRule {
   /** Value of the header `Access-Control-Allow-Origin`, if the configuration sets it. */
   readonly #allowedOrigin: string | undefined;
   readonly #isHostChecked: boolean;
+  /** The last accepted value of `Host`. Most requests repeat it, and parsing it takes long. */
+  #lastOwnHost = '';
 
   /**
    * @param isHostChecked - whether the host name must be checked here. False if a browser cannot
@@ -50,9 +52,10 @@ export class SiteRule {
   /** Why a request is refused, as a text for its sender; undefined: it is accepted. */
   objectionTo(method: string | undefined, headers: IncomingHttpHeaders): string | undefined {
     const { host = '', origin = 'another site' } = headers;
-    if (this.#isHostChecked && !this.#isOwnHost(host)) {
+    if (this.#isHostChecked && host !== this.#lastOwnHost && !this.#isOwnHost(host)) {
       return `${JSON.stringify(host)} is no name of this agent, and a web page could use it to read from here. If people reach the agent by it, add it to http_config.allowed_hosts.`;
     }
+    this.#lastOwnHost = host;
     if (READS.has(method) || !this.#isForeignPage(headers)) return undefined;
     return `A web page of ${origin} may not change anything here. If it is a page of this agent behind a proxy, add its host to http_config.allowed_hosts.`;
   }
