@@ -11,6 +11,7 @@ const benches = {
   area: 'area/run.mjs',
   replicator: 'replicator/run.mjs',
   traffic: 'traffic/run.mjs',
+  agent: 'agent/speed.mjs',
   calls: 'agent/calls.mjs',
   kv: 'agent/kv.mjs',
   dns: 'agent/dns.mjs',

@@ -12,7 +12,7 @@ jobs:
         with: { node-version: 20, cache: npm }
       - run: node tools/prepare-tests.mjs
       - run: npx vitest run .property.test
-        env: { PROPERTY_SEED: random }
+        env: { PROPERTY_SEED: random, READY_RUNS: 2000 }
       - run: npx vitest run test/cluster/durability
         env: { KILL_COUNT: 20 }
       - run: npx vitest run test/cluster/closing

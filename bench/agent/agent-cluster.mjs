@@ -19,7 +19,7 @@ export function ownAgentCommand() {
 }
 
 /**
- * Server agents of one datacenter on loopback: our own, or another program with Consul's flags and
+ * Agents of one datacenter on loopback: our own, or another program with Consul's flags and
  * configuration files.
  */
 export class AgentCluster {
@@ -27,10 +27,15 @@ export class AgentCluster {
   #directory;
   #basePort;
   #size;
+  #clientCount;
+  #settings;
   #children = new Map();
   #lastFailure = '';
 
-  constructor({ command, directory, basePort, size }) {
+  /** Client agents get the numbers after those of the servers. `settings` are added to each file. */
+  constructor({ command, directory, basePort, size, clientCount = 0, settings = {} }) {
+    this.#clientCount = clientCount;
+    this.#settings = settings;
     this.#command = command;
     this.#directory = directory;
     this.#basePort = basePort;
@@ -38,7 +43,7 @@ export class AgentCluster {
   }
 
   get numbers() {
-    return Array.from({ length: this.#size }, (_, number) => number);
+    return Array.from({ length: this.#size + this.#clientCount }, (_, number) => number);
   }
 
   http(number) {
@@ -132,11 +137,11 @@ export class AgentCluster {
   }
 
   #configuration(number) {
+    const isServer = number < this.#size;
     return {
-      node_name: `server-${number}`,
+      node_name: `${isServer ? 'server' : 'client'}-${number}`,
       datacenter: 'dc1',
-      server: true,
-      bootstrap_expect: this.#size,
+      ...(isServer ? { server: true, bootstrap_expect: this.#size } : {}),
       data_dir: `${this.#directory}/${number}`,
       bind_addr: HOST,
       client_addr: HOST,
@@ -145,6 +150,7 @@ export class AgentCluster {
       performance: { raft_multiplier: 1 },
       limits: { http_max_conns_per_client: 2_000 },
       ports: { ...this.#ports(number), https: -1, grpc: -1 },
+      ...this.#settings,
     };
   }
 }

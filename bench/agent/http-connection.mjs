@@ -22,7 +22,7 @@ export class HttpConnection {
     this.#port = port;
   }
 
-  /** @returns status and body. Rejects when the connection breaks. */
+  /** @returns status, head and body. Rejects when the connection breaks. */
   request(method, path, body = EMPTY) {
     return new Promise((resolve, reject) => {
       this.#waiter = { resolve, reject };
@@ -60,7 +60,7 @@ export class HttpConnection {
     const waiter = this.#waiter;
     this.#received = EMPTY;
     this.#waiter = undefined;
-    waiter?.resolve({ status: Number(head.slice(9, 12)), body });
+    waiter?.resolve({ status: Number(head.slice(9, 12)), head, body });
   }
 }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -43,10 +44,14 @@ type start struct {
 	ID    int
 	Addrs []string
 	Dir   string
+	// The address at which the member takes calls of clients; empty: any port.
+	Listen string
+	// If set, this process is no member. It calls the member at this address; see clients.go.
+	Target string
 }
 
 type command struct {
-	Cmd        string
+	Cmd, Op    string
 	Conc, Size int
 	Secs       float64
 	PauseMs    float64
@@ -55,6 +60,10 @@ type command struct {
 func main() {
 	var s start
 	must(json.Unmarshal([]byte(os.Args[1]), &s))
+	if s.Target != "" {
+		serveAsClients(s.Target)
+		return
+	}
 	member, err := embed.StartEtcd(configOf(s))
 	must(err)
 	go tellLeadership(member.Server, s.ID)
@@ -65,7 +74,8 @@ func main() {
 		must(json.Unmarshal(lines.Bytes(), &c))
 		switch c.Cmd {
 		case "load":
-			emit(load(member.Server, c))
+			data := make([]byte, c.Size)
+			emit(load(c, func(_ int, key uint64) error { return put(member.Server, key, data, 5*time.Second) }))
 		case "trickle":
 			trickle(member.Server, s.ID, c)
 		case "applied":
@@ -92,8 +102,7 @@ func configOf(s start) *embed.Config {
 	config.InitialCluster = strings.Join(members, ",")
 	config.ListenPeerUrls = []url.URL{at(s.Addrs[s.ID])}
 	config.AdvertisePeerUrls = config.ListenPeerUrls
-	// No client connects over the network, so the system may choose any port.
-	config.ListenClientUrls = []url.URL{at("127.0.0.1:0")}
+	config.ListenClientUrls = []url.URL{at(cmp.Or(s.Listen, "127.0.0.1:0"))}
 	config.AdvertiseClientUrls = []url.URL{at("127.0.0.1:1")}
 	config.LogLevel = "fatal"
 	config.LogOutputs = []string{"/dev/null"}
@@ -121,8 +130,7 @@ func put(server *etcdserver.EtcdServer, key uint64, data []byte, timeout time.Du
 }
 
 // Runs a closed loop of c.Conc callers for c.Secs.
-func load(server *etcdserver.EtcdServer, c command) map[string]any {
-	data := make([]byte, c.Size)
+func load(c command, call func(caller int, key uint64) error) map[string]any {
 	startedAt := time.Now()
 	end := startedAt.Add(time.Duration(c.Secs * float64(time.Second)))
 	latencies := make([][]float64, c.Conc)
@@ -134,7 +142,7 @@ func load(server *etcdserver.EtcdServer, c command) map[string]any {
 		go func() {
 			defer callers.Done()
 			for sentAt := time.Now(); sentAt.Before(end); sentAt = time.Now() {
-				if err := put(server, next.Add(7), data, 5*time.Second); err != nil {
+				if err := call(caller, next.Add(7)); err != nil {
 					failures.Add(1)
 					time.Sleep(10 * time.Millisecond)
 					continue

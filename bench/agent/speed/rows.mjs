@@ -1,0 +1,95 @@
+// The rows of the table: how each is measured, and why it can miss its target.
+import { moduleVersion } from '../../harness/go-module.mjs';
+import { measureCommand, measureRestart } from '../start.mjs';
+import { measureDns, unboundVersion } from './dns.mjs';
+import { measureBesideEtcd } from './etcd.mjs';
+import { measureClient, measureServer, measureToken } from './reads.mjs';
+import { measureWatches } from './watches.mjs';
+
+/**
+ * The rows by the names that `--rows` takes. `measure` resolves with the lines of a row. A line has a
+ * target for its ratio (`ratioMax`, `ratioMin`) or for our own figure (`max`, `min`). The page shows
+ * `missedBecause` if a line misses its target. These texts come from CPU profiles, so profile again
+ * when you change the code behind a row.
+ */
+export const ROWS = {
+  server: {
+    title: 'read at a server',
+    peer: () => 'bare `node:http`',
+    measure: measureServer,
+    method:
+      'One server with a disk. The peer is a Node program that looks up the same headers and body in a map. With writes, every hundredth request changes a key or service that is being read, and the cost of these writes is included.',
+    missedBecause:
+      "A kept answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each takes its way through Raft and the disk, and the next read of the changed answer is made anew. Both cost as much as ten to thirty kept answers.",
+  },
+  token: {
+    title: 'read with a token',
+    peer: () => 'bare `node:http`',
+    measure: measureToken,
+    method: 'The same with access control that denies by default, and a token with one policy.',
+    missedBecause:
+      'The token adds no work to a kept answer, since its rights are watched like the data. The cost is that of the writes and of the reads after them, as in the row without a token.',
+  },
+  client: {
+    title: 'read at a client agent',
+    peer: () => 'default read at the leader',
+    measure: measureClient,
+    method:
+      'Three servers and a client agent. Both sides count the CPU time of all four agents. Writes go through the agent that is read.',
+    missedBecause:
+      'A client agent sends the same kept bytes as the leader, so it can at best be equal. It pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent.',
+  },
+  etcd: {
+    title: 'key-value store',
+    peer: () => `etcd ${moduleVersion('etcd', 'go.etcd.io/etcd/server/v3')}`,
+    measure: measureBesideEtcd,
+    method:
+      'One server and one member of etcd, each with a disk. A Go program calls etcd over gRPC, with one connection for each caller. Each side reads with its default consistency. Rates also depend on the programs that make the load, which share the CPUs with the servers.',
+    missedBecause:
+      "A get costs little more than Node's own handling of HTTP, which is its lower bound, and the agent answers on one core while etcd uses all. The profile of puts has no single peak: after sending and the disk come garbage collection, the abort signal of each request, and many small steps from the route to Raft.",
+  },
+  dns: {
+    title: 'DNS',
+    peer: () => `unbound ${unboundVersion()}`,
+    measure: measureDns,
+    method:
+      'One server, and unbound with one thread and the same names as local data. dnsperf keeps 64 questions over UDP under way. There are no writes, since unbound takes none. Konsul sends three of the five instances, and for SRV their addresses; unbound sends all five, without addresses.',
+    missedBecause:
+      'Node makes one system call and one call into JavaScript for each datagram, and that is about half of the profile. unbound needs less for a whole answer than these calls alone. The rest is checks, metrics, and responses that are shuffled anew.',
+  },
+  watches: {
+    title: 'blocking queries',
+    peer: () => '',
+    measure: measureWatches,
+    method:
+      'One server. Each watch has a connection, and waits for the health of one service. 100 registrations per second change the services in turn. A delay counts from the moment at which its write was due, so it includes the durable write.',
+    missedBecause:
+      "The profile has no single peak: a quarter is the kernel's sending, and most of the rest is Node's handling of the next request of each watcher. The agent and the load need about one core together. If they do not get it, wakes queue up, and a watcher gets several changes in one response.",
+  },
+  restart: {
+    title: 'restart',
+    peer: () => '',
+    async measure({ port }) {
+      const { afterStop, afterKill } = await measureRestart({ port });
+      return [
+        { measure: 'after a clean stop', unit: 's', ours: afterStop.rightReadS, max: 3 },
+        { measure: 'after SIGKILL', unit: 's', ours: afterKill.rightReadS, max: 3 },
+      ];
+    },
+    method:
+      'One server with 100,000 instances that have a check each. The time runs from the start of the process until a default read lists the instances that were written last.',
+    missedBecause:
+      'The snapshot has 210,000 records with 630,000 keys. A fifth of the time to load it is garbage collection, a fifth is inserting keys into the trees, and the rest is decoding and hashing. After SIGKILL, the log since the last snapshot is replayed, too.',
+  },
+  command: {
+    title: 'command',
+    peer: () => '`node -e 0`',
+    async measure({ port }) {
+      const { commandMs: ours, nodeMs: peer } = await measureCommand({ port });
+      return [{ measure: '`konsul kv get`', unit: 'ms', ours, peer, ratioMax: 1.3 }];
+    },
+    method: 'The median time from the start of a process to its end. The two programs take turns.',
+    missedBecause:
+      'Node must load its modules for streams and HTTP before any request can be sent, which `node -e 0` does not. The rest is the command line itself.',
+  },
+};
