@@ -220,3 +220,35 @@ tests:
             exp_annotations:
               summary: "The gateway at g:9102 is down."
               description: "Start `konsul gateway` there. Calls from other datacenters fail unless another gateway runs."
+
+  - name: KonsulGlobalQuotaNearlyReached
+    interval: 1m
+    input_series:
+      - series: 'konsul_global_quota_used_ratio{dc="dc1",node="a",quota="bytes"}'
+        values: "0.5 0.8x9"
+      - series: 'konsul_global_quota_used_ratio{dc="dc1",node="a",quota="items"}'
+        values: "0.79x10"
+    alert_rule_test:
+      - { alertname: KonsulGlobalQuotaNearlyReached, eval_time: 5m }
+      - alertname: KonsulGlobalQuotaNearlyReached
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, dc: dc1, quota: bytes }
+            exp_annotations:
+              summary: "Global data uses 80 % or more of its quota for bytes."
+              description: "Run `konsul global usage`. Delete global data, or raise the quota in `global_data`."
+
+  - name: KonsulGlobalQuotaRefusesWrites
+    interval: 1m
+    input_series:
+      - series: 'konsul_global_refused_quota_total{dc="dc1",node="a"}'
+        values: "0 0 0 1 1"
+    alert_rule_test:
+      - { alertname: KonsulGlobalQuotaRefusesWrites, eval_time: 2m }
+      - alertname: KonsulGlobalQuotaRefusesWrites
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: critical, dc: dc1 }
+            exp_annotations:
+              summary: "The primary dc1 refuses global writes because of the quota."
+              description: "Run `konsul global usage`. Delete global data, or raise the quota in `global_data`."

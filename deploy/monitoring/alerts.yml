@@ -101,3 +101,18 @@ groups:
         annotations:
           summary: "The gateway at {{ $labels.instance }} is down."
           description: "Start `konsul gateway` there. Calls from other datacenters fail unless another gateway runs."
+
+      - alert: KonsulGlobalQuotaNearlyReached
+        expr: max by (dc, quota) (konsul_global_quota_used_ratio) >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Global data uses 80 % or more of its quota for {{ $labels.quota }}."
+          description: "Run `konsul global usage`. Delete global data, or raise the quota in `global_data`."
+
+      - alert: KonsulGlobalQuotaRefusesWrites
+        expr: sum by (dc) (increase(konsul_global_refused_quota_total[5m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The primary {{ $labels.dc }} refuses global writes because of the quota."
+          description: "Run `konsul global usage`. Delete global data, or raise the quota in `global_data`."

@@ -110,6 +110,32 @@ const globalData = (): readonly Panel[] => [
       '{{dc}} received': rateBy('dc', `konsul_federation_replication_received_bytes_total${IN_DC}`),
     },
   }),
+  graph({
+    title: 'Size',
+    description: 'Keys and values, and their history.',
+    unit: 'bytes',
+    queries: {
+      '{{dc}} data': `max by (dc) (konsul_global_bytes${IN_DC})`,
+      '{{dc}} history': `max by (dc) (konsul_global_history_bytes${IN_DC})`,
+    },
+  }),
+  graph({
+    title: 'Quota',
+    description: 'The used part of each quota. Only the primary has it.',
+    unit: 'percentunit',
+    queries: {
+      '{{quota}}': 'max by (quota) (konsul_global_quota_used_ratio)',
+    },
+  }),
+  graph({
+    title: 'Refused writes',
+    description: 'Global writes above the quota, or above the rate of their token.',
+    unit: 'ops',
+    queries: {
+      '{{dc}} quota': rateBy('dc', `konsul_global_refused_quota_total${IN_DC}`),
+      '{{dc}} rate': rateBy('dc', `konsul_global_refused_rate_total${IN_DC}`),
+    },
+  }),
 ];
 
 /** The links between datacenters, and their global data. */

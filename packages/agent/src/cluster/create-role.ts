@@ -13,6 +13,7 @@ export function createRole(parts: ServerParts, halves: readonly ServerHalf[]): S
     ([name]) => name,
   );
   const write = halves.find((half) => half.write !== undefined)?.write;
+  const withinBounds = halves.find((half) => half.withinBounds !== undefined)?.withinBounds;
   return {
     get isReadyLeader() {
       return consensus.isReadyLeader;
@@ -38,6 +39,7 @@ export function createRole(parts: ServerParts, halves: readonly ServerHalf[]): S
     propose: (command) => consensus.propose(command),
     onWritten: (endpoint, durationMs) => measureWrite(context.metrics, endpoint, durationMs),
     ...(write === undefined ? {} : { writeGlobally: write }),
+    withinBounds,
     verifyLeadership: () => consensus.verifyLeadership(),
     async serve(name, request, token, neighbour) {
       const answer = answers.get(name);

@@ -26,6 +26,7 @@ import {
 import {
   autopilotFields,
   backupFields,
+  globalDataFields,
   limitFields,
   performanceFields,
   requestLimitFields,
@@ -67,6 +68,7 @@ export const defaultSettings: AgentSettings = {
   performance: defaultsOf(performanceFields),
   autopilot: defaultsOf(autopilotFields),
   backup: defaultsOf(backupFields),
+  globalData: defaultsOf(globalDataFields),
   limits: {
     ...defaultsOf(limitFields),
     requestLimits: defaultsOf(requestLimitFields),

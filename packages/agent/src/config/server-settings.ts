@@ -65,6 +65,37 @@ export const backupFields = {
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
 
+/** `global_data`: the quota and the history of global data. The primary's leader applies them. */
+export const globalDataFields = {
+  maxBytes: [
+    'count',
+    'Quota for the keys and values of all global data. 0: no write is refused, and warnings refer to 1 GiB.',
+    { isReloaded: true },
+  ],
+  maxItems: [
+    'count',
+    'Quota for the number of global entries. 0: no write is refused, and warnings refer to a million.',
+    { isReloaded: true },
+  ],
+  writesPerSecond: [
+    'count',
+    'Global writes that one token may make in a second, from all datacenters together; 0 is no limit.',
+    { isReloaded: true },
+  ],
+  history: [
+    'text',
+    'Whether changes are recorded. `auto` records unless that would keep the servers from going back to an older release.',
+    { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
+  ],
+  historyBytes: [
+    'count',
+    'Size of the history of all entries together. The oldest changes are dropped first.',
+    { default: 33_554_432, min: 16_384, isReloaded: true },
+  ],
+} as const;
+
+export type GlobalDataSettings = SettingsOf<typeof globalDataFields>;
+
 /** Limits on the resources that one client may use. */
 export const limitFields = {
   httpMaxConnectionsPerClient: [

@@ -28,6 +28,7 @@ import type {
 import type {
   AutopilotSettings,
   BackupSettings,
+  GlobalDataSettings,
   LimitSettings,
   PerformanceSettings,
   TelemetrySettings,
@@ -63,6 +64,7 @@ export interface AgentSettings
   readonly performance: PerformanceSettings;
   readonly autopilot: AutopilotSettings;
   readonly backup: BackupSettings;
+  readonly globalData: GlobalDataSettings;
   readonly limits: LimitSettings;
   readonly dns: DnsSettings;
   readonly http: HttpSettings;

@@ -79,7 +79,12 @@ export interface WriteEndpoint<Request, Response> {
     request: Request,
     state: State,
   ): readonly WriteOperation[] | EndpointFailure | 'conflict' | undefined;
-  /** The answer to such a write, if it says more than whether the condition held. */
+  /**
+   * The global keys that a request with locks sets. The primary's own log takes such a request, so the
+   * limits on global data are checked by these operations.
+   */
+  lockedGlobal?(request: Request): readonly WriteOperation[];
+  /** The answer to a global write, if it says more than whether the condition held. */
   answerGlobal?(request: Request, outcome: GlobalOutcome): Response | EndpointFailure;
   /**
    * Checks the request and makes the command for the log. The state is the present one, and may

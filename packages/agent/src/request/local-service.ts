@@ -1,6 +1,7 @@
 import { unreachable } from '@konsul/runtime';
 import { isFailure } from '../store/apply-entry.js';
 import type { CommandFailureCode } from '../store/command-failure.js';
+import type { CommandResult } from '../store/command-result.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import type { AclVerdict } from './access-rule.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
@@ -188,7 +189,11 @@ export class LocalService {
         ? { isDone: false, isHeld: true }
         : global && (await this.#role.writeGlobally?.(global, options.token));
     if (written === undefined) {
-      return { answer: endpoint.answer(await this.#role.propose(command)), isHeld: true };
+      const propose = (): Promise<CommandResult> => this.#role.propose(command);
+      const locked = endpoint.lockedGlobal?.(request) ?? [];
+      const bounded =
+        locked.length === 0 ? undefined : this.#role.withinBounds?.(locked, options.token, propose);
+      return { answer: endpoint.answer(await (bounded ?? propose())), isHeld: true };
     }
     const { isDone } = written;
     const answer =

@@ -20,6 +20,7 @@ const CODES: ReadonlySet<string> = new Set<RequestErrorCode>([
   'DENIED',
   'NOT_FOUND',
   'TOO_LARGE',
+  'TOKEN_LIMITED',
   'UNKNOWN_OUTCOME',
   'CANCELLED',
   'INTERNAL',

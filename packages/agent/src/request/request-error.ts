@@ -9,6 +9,8 @@ import type { WayFailure } from './way-failure.js';
  * - `TOO_LARGE`: its body exceeds the limit.
  * - `RATE_LIMITED`: refused because of load, before anything was done; retry later, perhaps
  *   elsewhere.
+ * - `TOKEN_LIMITED`: the caller's token has used up its writes. Agents do not retry, since every
+ *   server would give the same answer.
  * - `NO_LEADER`, `NOT_READY`: the datacenter cannot answer at the moment; retry. A write did not
  *   happen.
  * - `NO_SERVERS`: this agent knows no server; retry.
@@ -24,6 +26,7 @@ export type RequestErrorCode =
   | 'NOT_FOUND'
   | 'TOO_LARGE'
   | 'RATE_LIMITED'
+  | 'TOKEN_LIMITED'
   | 'NO_LEADER'
   | 'NOT_READY'
   | 'NO_SERVERS'

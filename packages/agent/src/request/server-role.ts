@@ -47,6 +47,17 @@ export interface ServerRole {
    * Rejects with a RequestError.
    */
   writeGlobally?(operations: readonly WriteOperation[], token: string): Promise<GlobalOutcome>;
+  /**
+   * Runs `commit` if the limits on global data allow these operations. Rejects with a RequestError
+   * otherwise.
+   */
+  readonly withinBounds?:
+    | (<Result>(
+        operations: readonly WriteOperation[],
+        token: string,
+        commit: () => Promise<Result>,
+      ) => Promise<Result>)
+    | undefined;
   /** Confirms with a quorum that this server still leads. Rejects with a RequestError. */
   verifyLeadership(): Promise<void>;
   /**

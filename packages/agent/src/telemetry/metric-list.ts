@@ -186,6 +186,25 @@ const federation: readonly MetricDescription[] = [
   ]),
 ];
 
+const globalData: readonly MetricDescription[] = [
+  ...metrics('gauge', 'bytes', [
+    ['global.bytes', 'Size of the keys and values of global data, at the leader.'],
+    ['global.history.bytes', 'Size of the history of global data, at the leader.'],
+  ]),
+  ...metrics('gauge', '', [
+    ['global.items', 'Global entries, at the leader.'],
+    [
+      'global.quota.used_ratio',
+      "The used part of the quota for `bytes` or `items`, at the primary's leader; 1: it is reached.",
+      'quota',
+    ],
+  ]),
+  ...metrics('counter', '', [
+    ['global.refused.quota', 'Global writes refused because of the quota.'],
+    ['global.refused.rate', 'Global writes refused because their token wrote too often.'],
+  ]),
+];
+
 /** Of `connect proxy` and `gateway`. */
 const serviceTraffic: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
@@ -237,5 +256,6 @@ export const metricList: readonly MetricDescription[] = [
   ...machine,
   ...serviceTraffic,
   ...federation,
+  ...globalData,
   ...protocolMetrics,
 ];

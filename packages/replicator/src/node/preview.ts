@@ -45,6 +45,8 @@ export interface PreviewParts {
   readonly record: FederationRecord;
   /** Sends a request for data to the primary. */
   readonly ask: (sent: SentPull) => Promise<Answer>;
+  /** Whether the preview names and counts a key. Default: all keys. */
+  readonly isListed?: ((key: string) => boolean) | undefined;
 }
 
 /** Compares with a federation's primary as a joining datacenter does, but changes nothing. */
@@ -61,15 +63,15 @@ export async function previewJoin(parts: PreviewParts): Promise<JoinPreview> {
   for (let number = 1; ; number += 1) {
     const step = { waitMs: 0, mustCompare: false, isDoubtful: false, merge: undefined };
     const sent = makePull(data, { ...step, number, progress });
-    if (sent === undefined) return listed(effects);
+    if (sent === undefined) return listed(effects, parts);
     const reading = readAnswer(data, sent, await parts.ask(sent));
     if (reading.type === 'refused') throw new Error(reading.reason);
     if (reading.type === 'go-on') progress = reading.progress;
-    if (reading.type === 'level') return listed(effects);
+    if (reading.type === 'level') return listed(effects, parts);
     if (reading.type !== 'take-over') continue;
     note(effects, items, reading.takeOver);
     progress = reading.takeOver.rest;
-    if (progress === undefined) return listed(effects);
+    if (progress === undefined) return listed(effects, parts);
   }
 }
 
@@ -83,9 +85,14 @@ function note(effects: Map<string, Effect>, items: ItemReader, takeOver: TakeOve
   for (const key of takeOver.absent) effects.set(key, 'removed');
 }
 
-function listed(effects: ReadonlyMap<string, Effect>): JoinPreview {
+function listed(
+  effects: ReadonlyMap<string, Effect>,
+  { isListed = () => true }: PreviewParts,
+): JoinPreview {
   const keysOf = (effect: Effect): KeyList => {
-    const keys = [...effects].filter(([, one]) => one === effect).map(([key]) => key);
+    const keys = [...effects]
+      .filter(([key, one]) => one === effect && isListed(key))
+      .map(([key]) => key);
     return { count: keys.length, keys: keys.sort().slice(0, KEYS_NAMED_MAX) };
   };
   return { added: keysOf('added'), replaced: keysOf('replaced'), removed: keysOf('removed') };

@@ -82,9 +82,9 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
   found(): Promise<void>;
   /**
    * Returns the changes that {@link join} would make to this datacenter's data. Nothing changes
-   * anywhere.
+   * anywhere. `isListed` limits the keys that the preview names and counts.
    */
-  preview(datacenter: string): Promise<JoinPreview>;
+  preview(datacenter: string, isListed?: (key: string) => boolean): Promise<JoinPreview>;
   /**
    * Joins the federation of another datacenter. Items that exist only in this one are set aside.
    */
@@ -179,7 +179,7 @@ class RunningReplicator implements Replicator {
     await this.#require({ type: 'found', secret: drawSecret(this.#rng) });
   }
 
-  async preview(datacenter: string): Promise<JoinPreview> {
+  async preview(datacenter: string, isListed?: (key: string) => boolean): Promise<JoinPreview> {
     const { store } = this.#options;
     const record = await this.#admission(datacenter, { type: 'join', isPreview: true });
     const index = await buildIndex(store, this.#clock, () => !this.#isStopped);
@@ -188,7 +188,14 @@ class RunningReplicator implements Replicator {
       if (answer?.type === 'answer') return answer;
       throw new ReplicatorError('UNREACHABLE', `${record.primary} cannot say what it holds`);
     };
-    return previewJoin({ datacenter: this.#options.datacenter, items: store, index, record, ask });
+    return previewJoin({
+      datacenter: this.#options.datacenter,
+      items: store,
+      index,
+      record,
+      ask,
+      isListed,
+    });
   }
 
   async join(datacenter: string): Promise<void> {

@@ -25,7 +25,7 @@ import {
 } from './network-keys.js';
 import { plainKeys } from './plain-keys.js';
 import { type Fragment, type KeyTable, section } from './section.js';
-import { autopilot, backup, limits, performance, telemetry } from './server-keys.js';
+import { autopilot, backup, globalData, limits, performance, telemetry } from './server-keys.js';
 import type { ValueKind } from './values.js';
 import { watches } from './watch-keys.js';
 
@@ -107,6 +107,11 @@ const localKeys: KeyTable<AgentSettings> = {
     { isReloaded },
   ],
   ...plainKeys(machineFields),
+  global_data: [
+    'globalData',
+    globalData,
+    'The quota and the history of global data. Give all servers of all datacenters the same values, since each may lead the primary.',
+  ],
   telemetry: ['telemetry', telemetry, 'Measurements.'],
 };
 

@@ -1,6 +1,7 @@
 import type {
   AutopilotSettings,
   BackupSettings,
+  GlobalDataSettings,
   LimitSettings,
   PerformanceSettings,
   RequestLimitSettings,
@@ -9,6 +10,7 @@ import type {
 import {
   autopilotFields,
   backupFields,
+  globalDataFields,
   limitFields,
   performanceFields,
   requestLimitFields,
@@ -39,6 +41,10 @@ export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<Autopil
 
 export const backup: ValueKind<Fragment<BackupSettings>> = section<BackupSettings>({
   ...plainKeys(backupFields),
+});
+
+export const globalData: ValueKind<Fragment<GlobalDataSettings>> = section<GlobalDataSettings>({
+  ...plainKeys(globalDataFields),
 });
 
 const requestLimits: ValueKind<Fragment<RequestLimitSettings>> = section<RequestLimitSettings>({

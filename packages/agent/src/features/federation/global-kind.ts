@@ -1,4 +1,10 @@
-import type { RoleAction, RoleState, WriteOperation } from '@konsul/replicator/core';
+import type {
+  Item,
+  ItemReader,
+  RoleAction,
+  RoleState,
+  WriteOperation,
+} from '@konsul/replicator/core';
 import type { AclDemand } from '../../request/access-rule.js';
 import type { ByteString } from '../../store/byte-string.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
@@ -29,6 +35,11 @@ export interface GlobalKind<Value = unknown> {
    * therefore loses none of them.
    */
   readonly commonKeys?: readonly ByteString[];
+  /**
+   * Whether the items only describe other items. They are not counted as users' data, and replication
+   * drops them where it would set others aside.
+   */
+  readonly isIncidental?: boolean;
   /** Encodes a value. The same value must always give the same bytes. */
   encode(value: Value): Uint8Array;
   /**
@@ -67,9 +78,27 @@ export interface GlobalKind<Value = unknown> {
     transaction: StateTransaction,
     operations: readonly WriteOperation[],
   ): string | undefined;
+  /**
+   * Items of this kind to store together with an accepted write, with the same version. Called in the
+   * primary's log before anything is changed, and only if the log has the kind's format.
+   */
+  companionsOf?(transaction: StateTransaction, write: AcceptedWrite): readonly Companion[];
   /** Called in every datacenter at the end of each log entry about the federation. */
   afterChange?(transaction: StateTransaction, change: AppliedChange): void;
 }
+
+/** A write that the primary is about to apply. */
+export interface AcceptedWrite {
+  /** The new items and tombstones by their keys. */
+  readonly changes: ReadonlyMap<string, Item | undefined>;
+  /** Prefixes with too many deleted items to name in `changes`. */
+  readonly cleared: readonly string[];
+  /** The items before the write. */
+  readonly before: ItemReader;
+}
+
+/** An item that is added to a write; a value of undefined deletes it. */
+export type Companion = Pick<Item, 'key' | 'value'>;
 
 /** The changes that one log entry has made to the federation's data in a datacenter. */
 export interface AppliedChange {

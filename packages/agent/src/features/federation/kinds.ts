@@ -1,6 +1,7 @@
 import { globalPolicies, globalRoles, globalTokens } from '../acl/global-acl.js';
 import { globalRoots } from '../authority/global-roots.js';
 import { globalEntries } from '../config-entries/global-entries.js';
+import { globalChanges, globalHistoryHead } from '../global-history/global-kinds.js';
 import { globalKeys } from '../kv/global-keys.js';
 import { globalQueries } from '../queries/global-queries.js';
 import { globalRolloutPrefixes, globalRollouts } from '../rollouts/global-rollouts.js';
@@ -15,6 +16,8 @@ export const globalKinds: readonly GlobalKind[] = [
   globalTokens as GlobalKind,
   globalEntries as GlobalKind,
   globalRoots as GlobalKind,
+  globalChanges as GlobalKind,
+  globalHistoryHead as GlobalKind,
   globalRollouts as GlobalKind,
   globalRolloutPrefixes as GlobalKind,
 ];

@@ -1,5 +1,6 @@
 import {
   type CommitResult,
+  type Item,
   isPrimary,
   type RoleCommand,
   type RoleOutcome,
@@ -10,7 +11,13 @@ import { writtenFormatIn } from '../../store/log-format.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
 import { GlobalItems, transactionReader } from './global-items.js';
 import type { GlobalKind } from './global-kind.js';
-import { clearBelow, type ItemRules, objectionTo, replaceItem } from './replace-items.js';
+import {
+  clearBelow,
+  type ItemRules,
+  isUsersItem,
+  objectionTo,
+  replaceItem,
+} from './replace-items.js';
 import { currentRole, knownWriteTable, roleTable, setAsideTable, versionTable } from './table.js';
 
 /**
@@ -67,11 +74,15 @@ export function reduceFederation(
   });
   const objection = objectionOf(transaction, kinds, { command, refusal: outcome.refusal });
   if (objection !== undefined) return { ...refused('unfit'), objection };
-  const setAsideCount = transaction.table(setAsideTable).count() + outcome.setAside.length;
-  if (outcome.setAside.length > 0 && setAsideCount > setAsideMax) return refused('list-full');
+  const setAside = outcome.setAside.filter(({ item }) => isUsersItem(kinds, item.key));
+  const setAsideCount = transaction.table(setAsideTable).count() + setAside.length;
+  if (setAside.length > 0 && setAsideCount > setAsideMax) return refused('list-full');
+  const companions =
+    command.action.type === 'write' ? companionsOf(transaction, rules, { outcome, items }) : [];
   for (const prefix of outcome.cleared) clearBelow(transaction, kinds, prefix);
   for (const [key, item] of outcome.changes) replaceItem(transaction, rules, { key, item });
-  keepRest(transaction, outcome);
+  for (const item of companions) replaceItem(transaction, rules, { key: item.key, item });
+  keepRest(transaction, { setAside, writeId: outcome.writeId });
   if (outcome.state !== before) {
     transaction.table(roleTable).put(outcome.state);
     const isFollowing = outcome.state.record !== undefined && !isPrimary(outcome.state, datacenter);
@@ -83,7 +94,7 @@ export function reduceFederation(
     transaction.table(versionTable).deletePrefix('');
     transaction.table(knownWriteTable).deletePrefix('');
   }
-  const { refusal, reply, version, setAside, cleared } = outcome;
+  const { refusal, reply, version, cleared } = outcome;
   const keys = [...readKeys, ...outcome.changes.keys()];
   const change = { datacenter, kinds, action: command.action, before, keys, cleared };
   for (const kind of kinds) kind.afterChange?.(transaction, change);
@@ -112,6 +123,24 @@ function objectionOf(
   return undefined;
 }
 
+/** The items that kinds add to a write; none if the write was refused. */
+function companionsOf(
+  transaction: StateTransaction,
+  { kinds, format }: ItemRules,
+  { outcome, items }: { readonly outcome: RoleOutcome; readonly items: GlobalItems },
+): readonly Item[] {
+  const { version, changes, cleared } = outcome;
+  if (version === undefined) return [];
+  const write = { changes, cleared, before: items };
+  return kinds
+    .filter((kind) => kind.format <= format)
+    .flatMap((kind) =>
+      (kind.companionsOf?.(transaction, write) ?? []).map((companion) => {
+        return { ...companion, kind: kind.number, version };
+      }),
+    );
+}
+
 function isWritable(kinds: readonly GlobalKind[], { action }: RoleCommand): boolean {
   return (
     action.type !== 'write' ||
@@ -123,7 +152,10 @@ function isWritable(kinds: readonly GlobalKind[], { action }: RoleCommand): bool
   );
 }
 
-function keepRest(transaction: StateTransaction, { setAside, writeId }: RoleOutcome): void {
+function keepRest(
+  transaction: StateTransaction,
+  { setAside, writeId }: Pick<RoleOutcome, 'setAside' | 'writeId'>,
+): void {
   const { index } = transaction;
   setAside.forEach(({ item, reason }, place) => {
     transaction.table(setAsideTable).put({

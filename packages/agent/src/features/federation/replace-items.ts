@@ -20,6 +20,11 @@ export function kindOf(kinds: readonly GlobalKind[], key: string): GlobalKind | 
   return kinds.find(({ prefix }) => key.startsWith(prefix));
 }
 
+/** Whether an item is users' data, as opposed to `GlobalKind.isIncidental`. */
+export function isUsersItem(kinds: readonly GlobalKind[], key: string): boolean {
+  return kindOf(kinds, key)?.isIncidental !== true;
+}
+
 /** Why this release cannot use an item; undefined: it can. */
 export function objectionTo(
   kinds: readonly GlobalKind[],

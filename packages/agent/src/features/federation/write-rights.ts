@@ -30,7 +30,12 @@ export const globalWriteRule: AccessRule<FederationWriteCall, never> = demandAll
   },
 );
 
-function demandsOf(operation: WriteOperation, state: State, may: AclVerdict): readonly AclDemand[] {
+/** The rights that one operation of a global write needs. */
+export function demandsOf(
+  operation: WriteOperation,
+  state: State,
+  may: AclVerdict,
+): readonly AclDemand[] {
   if (operation.type === 'check') return [];
   if (operation.type === 'delete-prefix') {
     const { prefix } = operation;

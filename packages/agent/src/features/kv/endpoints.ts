@@ -15,7 +15,7 @@ import {
   type KvCommand,
   setKvCommand,
 } from './commands.js';
-import { globalWriteOf } from './global-write.js';
+import { globalWriteOf, lockedWriteOf } from './global-write.js';
 import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
 import { getKv, listKv, listKvKeys } from './pairs.js';
 import { type KvPair, keyCodec, kvPairCodec } from './table.js';
@@ -127,6 +127,7 @@ export const kvApply: WriteEndpoint<KvCommand | LockCommand, boolean> = {
   request: kvCommandCodec,
   response: outcomeCodec,
   global: globalWriteOf,
+  lockedGlobal: (command) => (command.type === 'kv-acquire' ? lockedWriteOf(command) : []),
   command: (command, facts) =>
     kvCommandCodec.encode(
       command.type === 'kv-acquire' || command.type === 'kv-release'

@@ -5,6 +5,7 @@ import { isFederated, roleOf, versionTable, versionWithout } from '../federation
 import type { KvCommand } from './commands.js';
 import { GLOBAL_PREFIX, globalValue } from './global-keys.js';
 import type { LockCommand } from './locks.js';
+import type { KvWrite } from './pairs.js';
 import { kvTable } from './table.js';
 
 /**
@@ -45,8 +46,13 @@ export function globalWriteOf(
   }
 }
 
+/** The write that a lock makes to global data; none for a key of this datacenter alone. */
+export function lockedWriteOf(write: KvWrite): readonly WriteOperation[] {
+  return write.key.startsWith(GLOBAL_PREFIX) ? [setOperation(write, undefined)] : [];
+}
+
 function setOperation(
-  { key, flags, value }: Extract<KvCommand, { type: 'kv-set' | 'kv-cas' }>,
+  { key, flags, value }: KvWrite,
   expected: Expectation | undefined,
 ): WriteOperation {
   return { type: 'set', key, kind: itemKinds.kv, value: globalValue(flags, value), expected };

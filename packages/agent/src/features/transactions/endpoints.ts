@@ -4,6 +4,7 @@ import { refusalFor } from '../../request/access-rule.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../request/endpoint.js';
 import { entryOf } from '../../store/command-set.js';
 import type { Sifted } from '../../store/sifted.js';
+import { lockedWriteOf } from '../kv/global-write.js';
 import { txnCommand } from './commands.js';
 import { answerGlobalTxn, globalTxnOf } from './global-txn.js';
 import {
@@ -53,6 +54,10 @@ export const txnApply: WriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
   command: (request, facts) =>
     entryOf(txnCommand, { ...request, datacenter: facts?.datacenter ?? '' }),
   global: globalTxnOf,
+  lockedGlobal: ({ operations }) =>
+    operations.flatMap(({ verb, kv }) =>
+      kv !== undefined && ['set', 'cas', 'lock'].includes(verb) ? lockedWriteOf(kv) : [],
+    ),
   answerGlobal: answerGlobalTxn,
 };
 

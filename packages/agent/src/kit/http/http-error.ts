@@ -28,6 +28,7 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
   NOT_FOUND: 404,
   TOO_LARGE: 413,
   RATE_LIMITED: 429,
+  TOKEN_LIMITED: 429,
   NO_LEADER: 500,
   NOT_READY: 500,
   NO_SERVERS: 500,

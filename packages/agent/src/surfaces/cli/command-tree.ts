@@ -1,6 +1,7 @@
 import type { CommandTree } from '@konsul/runtime/command-line';
 import type { CommandContext } from './command.js';
 import { aclCommands } from './commands/acl/tree.js';
+import { globalCommands } from './commands/global/tree.js';
 import { rolloutCommands } from './commands/rollout/tree.js';
 import { config, connect, intention, secure, tls } from './security-commands.js';
 
@@ -252,6 +253,10 @@ export const commandTree: AgentCommands = {
   gateway: {
     synopsis: 'Runs the single port by which a datacenter is entered',
     load: async () => (await import('./commands/gateway.js')).gateway,
+  },
+  global: {
+    synopsis: 'Shows the history and size of global data, and undoes changes',
+    children: globalCommands,
   },
   info: {
     synopsis: 'Shows diagnostic facts about an agent',

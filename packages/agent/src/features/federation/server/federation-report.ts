@@ -111,7 +111,8 @@ export function primaryOfTokens(state: State, configured: string | undefined): s
 
 /** The number of global items that would be set aside if this datacenter joined a federation. */
 export function ownItemCount(state: State): number {
-  return globalKinds.reduce((count, { table, prefix, commonKeys = [] }) => {
+  return globalKinds.reduce((count, { table, prefix, commonKeys = [], isIncidental }) => {
+    if (isIncidental === true) return count - treeOf(state, unreadTable).count(prefix);
     const rows = treeOf(state, table);
     const common = commonKeys.filter((key) => rows.get(key) !== undefined);
     return count + rows.count(prefix) - common.length;

@@ -28,7 +28,7 @@ import type {
   GlobalWriteResult,
   JoinForecast,
 } from '../messages.js';
-import { objectionTo } from '../replace-items.js';
+import { isUsersItem, objectionTo } from '../replace-items.js';
 import { heldIndexOf } from '../table.js';
 import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
 import { coldStart } from './cold-start.js';
@@ -41,7 +41,7 @@ import { GlobalWriter } from './global-writer.js';
 import { joinRefusal } from './join-refusal.js';
 import { refusalText } from './refusal-texts.js';
 import { WriteExchange } from './write-exchange.js';
-import type { WriteGate } from './write-gate.js';
+import type { Author, WriteGate } from './write-gate.js';
 import { writeItemsBack } from './write-items-back.js';
 
 /** Maximum size of an answer: about a thousand keys, which are read in a short time. */
@@ -296,7 +296,8 @@ export class Federation {
 
   /** Forecasts what joining another datacenter would do to the global data of this one. */
   preview(datacenter: string): Promise<JoinForecast> {
-    return reasoned(datacenter, this.#leading().preview(datacenter));
+    const isListed = (key: string): boolean => isUsersItem(globalKinds, key);
+    return reasoned(datacenter, this.#leading().preview(datacenter, isListed));
   }
 
   /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
@@ -314,11 +315,15 @@ export class Federation {
   }
 
   /**
-   * Writes a decision of the primary's leader. It passes no gate, and is never sent to another
+   * Writes a decision of the primary's leader. No gate can refuse it, and it is never sent to another
    * primary, which must decide by itself.
    */
-  writeAsPrimary(operations: readonly WriteOperation[]): Promise<CommitResult> {
-    return this.#proposeInRun({ type: 'write', claim: undefined, id: undefined, operations });
+  writeAsPrimary(
+    operations: readonly WriteOperation[],
+    author: Author = {},
+  ): Promise<CommitResult> {
+    const write = { type: 'write', claim: undefined, id: undefined, operations } as const;
+    return this.#exchange.commit(write, author);
   }
 
   async #proposeInRun(action: RoleAction): Promise<CommitResult> {

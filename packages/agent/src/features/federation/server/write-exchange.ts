@@ -1,4 +1,5 @@
 import {
+  type CommitResult,
   commandCodec,
   drawId,
   isMalformed,
@@ -15,7 +16,9 @@ import { federationWrite } from '../endpoints.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
 import type { FederationStore } from './federation-store.js';
 import type { GlobalWriteRequest } from './global-writer.js';
-import type { AdmittedWrite, WriteGate } from './write-gate.js';
+import type { AdmittedWrite, ArrivedWrite, Author, WriteGate } from './write-gate.js';
+
+type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
 
 export interface WriteExchangeOptions {
   readonly datacenter: string;
@@ -47,7 +50,7 @@ export class WriteExchange {
     const action: RoleAction = { type: 'write', claim, id, operations };
     const command = commandCodec.encode({ action, random: drawId(rng), pool: [] });
     const isHere = this.#options.isLeading() && primary === datacenter;
-    if (isHere) return await this.#accept(command, token);
+    if (isHere) return await this.#accept(command, { token, datacenter });
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
@@ -77,30 +80,46 @@ export class WriteExchange {
     }
     // One of the two datacenters has not heard of a removal yet, so the caller must try again.
     if (standing !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
-    return await this.#accept(command, token);
+    return await this.#accept(command, { token, datacenter: from });
   }
 
-  async #accept(bytes: Uint8Array, token: string): Promise<GlobalWriteResult> {
+  /** Proposes a write to this datacenter's log, with the operations that gates add to every write. */
+  commit(write: GlobalWrite, author: Author): Promise<CommitResult> {
+    const { gates, propose } = this.#options;
+    const added = gates.flatMap((gate) => gate.beforeCommit?.(author) ?? []);
+    return propose({ ...write, operations: [...write.operations, ...added] });
+  }
+
+  async #accept(
+    bytes: Uint8Array,
+    writer: Pick<ArrivedWrite, 'token' | 'datacenter'>,
+  ): Promise<GlobalWriteResult> {
     const command = commandCodec.decode(bytes);
     if (isMalformed(command) || command.action.type !== 'write') {
       throw new RequestError('INVALID', 'not a global write');
     }
     const { action } = command;
+    const arrived = { ...writer, id: action.id ?? command.random, operations: action.operations };
+    try {
+      return await this.#passGates(action, arrived);
+    } finally {
+      for (const gate of this.#options.gates) gate.afterAccept?.(arrived);
+    }
+  }
+
+  async #passGates(action: GlobalWrite, arrived: ArrivedWrite): Promise<GlobalWriteResult> {
     const { id } = action;
     let admitted: AdmittedWrite = { operations: action.operations };
     for (const gate of this.#options.gates) {
       const { operations } = admitted;
-      admitted = {
-        ...admitted,
-        ...gate.beforeAccept?.({ id: id ?? command.random, operations, token }),
-      };
+      admitted = { ...admitted, ...gate.beforeAccept?.({ ...arrived, operations }) };
     }
     const { operations, rolloutId } = admitted;
     const {
       refusal = '',
       version,
       objection,
-    } = await this.#options.propose({ ...action, operations });
+    } = await this.commit({ ...action, operations }, arrived);
     // Send an error, not a refusal code: older releases repeat a write for seconds after a code
     // that they do not know.
     if (objection !== undefined) throw new RequestError('INVALID', objection);

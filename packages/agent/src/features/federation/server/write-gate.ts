@@ -7,6 +7,21 @@ export interface PassingWrite {
   readonly token: string;
 }
 
+/** A write that has arrived at the primary's leader. */
+export interface ArrivedWrite extends PassingWrite {
+  readonly id: string;
+  /** The datacenter whose leader sent the write. */
+  readonly datacenter: string;
+}
+
+/** The origin of a write: a caller with a token, or a rollout with the accessor that started it. */
+export interface Author {
+  readonly datacenter?: string;
+  readonly token?: string;
+  readonly accessorId?: string;
+  readonly rolloutId?: string;
+}
+
 /** The operations that the primary writes for a request. */
 export interface AdmittedWrite {
   readonly operations: readonly WriteOperation[];
@@ -26,5 +41,12 @@ export interface WriteGate {
    * Called on the primary's leader, also for writes from datacenters with older releases. A
    * repeated write comes again with the same `id`. @returns undefined to leave the write as it is.
    */
-  beforeAccept?(write: PassingWrite & { readonly id: string }): AdmittedWrite | undefined;
+  beforeAccept?(write: ArrivedWrite): AdmittedWrite | undefined;
+  /**
+   * Called after `beforeAccept` of all gates, and for the primary's own decisions. @returns further
+   * operations for the same log entry.
+   */
+  beforeCommit?(author: Author): readonly WriteOperation[];
+  /** Called when a write that reached `beforeAccept` was applied, was refused, or has failed. */
+  afterAccept?(write: ArrivedWrite): void;
 }

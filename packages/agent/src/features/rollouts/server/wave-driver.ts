@@ -1,6 +1,7 @@
 import { isPrimary, type WriteOperation } from '@konsul/replicator';
 import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { stateReader } from '../../federation/global-items.js';
+import type { Author } from '../../federation/server/write-gate.js';
 import { roleOf, roleTable } from '../../federation/table.js';
 import { activeRollouts } from '../claims.js';
 import { decisionOperations, pruneOperations, rivalOf } from '../records.js';
@@ -80,7 +81,8 @@ export class WaveDriver {
     }
     const { holder, context } = this.#parts;
     const wallMs = Math.round(context.clock.wallMs());
-    if (await this.#write(decisionOperations(holder.state, { ...effect, wallMs }))) {
+    const author = { accessorId: effect.rollout.startedBy, rolloutId: effect.rollout.id };
+    if (await this.#write(decisionOperations(holder.state, { ...effect, wallMs }), author)) {
       this.#announce(effect);
     }
     return { type: 'written', id: effect.rollout.id };
@@ -95,9 +97,12 @@ export class WaveDriver {
   }
 
   /** Never rejects: the core decides again if the write has failed. */
-  async #write(operations: readonly WriteOperation[]): Promise<boolean> {
+  async #write(operations: readonly WriteOperation[], author: Author = {}): Promise<boolean> {
     try {
-      const { refusal, objection } = await this.#parts.federation.writeAsPrimary(operations);
+      const { refusal, objection } = await this.#parts.federation.writeAsPrimary(
+        operations,
+        author,
+      );
       if (objection !== undefined) throw new Error(objection);
       return refusal === undefined;
     } catch (error) {

@@ -1,0 +1,62 @@
+import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import { isMalformed } from '../../store/codec.js';
+import { managementPolicy } from '../acl/built-in.js';
+import { tokenDefinitionCodec } from '../acl/table.js';
+import { entryDefinitionCodec, type JsonObject } from '../config-entries/table.js';
+import type { GlobalItems } from '../federation/global-items.js';
+import { globalKinds } from '../federation/kinds.js';
+import { kindOf } from '../federation/replace-items.js';
+import { ROLLOUT_KEYS } from '../rollouts/table.js';
+
+/**
+ * Whether a write passes both the quota and the rate limit. Operators must always be able to delete,
+ * to take rights away, to stop a rollout, and to regain control of the federation.
+ */
+export function isExempt(operations: readonly WriteOperation[], items: GlobalItems): boolean {
+  const sets = operations.filter((operation) => operation.type === 'set');
+  // The abort of a finished rollout writes the old values together with the rollout's record.
+  const steersRollout = sets.some(
+    ({ key }) => key.startsWith(ROLLOUT_KEYS) && items.head(key)?.isDeleted === false,
+  );
+  return steersRollout || sets.every(({ key, value }) => isExemptValue(key, value, items));
+}
+
+function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): boolean {
+  const exists = (): boolean => items.head(key)?.isDeleted === false;
+  switch (kindOf(globalKinds, key)?.number) {
+    // Any change may be a revocation, even one that adds text, such as a rule that denies.
+    case itemKinds.aclPolicy:
+    case itemKinds.aclRole:
+      return exists();
+    case itemKinds.aclToken:
+      return exists() || isManagementToken(value);
+    case itemKinds.caCert:
+      return true;
+    case itemKinds.intention:
+      return onlyDenies(value, items.get(key)?.value);
+    default:
+      return false;
+  }
+}
+
+/** Whether a token is one that a bootstrap creates. */
+function isManagementToken(value: Uint8Array): boolean {
+  const token = tokenDefinitionCodec.decode(value);
+  if (isMalformed(token) || token.authMethod !== '') return false;
+  return token.policies.some(({ id }) => id === managementPolicy.id);
+}
+
+/** Whether an entry holds intentions, and each of its sources is a denial or is unchanged. */
+function onlyDenies(value: Uint8Array, before: Uint8Array | undefined): boolean {
+  const known = new Set((before && sourcesOf(before))?.map((source) => JSON.stringify(source)));
+  const isHarmless = (source: JsonObject | null): boolean =>
+    source?.['Action'] === 'deny' || known.has(JSON.stringify(source));
+  return sourcesOf(value)?.every(isHarmless) ?? false;
+}
+
+function sourcesOf(value: Uint8Array): readonly (JsonObject | null)[] | undefined {
+  const entry = entryDefinitionCodec.decode(value);
+  if (isMalformed(entry) || entry.kind !== 'service-intentions') return undefined;
+  const { Sources: sources } = entry.content;
+  return Array.isArray(sources) ? sources : [];
+}

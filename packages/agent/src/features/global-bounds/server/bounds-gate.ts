@@ -1,0 +1,91 @@
+import type { Clock, Metrics } from '@konsul/runtime';
+import type { GlobalDataSettings } from '../../../config/server-settings.js';
+import { RequestError } from '../../../request/request-error.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { tokensOf } from '../../acl/lookup.js';
+import type { ArrivedWrite, WriteGate } from '../../federation/server/write-gate.js';
+import { knownWriteTable, roleOf } from '../../federation/table.js';
+import { isExempt } from '../exemptions.js';
+import { addUsage, growthOf, NO_USAGE, quotaRefusal, type Usage } from '../usage.js';
+import { itemsOf } from './usage-meter.js';
+import { WriteRates } from './write-rates.js';
+
+export interface BoundsGateOptions {
+  readonly datacenter: string;
+  /** Read for each write, since a reload may change the limits. */
+  readonly settings: () => Pick<GlobalDataSettings, 'maxBytes' | 'maxItems' | 'writesPerSecond'>;
+  readonly state: () => State;
+  /** The present amount of global data; undefined while it is unknown. */
+  readonly usage: () => Usage | undefined;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Refuses writes above the quota or the rate limit. It runs on the primary's leader, which sees the
+ * writes of all datacenters and releases. Replication does not pass it, so copies are never refused.
+ */
+export class BoundsGate implements WriteGate {
+  readonly #options: BoundsGateOptions;
+  readonly #rates = new WriteRates();
+  /** The growth of admitted writes that the state does not hold yet, by their ids. */
+  readonly #reserved: Map<string, Usage> = new Map();
+  #reservedSum: Usage = NO_USAGE;
+
+  constructor(options: BoundsGateOptions) {
+    this.#options = options;
+  }
+
+  /** @throws RequestError `TOO_LARGE` or `TOKEN_LIMITED`. */
+  beforeAccept(write: ArrivedWrite): undefined {
+    const { maxBytes, maxItems, writesPerSecond } = this.#options.settings();
+    if (maxBytes === 0 && maxItems === 0 && writesPerSecond === 0) return;
+    const state = this.#options.state();
+    // A former primary must answer that it is none, so that the writer tries the new one.
+    if (roleOf(state).record?.primary !== this.#options.datacenter) return;
+    // A repeated write must get the answer of its first attempt.
+    const isRepeated =
+      this.#reserved.has(write.id) || treeOf(state, knownWriteTable).get(write.id) !== undefined;
+    const items = itemsOf(state);
+    if (isRepeated || isExempt(write.operations, items)) return;
+    const growth = growthOf(write.operations, items);
+    this.#checkQuota(growth);
+    this.#checkRate(write, state);
+    // Reserve only growth: a write that would free room may still fail.
+    const reserved = { bytes: Math.max(0, growth.bytes), items: Math.max(0, growth.items) };
+    this.#reserved.set(write.id, reserved);
+    this.#reservedSum = addUsage(this.#reservedSum, reserved);
+  }
+
+  afterAccept({ id }: ArrivedWrite): void {
+    this.#reservedSum = addUsage(this.#reservedSum, this.#reserved.get(id) ?? NO_USAGE, -1);
+    this.#reserved.delete(id);
+  }
+
+  #checkQuota(growth: Usage): void {
+    const { usage, settings, metrics } = this.#options;
+    const used = usage();
+    // Let writes pass while a new leader counts: an election must not stop global writes for longer.
+    const refusal = used && quotaRefusal(addUsage(used, this.#reservedSum), growth, settings());
+    if (refusal === undefined) return;
+    metrics.increment('global.refused.quota');
+    throw new RequestError('TOO_LARGE', refusal);
+  }
+
+  #checkRate({ token, datacenter }: ArrivedWrite, state: State): void {
+    const { settings, clock, metrics } = this.#options;
+    const { writesPerSecond } = settings();
+    const accessorId = tokensOf(state).bySecret(token)?.accessorId;
+    const writer =
+      accessorId === undefined
+        ? `callers without a token in "${datacenter}"`
+        : `the token with AccessorID '${accessorId}'`;
+    if (this.#rates.take(writer, writesPerSecond, clock.nowMs())) return;
+    metrics.increment('global.refused.rate');
+    const limit = `${writesPerSecond} global writes a second (global_data.writes_per_second)`;
+    throw new RequestError(
+      'TOKEN_LIMITED',
+      `rate limit exceeded: ${writer} may make ${limit}; try again later`,
+    );
+  }
+}

@@ -1,0 +1,59 @@
+import { demandAll, globalVerdict, refusalFor } from '../../request/access-rule.js';
+import type { ReadEndpoint, ServerEndpoint } from '../../request/endpoint.js';
+import { tablesIndex } from '../../store/state.js';
+import { demandsOf } from '../federation/write-rights.js';
+import { EntryHistory } from './entry-history.js';
+import {
+  type HistoryRequest,
+  historyRequestCodec,
+  revisionsCodec,
+  type ShownRevision,
+  type UndoOutcome,
+  type UndoRequest,
+  undoOutcomeCodec,
+  undoRequestCodec,
+} from './messages.js';
+import { changesPrefix, changeTable } from './table.js';
+
+const reader = demandAll<HistoryRequest>(
+  ({ entry }, state) => new EntryHistory(state, entry).readDemands,
+);
+
+/** The revisions of a global entry, newest first. */
+export const historyGet: ReadEndpoint<HistoryRequest, readonly ShownRevision[]> = {
+  name: 'GlobalHistory.Get',
+  kind: 'read',
+  rule: reader,
+  request: historyRequestCodec,
+  response: revisionsCodec,
+  read(state, { entry }, watch) {
+    const history = new EntryHistory(state, entry);
+    const value = history.shown;
+    // The key of a policy or role that does not exist yet is not known, so watch all changes then.
+    watch.addPrefix(changeTable.name, value.length === 0 ? '' : changesPrefix(history.key));
+    return { index: tablesIndex(state, changeTable), value };
+  },
+};
+
+/** Restores an earlier revision by an ordinary global write. */
+export const historyUndo: ServerEndpoint<UndoRequest, UndoOutcome> = {
+  name: 'GlobalHistory.Undo',
+  kind: 'server',
+  rule: {
+    ...reader,
+    // Demand the read right, too: a refusal of the undo tells something about the history.
+    authorise(request, state, may) {
+      const history = new EntryHistory(state, request.entry);
+      const plan = history.planUndo(request, 0);
+      const isWriting = plan.type === 'write' && plan.operations.length > 0;
+      const operations = isWriting ? plan.operations : [history.someWrite];
+      const writeDemands = operations.flatMap((operation) => demandsOf(operation, state, may));
+      return refusalFor(history.readDemands, may) ?? refusalFor(writeDemands, globalVerdict(may));
+    },
+  },
+  request: undoRequestCodec,
+  response: undoOutcomeCodec,
+  isLeaderOnly: true,
+  // A second undo would take back the first.
+  isRepeatable: false,
+};

@@ -1,0 +1,36 @@
+import type { WriteOperation } from '@konsul/replicator/core';
+import type { AclDemand } from '../../request/access-rule.js';
+import type { ByteString } from '../../store/byte-string.js';
+import type { CommandFailure } from '../../store/command-failure.js';
+import type { State } from '../../store/state.js';
+
+/** The request to give an entry an earlier value. */
+export interface Restoration {
+  readonly state: State;
+  readonly key: ByteString;
+  /** The present value; undefined: the entry does not exist. */
+  readonly present: Uint8Array | undefined;
+  /** The value to restore, which differs from the present one; undefined: delete the entry. */
+  readonly wanted: Uint8Array | undefined;
+  /** Milliseconds since 1970. */
+  readonly nowMs: number;
+}
+
+/** The writes of a restoration, or the reason why it is refused. */
+export type RestoringWrites = readonly WriteOperation[] | CommandFailure | undefined;
+
+/**
+ * The rules for the history of one kind of global entry. A name is the part of the user's text behind
+ * the prefix, as a byte string. All values are valid for their kind.
+ */
+export interface EntryType {
+  readonly prefix: ByteString;
+  /** The key of the entry that a user names. */
+  keyOf(name: ByteString, state: State): ByteString;
+  /** The rights needed to read an entry that has had these values. */
+  readDemands(name: ByteString, values: readonly Uint8Array[]): readonly AclDemand[];
+  /** The value without its secrets. Absent: the kind has none. */
+  redact?(value: Uint8Array): Uint8Array;
+  /** Plans the writes, under the same rules as any other change of such an entry. */
+  restore(restoration: Restoration): RestoringWrites;
+}

@@ -1,0 +1,122 @@
+import { itemKinds } from '@konsul/replicator/core';
+import { type ByteString, fromByteString } from '../../store/byte-string.js';
+import { commandFailure } from '../../store/command-failure.js';
+import { demand } from '../../store/message.js';
+import { ROOT_PREFIX, rootKey } from '../authority/table.js';
+import { applyChange, applyRemoval } from '../config-entries/commands.js';
+import { kindNamed } from '../config-entries/kinds.js';
+import { ENTRY_PREFIX, entryDefinitionCodec, entryKey } from '../config-entries/table.js';
+import { GlobalItems, stateReader } from '../federation/global-items.js';
+import { globalWritesOf } from '../federation/global-writes.js';
+import { globalKinds } from '../federation/kinds.js';
+import { GLOBAL_PREFIX } from '../kv/global-keys.js';
+import { deleteQuery, setQuery } from '../queries/commands.js';
+import { HIDDEN_TOKEN } from '../queries/objection.js';
+import { GLOBAL_QUERIES, globalQueryKey, queryDefinitionCodec } from '../queries/table.js';
+import { policyType, roleType, tokenType } from './acl-types.js';
+import type { EntryType } from './entry-type.js';
+
+const keyType: EntryType = {
+  prefix: GLOBAL_PREFIX,
+  keyOf: (name) => GLOBAL_PREFIX + name,
+  readDemands: (name) => [{ resource: 'key', name: GLOBAL_PREFIX + name, access: 'read' }],
+  restore({ state, key, present, wanted }) {
+    const head = present && new GlobalItems(globalKinds, stateReader(state)).head(key);
+    const expected = head?.version;
+    if (wanted === undefined) return [{ type: 'delete', key, expected }];
+    return [
+      { type: 'set', key, kind: itemKinds.kv, value: wanted, expected: expected ?? 'absent' },
+    ];
+  },
+};
+
+/** Splits `KIND/NAME`. */
+function kindAndName(text: ByteString): { readonly kind: string; readonly name: string } {
+  const [kind = '', ...name] = fromByteString(text).split('/');
+  return { kind: kind.toLowerCase(), name: name.join('/') };
+}
+
+const configType: EntryType = {
+  prefix: ENTRY_PREFIX,
+  keyOf(text) {
+    const { kind, name } = kindAndName(text);
+    return entryKey(kind, name);
+  },
+  // Entries are found regardless of letter case, but access rules apply to the exact name.
+  readDemands: (text, values) =>
+    [
+      kindAndName(text),
+      ...values.map((value) => demand(entryDefinitionCodec.decode(value))),
+    ].flatMap(
+      ({ kind, name }) =>
+        kindNamed(kind)?.read(name) ?? [{ resource: 'operator', name: '', access: 'read' }],
+    ),
+  restore({ state, present, wanted }) {
+    const entry = demand(entryDefinitionCodec.decode(wanted ?? present ?? new Uint8Array(0)));
+    const always = { isConditional: false, expectedIndex: 0 };
+    return globalWritesOf(state, (transaction) =>
+      wanted === undefined
+        ? applyRemoval(transaction, { ...entry, ...always })
+        : applyChange(transaction, { entry, ...always }),
+    );
+  },
+};
+
+const queryType: EntryType = {
+  prefix: GLOBAL_QUERIES,
+  keyOf: (name) => globalQueryKey(fromByteString(name)),
+  readDemands: (name, values) =>
+    [
+      fromByteString(name),
+      ...values.map((value) => demand(queryDefinitionCodec.decode(value)).name),
+    ].map((one) => ({ resource: 'query', name: one, access: 'read' })),
+  redact(value) {
+    const query = demand(queryDefinitionCodec.decode(value));
+    return query.token === ''
+      ? value
+      : queryDefinitionCodec.encode({ ...query, token: HIDDEN_TOKEN });
+  },
+  restore({ state, present, wanted }) {
+    const [old, query] = [present, wanted].map(
+      (one) => one && demand(queryDefinitionCodec.decode(one)),
+    );
+    return globalWritesOf(state, (transaction) => {
+      // The present query may be another one that took the name later.
+      if (old !== undefined && old.id !== query?.id) deleteQuery(transaction, old);
+      return query && setQuery(transaction, { query, isNew: true, isCalledLocal: false });
+    });
+  },
+};
+
+const rootType: EntryType = {
+  prefix: ROOT_PREFIX,
+  keyOf: (name) => rootKey(fromByteString(name)),
+  // Root certificates are public.
+  readDemands: () => [],
+  restore: () =>
+    commandFailure(
+      'INVALID',
+      'a root certificate cannot be restored, because its private key is no global data; rotate the authority instead',
+    ),
+};
+
+const entryTypes: readonly EntryType[] = [
+  configType,
+  policyType,
+  roleType,
+  tokenType,
+  queryType,
+  rootType,
+  keyType,
+];
+
+/** The type and name of the entry that a user's text stands for. Any other text names a key. */
+export function typeAndName(text: ByteString): {
+  readonly type: EntryType;
+  readonly name: ByteString;
+} {
+  const type = entryTypes.find(({ prefix }) => text.startsWith(prefix));
+  return type === undefined
+    ? { type: keyType, name: text }
+    : { type, name: text.slice(type.prefix.length) };
+}

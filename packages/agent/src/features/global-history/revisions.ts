@@ -1,0 +1,102 @@
+import { digestOf } from '@konsul/replicator/core';
+import type { ByteString } from '../../store/byte-string.js';
+import type { RadixEntry } from '../../store/radix-node.js';
+import type { Change, Stamp } from './table.js';
+
+/** The number of changes that are kept for each entry. */
+export const SLOT_COUNT = 10;
+
+/** Larger values are neither kept nor shown. */
+export const VALUE_BYTES_MAX = 1_048_576;
+
+/** One state of an entry. */
+export interface Revision {
+  readonly number: number;
+  /** `unknown`: the value was too large, or a change that was not recorded has replaced it. */
+  readonly state: 'present' | 'absent' | 'unknown';
+  /** Empty unless the state is `present`. */
+  readonly value: Uint8Array;
+  /** Undefined: the write that made the revision was not recorded with its origin. */
+  readonly stamp: Stamp | undefined;
+}
+
+const NO_BYTES = new Uint8Array(0);
+
+/** Tells the values of an entry apart. A large value is judged by its beginning and its length. */
+export function fingerprintOf(value: Uint8Array | undefined): string {
+  if (value === undefined) return '';
+  const version = { run: '', index: value.length };
+  const { high, low } = digestOf({ key: '', version, value: value.subarray(0, VALUE_BYTES_MAX) });
+  return `${high}/${low}`;
+}
+
+/** The changes of one entry among the rows below its prefix, oldest first. */
+export function changesAmong(
+  rows: Iterable<RadixEntry<Change>>,
+  key: ByteString,
+): readonly Change[] {
+  return Array.from(rows, ({ value }) => value)
+    .filter((change) => change.key === key)
+    .sort((one, other) => one.revision - other.revision);
+}
+
+/**
+ * The number of an entry's present revision. A value that no recorded change has written gets a
+ * number of its own: it is older than the history, or an older release was the primary meanwhile.
+ */
+export function presentNumber(changes: readonly Change[], value: Uint8Array | undefined): number {
+  const { revision = 0, fingerprint = '' } = changes.at(-1) ?? {};
+  return fingerprint === fingerprintOf(value) ? revision : revision + 1;
+}
+
+/** The known revisions of an entry, newest first. The first one is the present state. */
+export function revisionsOf(
+  changes: readonly Change[],
+  value: Uint8Array | undefined,
+): readonly Revision[] {
+  const present = presentNumber(changes, value);
+  const numbers = new Set([
+    present,
+    ...changes.flatMap(({ revision }) => [revision, revision - 1]),
+  ]);
+  const changeTo = (number: number): Change | undefined =>
+    changes.find(({ revision }) => revision === number);
+  return [...numbers]
+    .sort((one, other) => other - one)
+    .map((number) => {
+      const change = changeTo(number);
+      const content = number === present ? contentOf(value) : replacedBy(changeTo(number + 1));
+      return {
+        number,
+        ...content,
+        stamp: change?.isStamped === true ? stampOf(change) : undefined,
+      };
+    });
+}
+
+type Content = Pick<Revision, 'state' | 'value'>;
+
+const UNKNOWN: Content = { state: 'unknown', value: NO_BYTES };
+
+function contentOf(value: Uint8Array | undefined): Content {
+  if (value === undefined) return { state: 'absent', value: NO_BYTES };
+  return value.length > VALUE_BYTES_MAX ? UNKNOWN : { state: 'present', value };
+}
+
+function replacedBy(change: Change | undefined): Content {
+  if (change === undefined || change.isValueLost) return UNKNOWN;
+  return contentOf(change.wasAbsent ? undefined : change.replaced);
+}
+
+/** The stamp alone, without the other fields of its record. */
+export function stampOf({ timeMs, accessorId, datacenter, rolloutId }: Stamp): Stamp {
+  return { timeMs, accessorId, datacenter, rolloutId };
+}
+
+/** The slot for an entry's next change: a free one, or else that of its oldest change. */
+export function nextSlot(changes: readonly Change[]): number {
+  for (let slot = 0; slot < SLOT_COUNT; slot += 1) {
+    if (!changes.some((change) => change.slot === slot)) return slot;
+  }
+  return changes[0]?.slot ?? 0;
+}

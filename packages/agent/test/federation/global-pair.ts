@@ -1,0 +1,69 @@
+import { expect } from 'vitest';
+import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
+import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
+import { eventually, start, type TestAgent } from './agents.js';
+
+/** The secret of the token that may do everything. */
+export const ROOT = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';
+
+/** The ids of a token. */
+export interface MadeToken {
+  readonly AccessorID: string;
+  readonly SecretID: string;
+}
+
+/** A caller of one agent with one token. */
+export class Caller {
+  readonly agent: TestAgent;
+  readonly #token: string;
+
+  constructor(agent: TestAgent, token: string = ROOT) {
+    this.agent = agent;
+    this.#token = token;
+  }
+
+  /** Sends a request such as `PUT kv/a`. A body that is no text is sent as JSON. */
+  ask(line: string, body?: unknown): Promise<{ status: number; text: string }> {
+    const [method = '', path = ''] = line.split(' ');
+    const headers = { connection: 'close', 'X-Consul-Token': this.#token };
+    const text = typeof body === 'object' ? JSON.stringify(body) : (body as string | undefined);
+    return this.agent.ask(`/v1/${path}`, { method, headers, body: text ?? null });
+  }
+
+  /** Sends a request that must succeed. @returns the JSON of its answer, if it has one. */
+  async ok<Answer = unknown>(line: string, body?: unknown): Promise<Answer> {
+    const { status, text } = await this.ask(line, body);
+    expect(status, `${line}: ${text}`).toBe(200);
+    return (text === '' ? undefined : JSON.parse(text)) as Answer;
+  }
+
+  /** Runs a command line. */
+  konsul(line: string): Promise<CliResult> {
+    const host = Object.assign(new FakeHost(), { http: nodeHttpTransport });
+    host.env = { CONSUL_HTTP_ADDR: `${this.agent.host}:8500`, CONSUL_HTTP_TOKEN: this.#token };
+    return host.run(...line.split(' '));
+  }
+
+  /** Creates a policy, and a global token that has it. */
+  async tokenWith(Name: string, Rules: string): Promise<MadeToken> {
+    await this.ok('PUT acl/policy', { Name, Rules });
+    return await this.ok('PUT acl/token', { Policies: [{ Name }] });
+  }
+}
+
+/** Starts a federation of two datacenters with access control. dc1 is the primary. */
+export async function startPair(
+  hosts: readonly [string, string],
+): Promise<readonly [dc1: Caller, dc2: Caller]> {
+  const shared = `primary_datacenter = "dc1"
+    performance { raft_multiplier = 1 }
+    acl { enabled = true, default_policy = "deny" }
+    acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}" } }`;
+  const first = new Caller(await start({ host: hosts[0], hcl: shared }));
+  const joining = `${shared} \n retry_join_wan = ["${hosts[0]}"]`;
+  const second = new Caller(await start({ host: hosts[1], datacenter: 'dc2', hcl: joining }));
+  await eventually(async () => {
+    expect(await second.ok('GET operator/federation')).toMatchObject({ State: 'level' });
+  });
+  return [first, second];
+}

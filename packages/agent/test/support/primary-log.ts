@@ -1,0 +1,35 @@
+import { itemKinds, type RoleAction, type WriteOperation } from '@konsul/replicator/core';
+import { federationCommand } from '../../src/features/federation/commands.js';
+import type { FederationResult } from '../../src/features/federation/reduce.js';
+import { globalValue } from '../../src/features/kv/global-keys.js';
+import { applyCommand } from '../../src/features/state-machine.js';
+import { entryOf } from '../../src/store/command-set.js';
+import { StateHolder } from '../../src/store/state-holder.js';
+
+/** The operation that sets a global key; undefined deletes it. */
+export function keyWrite(key: string, text: string | undefined): WriteOperation {
+  if (text === undefined) return { type: 'delete', key };
+  return { type: 'set', key, kind: itemKinds.kv, value: globalValue(0n, Buffer.from(text)) };
+}
+
+/** The log of dc1, which has founded a federation. */
+export class PrimaryLog {
+  readonly holder: StateHolder = new StateHolder(applyCommand);
+
+  constructor() {
+    this.#apply({ type: 'found', secret: '0'.repeat(32) });
+  }
+
+  /** Applies a write. @returns why it was refused; undefined: it was not. */
+  write(...operations: readonly WriteOperation[]): string | undefined {
+    return this.#apply({ type: 'write', claim: undefined, id: undefined, operations }).refusal;
+  }
+
+  #apply(action: RoleAction): FederationResult {
+    const command = { action, random: '1'.repeat(16), pool: [] };
+    const entry = entryOf(federationCommand, { datacenter: 'dc1', command });
+    const result = this.holder.apply(entry, this.holder.appliedIndex + 1);
+    if (result.type !== 'value') throw new Error(JSON.stringify(result));
+    return result.value as FederationResult;
+  }
+}
