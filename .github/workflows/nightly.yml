@@ -34,6 +34,7 @@ jobs:
       - run: npm run topology-test
       - run: npm run restore-test
       - run: npm run authorities-test
+      - run: npm run history-test
       - run: npm run large-values-test
       - run: npm run demo-test
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools
