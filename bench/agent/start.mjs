@@ -1,7 +1,6 @@
 // Measures how soon a large server answers after a restart, and how long a command takes to start.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { useOf } from '../harness/machine.mjs';
 import { withDirectory } from '../harness/paths.mjs';
@@ -98,7 +97,7 @@ async function fill({ http }, nodeCount) {
  *
  * @returns seconds from the start of the process, and its CPU seconds until the right read.
  */
-export function measureRestart({ instanceCount = 100_000, port = 27_800, keepIn = '' } = {}) {
+export function measureRestart({ instanceCount = 100_000, port = 27_800 } = {}) {
   const path = `/v1/health/service/app-${(instanceCount - 1) % SERVICE_COUNT}`;
   return withDirectory(async (directory) => {
     const expected = await withServer(directory, port, async (server) => {
@@ -106,7 +105,6 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800, keepIn 
       await fill(server, instanceCount / INSTANCES_PER_NODE);
       return JSON.stringify(await requestJson(server.http, 'GET', path));
     });
-    if (keepIn !== '') cpSync(directory, keepIn, { recursive: true });
     const restart = async (server) => {
       const url = `http://${HOST}:${port}/v1/status/leader`;
       const firstAnswerS = await server.secondsUntil(async () => (await fetch(url)).arrayBuffer());
@@ -127,9 +125,11 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800, keepIn 
  * @returns the median milliseconds of each from its start to its end, and their ratio.
  */
 export function measureCommand({ runCount = 30, port = 27_800 } = {}) {
+  // With this variable Node 20 reads all certificates at each start, which would flatter the ratio.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const time = async (args) => {
     const atMs = performance.now();
-    const [code] = await once(spawn(node, args, { stdio: 'ignore' }), 'exit');
+    const [code] = await once(spawn(node, args, { stdio: 'ignore', env }), 'exit');
     if (code !== 0) throw new Error(`${args.join(' ')} ended with ${code}`);
     return performance.now() - atMs;
   };
