@@ -15,6 +15,8 @@ data:
     security_file    = "/consul/security/konsul-server-security.json"
     retry_join       = ["konsul-server"]
     client_addr      = "0.0.0.0"
+    # The WAN pool needs UDP between pods. Network areas through the gateways replace it.
+    ports { serf_wan = -1 }
     ui_config { enabled = true }
     auto_reload_config = true
   client.hcl: |

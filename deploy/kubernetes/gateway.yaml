@@ -55,7 +55,7 @@ spec:
               valueFrom: { configMapKeyRef: { name: konsul, key: datacenter } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
-          # This read needs no token, and succeeds only through a leader.
+          # This command needs no token, and succeeds once the agent reaches a leader.
           startupProbe:
             exec: { command: [/usr/bin/konsul, catalog, nodes] }
             periodSeconds: 2

@@ -66,10 +66,17 @@ spec:
       containers:
         - name: server
           image: konsul:0.1.0
-          args: [agent, "-datacenter=$(DATACENTER)", "-advertise=$(POD_IP)"]
+          args:
+            - agent
+            - -datacenter=$(DATACENTER)
+            - -advertise=$(POD_IP)
+            # Other datacenters cannot reach a pod. They call this server through the gateways.
+            - -hcl=wan_gateway = "$(WAN_ADDRESS)"
           env:
             - name: DATACENTER
               valueFrom: { configMapKeyRef: { name: konsul, key: datacenter } }
+            - name: WAN_ADDRESS
+              valueFrom: { configMapKeyRef: { name: konsul, key: wan-address } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
           ports:

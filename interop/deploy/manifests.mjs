@@ -138,11 +138,10 @@ export async function checkPods(image, work) {
   await until('a write through the client', write);
   assert.equal(await api(client, '/v1/kv/kept'), undefined, 'a read without a token is refused');
 
-  const acl = (...words) =>
-    run([EXECUTABLE, 'acl', ...words, `-http-addr=${client.address}:8500`, `-token=${token}`]);
-  await acl('policy', 'create', '-name=agents-read', '-rules=agent_prefix "" { policy = "read" }');
-  const rights = ['-service-identity=mesh-gateway', '-policy-name=agents-read'];
-  const { stdout } = await acl('token', 'create', ...rights, '-format=json');
+  const { stdout } = await run([
+    ...[EXECUTABLE, 'acl', 'token', 'create', '-local', '-service-identity=mesh-gateway'],
+    ...['-format=json', `-http-addr=${client.address}:8500`, `-token=${token}`],
+  ]);
   cluster.secrets['konsul-gateway-token'] = { token: JSON.parse(stdout).SecretID };
   const deployment = find('Deployment', 'konsul-mesh-gateway');
   const [, gateway] = await cluster.startPod(deployment, 'gateway-x', await createNetwork());
