@@ -8,6 +8,7 @@ jobs:
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v4
         with: { node-version: 20, cache: npm }
       - run: node tools/prepare-tests.mjs
@@ -24,6 +25,7 @@ jobs:
       - run: npm run fuzz
       - run: npm run raft-kv:faults
       - run: npm run soak
+      - run: npm run traffic-upgrade-test
       - run: npm run cut-off-test
       - run: npm run sim:rollouts
       - run: npx vitest run test/rollouts/thirteen

@@ -201,7 +201,7 @@ describe('sources', () => {
       ),
     );
     expect(config.warnings).toEqual([
-      'flag -hcl: xds has no effect here, because there is no service mesh',
+      'flag -hcl: xds has no effect here, because the built-in proxy needs no such setting',
       'flag -hcl: ports.grpc has no effect here, because nothing is served by gRPC',
       'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because there is one set of names',
     ]);
