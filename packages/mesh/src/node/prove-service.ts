@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import { parseIdentity, serverNameOf, type Target } from '../core/index.js';
 import type { CallingService } from './calling-service.js';
 import { HANDSHAKE_MS_MAX } from './dial.js';
@@ -21,6 +21,8 @@ export function proveService(
       // The service is named in the URI of its certificate, which is checked below, and in no DNS name.
       checkServerIdentity: () => undefined,
     });
+    // Node builds an object of the whole chain for `checkServerIdentity`, which is slow and unused here.
+    socket.getPeerCertificate = () => ({}) as DetailedPeerCertificate;
     const fail = (error: Error): void => {
       cancelLate();
       // This ends the raw socket, too. Node 20 crashes if both are destroyed during `secureConnect`.
@@ -35,6 +37,7 @@ export function proveService(
     socket.on('error', fail);
     socket.once('close', onClose);
     socket.once('secureConnect', () => {
+      Reflect.deleteProperty(socket, 'getPeerCertificate');
       const problem = objectionTo(peerUri(socket), target);
       if (problem !== undefined) return fail(new Error(problem));
       cancelLate();

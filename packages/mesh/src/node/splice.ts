@@ -1,4 +1,5 @@
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
+import { readReusing } from './reused-buffers.js';
 
 /** Bytes that two joined connections have passed on until now. */
 export interface Passed {
@@ -14,7 +15,7 @@ export interface Passed {
  *
  * @param onClosed - called once, after both are closed.
  */
-export function splice(caller: Duplex, service: Duplex, onClosed?: () => void): Passed {
+export function splice(caller: Socket, service: Socket, onClosed?: () => void): Passed {
   const passed = { sent: 0, received: 0 };
   copy(caller, service, (count) => {
     passed.sent += count;
@@ -42,12 +43,16 @@ export function splice(caller: Duplex, service: Duplex, onClosed?: () => void): 
   return passed;
 }
 
-function copy(from: Duplex, to: Duplex, count: (bytes: number) => void): void {
-  from.on('data', (bytes: Buffer) => {
+function copy(from: Socket, to: Socket, count: (bytes: number) => void): void {
+  readReusing(from, (bytes, release) => {
     count(bytes.length);
-    if (!to.write(bytes)) from.pause();
+    // A write that fails is not released: the system may still be reading its bytes.
+    const isRoomLeft = to.write(bytes, release && ((error) => error || release()));
+    // A large write that the system took at once gives false, too, although nothing waits.
+    return isRoomLeft || (to.writableLength === 0 && !to.destroyed);
   });
   to.on('drain', () => from.resume());
-  from.once('end', () => to.end());
+  if (from.readableEnded) to.end();
+  else from.once('end', () => to.end());
   from.resume();
 }
