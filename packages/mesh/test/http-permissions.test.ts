@@ -65,6 +65,18 @@ test('bytes that are no HTTP/1 never reach the service', async () => {
   expect(seen).toEqual([]);
 });
 
+test('a request that waits behind another does not reach the service after its caller is denied', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, PUBLIC);
+  const caller = new Call(port);
+  expect(await caller.ask(get('/public/stream') + get('/public/late'))).toContain(' 200 ');
+  mesh.agent.setIntentions(() => false);
+  expect(await caller.ask('')).toBe('ended');
+  permit(mesh, PUBLIC);
+  await expect.poll(() => new Call(port).ask(get('/public/next'))).toContain(' 200 ');
+  expect(seen).toEqual(['GET /public/stream', 'GET /public/next']);
+});
+
 test('new permissions end a raw connection and a running request that they deny, and count for the next', async () => {
   const { mesh, port } = await start();
   const raw = new Call(port);

@@ -23,6 +23,8 @@ test('all conditions of a permission must hold', () => {
   expect(allows(rule, { headers: { 'x-team': ['a'] }, method: 'PUT' })).toBe(false);
   expect(allows(rule, { headers: { 'x-team': ['a', 'b'] } })).toBe(false);
   expect(allows(rule, {})).toBe(false);
+  const ofHost = { Header: [{ Name: ':authority', Exact: 'db' }] };
+  expect(allows(ofHost, { headers: { host: ['db'] } })).toBe(true);
 });
 
 test.each([

@@ -73,7 +73,10 @@ function plainPath(path: string): string | undefined {
   return /\/\.\.?(\/|$)/.test(plain) ? undefined : plain;
 }
 
-function matches(rule: HttpRule, path: string, { method, headers }: RequestHead): boolean {
+function matches(rule: HttpRule, path: string, request: RequestHead): boolean {
+  const { method, target, headers: sent } = request;
+  // Envoy offers these parts of a request as headers, and rules that were written for it use them.
+  const headers = { ...sent, ':authority': sent['host'], ':method': [method], ':path': [target] };
   const { PathExact, PathPrefix, PathRegex, Methods, Header } = rule;
   return (
     (!Methods?.length || Methods.some((one) => one.toUpperCase() === method)) &&

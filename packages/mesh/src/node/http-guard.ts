@@ -1,5 +1,6 @@
 import {
   Agent,
+  type ClientRequest,
   createServer,
   type IncomingMessage,
   type ServerResponse,
@@ -17,11 +18,15 @@ import type { MeshWorld } from './mesh-world.js';
  */
 const OF_CONNECTION = new Set(['connection', 'keep-alive', 'upgrade', 'http2-settings', 'expect']);
 
+/** A caller that sends more requests ahead of their responses loses its connection. */
+const RUNNING_COUNT_MAX = 100;
+
 interface Guarded {
   verdict: Verdict;
   /** Keeps one connection to the service for this caller. */
   readonly agent: Agent;
-  readonly running: Set<IncomingMessage>;
+  /** The requests that have no whole response yet, each with its copy for the service. */
+  readonly running: Map<IncomingMessage, ClientRequest>;
 }
 
 /**
@@ -47,8 +52,13 @@ export class HttpGuard {
   /** Takes over a caller's connection. */
   serve(socket: TLSSocket, verdict: Verdict): void {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-    this.#callers.set(socket, { verdict, agent, running: new Set() });
-    socket.once('close', () => agent.destroy());
+    const running = new Map<IncomingMessage, ClientRequest>();
+    this.#callers.set(socket, { verdict, agent, running });
+    socket.once('close', () => {
+      // Requests that still wait for the service must not reach it after their caller was cut off.
+      for (const passed of running.values()) passed.destroy();
+      agent.destroy();
+    });
     this.#server.emit('connection', socket);
   }
 
@@ -57,7 +67,7 @@ export class HttpGuard {
     const caller = this.#callers.get(socket);
     if (caller === undefined) return false;
     caller.verdict = verdict;
-    return [...caller.running].every((request) => this.#allows(verdict, request));
+    return [...caller.running.keys()].every((request) => this.#allows(verdict, request));
   }
 
   #allows(verdict: Verdict, { method = '', url = '', headersDistinct }: IncomingMessage): boolean {
@@ -78,16 +88,16 @@ export class HttpGuard {
       answer(response, 403, 'An intention denies this request');
       return;
     }
-    caller.running.add(request);
+    if (caller.running.size >= RUNNING_COUNT_MAX) request.socket.destroy();
+    if (request.socket.destroyed) return;
     response.once('close', () => caller.running.delete(request));
     const fail = (error: unknown): void => {
-      if (response.headersSent || response.destroyed) return void response.destroy();
+      if (response.headersSent || request.socket.destroyed) return void response.destroy();
       this.#warn({ service: this.#service, error });
-      request.resume();
       answer(response, 502, 'The service does not answer');
     };
     try {
-      this.#pass(request, response, caller.agent, fail);
+      caller.running.set(request, this.#pass(request, response, caller.agent, fail));
     } catch (error) {
       fail(error);
     }
@@ -98,7 +108,7 @@ export class HttpGuard {
     response: ServerResponse,
     agent: Agent,
     fail: (error: unknown) => void,
-  ): void {
+  ): ClientRequest {
     const local = this.#local;
     const passed = sendRequest({
       ...('path' in local ? { socketPath: local.path } : local),
@@ -113,7 +123,12 @@ export class HttpGuard {
     });
     passed.on('response', (given) => {
       try {
-        response.writeHead(given.statusCode ?? 502, endToEnd(given));
+        // Node chooses the framing itself, since a caller with HTTP/1.0 cannot read chunks.
+        const isChunked = given.headers['transfer-encoding'] === 'chunked';
+        response.writeHead(
+          given.statusCode ?? 502,
+          endToEnd(given, isChunked ? 'transfer-encoding' : ''),
+        );
         response.flushHeaders();
         pipeline(given, response, () => undefined);
       } catch (error) {
@@ -121,14 +136,17 @@ export class HttpGuard {
         passed.destroy(error as Error);
       }
     });
-    request.pipe(passed);
+    // A service may answer without reading the whole body. The caller's next request lies behind the rest.
+    passed.once('close', () => request.unpipe().resume());
+    return request.pipe(passed);
   }
 }
 
-function endToEnd({ rawHeaders }: IncomingMessage): string[] {
-  return rawHeaders.filter(
-    (_, at) => !OF_CONNECTION.has(rawHeaders[at - (at % 2)]?.toLowerCase() ?? ''),
-  );
+function endToEnd({ rawHeaders }: IncomingMessage, alsoWithout = ''): string[] {
+  return rawHeaders.filter((_, at) => {
+    const name = rawHeaders[at - (at % 2)]?.toLowerCase() ?? '';
+    return !OF_CONNECTION.has(name) && name !== alsoWithout;
+  });
 }
 
 function answer(response: ServerResponse, status: number, text: string): void {

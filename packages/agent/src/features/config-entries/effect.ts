@@ -5,7 +5,7 @@ const NO_EFFECT = 'kept and shown; nothing here acts on it';
 
 /** For the kinds that Konsul acts on: the fields, at any depth, that it only stores. */
 const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['service-intentions', ['JWT', 'SamenessGroup']],
+  ['service-intentions', ['JWT', 'Peer', 'SamenessGroup']],
   [
     'service-resolver',
     ['LoadBalancer', 'Peer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout', 'SamenessGroup'],

@@ -14,6 +14,9 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlags, wishOf } from './proxy-flags.js';
 
+/** A silent agent must not keep the proxy from ending. */
+const LEAVE_MS_MAX = 5000;
+
 type World = ReturnType<typeof meshWorldOf>;
 
 /** `connect proxy`. Source: Consul's command of that name. */
@@ -131,7 +134,7 @@ async function register(
   await attempt('Failed registering the proxy', call);
   return async () => {
     const path = `agent/service/deregister/${encodeURIComponent(id)}`;
-    await client.send({ method: 'PUT', path });
+    await client.send({ method: 'PUT', path, timeoutMs: LEAVE_MS_MAX });
   };
 }
 
