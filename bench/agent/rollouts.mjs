@@ -1,15 +1,15 @@
 // Measures whether rollouts make reads of global keys more expensive; see ../README.md.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runLoad } from '../harness/load.mjs';
 import { readOptions } from '../harness/options.mjs';
 import { withDirectory } from '../harness/paths.mjs';
 import { compare } from '../harness/series.mjs';
 import { ownAgentCommand, withCluster } from './agent-cluster.mjs';
 import { HttpConnection, requestJson } from './http-connection.mjs';
 
-const options = readOptions({ runs: 5, secs: 1.5, connections: 16, port: 27_700 });
+const options = readOptions({ runs: 3, reads: 20_000, connections: 16, port: 27_700 });
 const KEY_COUNT = 200;
-const WARM_UP_MS = 1_000;
+/** Count reads, not seconds, so that Node has compiled the same code on a busy machine, too. */
+const WARM_UP_READS = 12_000;
 const keys = Array.from({ length: KEY_COUNT }, (_, at) => `global/bench/k${at}`);
 const textOf = (letter) => letter.repeat(256);
 
@@ -19,29 +19,36 @@ async function measureReads(cluster) {
     () => new HttpConnection(cluster.http(0)),
   );
   let count = 0;
-  const operation = async (caller) => {
-    count += 1;
-    // Give each request another URL, so that no kept answer hides the cost of the read.
-    const path = `/v1/kv/${keys[count % KEY_COUNT]}?n=${count}`;
-    const { status } = await connections[caller].request('GET', path);
-    if (status !== 200) throw new Error(`status ${status}`);
-  };
-  const load = (durationMs) => runLoad({ operation, callerCount: connections.length, durationMs });
-  await load(WARM_UP_MS);
+  const readUpTo = (total) =>
+    Promise.all(
+      connections.map(async (connection) => {
+        while (count < total) {
+          count += 1;
+          // Give each request another URL, so that no kept answer hides the cost of the read.
+          const path = `/v1/kv/${keys[count % KEY_COUNT]}?n=${count}`;
+          const { status } = await connection.request('GET', path);
+          if (status !== 200) throw new Error(`status ${status}`);
+        }
+      }),
+    );
+  await readUpTo(WARM_UP_READS);
   const beforeS = cluster.use().cpuS;
-  const result = await load(options.secs * 1_000);
+  await readUpTo(WARM_UP_READS + options.reads);
   const cpuS = cluster.use().cpuS - beforeS;
   for (const connection of connections) connection.close();
-  return { 'server CPU us/read': (cpuS * 1e6) / result.count, errors: result.errs };
+  return { 'server CPU us/read': (cpuS * 1e6) / options.reads };
 }
 
 /** Rolls a new value of all keys out, and waits until the datacenter shows it. */
 async function rollOut(address, letter, { hold, state }) {
   const Changes = keys.map((Key) => ({ Key, Value: btoa(textOf(letter)) }));
   const body = JSON.stringify({ ID: letter, Changes, Waves: ['*'], Hold: hold });
-  await requestJson(address, 'PUT', '/v1/rollout', body);
+  // Use fetch: these answers are long and come in chunks, which `requestJson` does not read.
+  const url = `http://${address.host}:${address.port}/v1/rollout`;
+  const started = await fetch(url, { method: 'PUT', body });
+  if (!started.ok) throw new Error(await started.text());
   for (;;) {
-    const { State, Wave, Reason } = await requestJson(address, 'GET', `/v1/rollout/${letter}`);
+    const { State, Wave, Reason } = JSON.parse(await (await fetch(`${url}/${letter}`)).text());
     if (State === state && Wave === 1) return;
     if (State !== 'open') throw new Error(`the rollout is ${State}: ${Reason}`);
     await sleep(50);
