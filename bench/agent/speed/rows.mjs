@@ -20,7 +20,7 @@ export const ROWS = {
     method:
       'One server with a disk. The peer is a Node program that looks up the same headers and body in a map. With writes, every hundredth request changes a key or service that is being read, and the cost of these writes is included.',
     missedBecause:
-      "A kept answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each takes its way through Raft and the disk, and the next read of the changed answer is made anew. Both cost as much as ten to thirty kept answers.",
+      "A kept answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each takes its way through Raft and the disk, and the next read of the changed answer is made anew. Together they cost as much as dozens of kept answers.",
   },
   token: {
     title: 'read with a token',

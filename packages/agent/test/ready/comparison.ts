@@ -33,6 +33,8 @@ export type Event =
   | { readonly type: 'time'; readonly durationMs: number }
   | { readonly type: 'leader'; readonly isTold: boolean }
   | { readonly type: 'lag' | 'catch-up' | 'hold-watches' | 'deliver-watches' | 'watch' }
+  /** A snapshot of the first state is restored. */
+  | { readonly type: 'restore' }
   | { readonly type: 'reload'; readonly defaultToken: string };
 
 export interface Mistakes extends ClusterChanges {
@@ -58,6 +60,7 @@ export class Comparison {
   readonly #questions: readonly Question[];
   readonly #settings: Reloadable = { defaultToken: SECRETS.direct, version: 0 };
   readonly #surfaces = new Map<AgentName, { readonly kept: Surfaces; readonly anew: Surfaces }>();
+  readonly #restore: () => void;
   #watches: Watch[] = [];
   #areWatchesHeld = false;
   /** Until then, a stale read at the client may lack a change, because its watch is held back. */
@@ -70,6 +73,7 @@ export class Comparison {
     for (const command of firstCommands(this.#cluster.clock.wallMs())) {
       expect(this.#cluster.commit(encodeCommand(command)).type).not.toBe('failure');
     }
+    this.#restore = this.#cluster.save();
   }
 
   async run(events: readonly Event[]): Promise<void> {
@@ -103,6 +107,10 @@ export class Comparison {
         return cluster.clock.advanceBy(event.durationMs);
       case 'leader':
         return cluster.changeLeader(event.isTold);
+      case 'restore':
+        // Servers wake every query after a restore. A shared wait goes on if its answer is the same.
+        this.#watches = [];
+        return this.#restore();
       case 'lag':
         return cluster.lag();
       case 'catch-up':

@@ -77,6 +77,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
       type: fc.constantFrom('lag', 'catch-up', 'hold-watches', 'deliver-watches', 'watch'),
     }),
   },
+  fc.record({ type: fc.constant('restore') }),
   fc.record({ type: fc.constant('reload'), defaultToken: fc.constantFrom('', SECRETS.direct) }),
 );
 

@@ -98,6 +98,16 @@ describe.each(['first', 'second', 'client'] as const)('at the agent %s', (agent)
     expect(await waiting).toMatchObject({ status: 403 });
   });
 
+  test('a waiting query wakes when a restore takes its key back', async () => {
+    const { cluster, surfaces, commit, warm } = setUp(agent);
+    const restore = cluster.save();
+    commit(put('a', 'second'));
+    const waiting = surfaces.get(`${KEY}&index=${await warm(KEY)}`);
+    await settle();
+    restore();
+    expect(await waiting).toMatchObject({ body: 'first' });
+  });
+
   test('a waiting query moves to the new leader', async () => {
     const { cluster, surfaces, commit, warm } = setUp(agent);
     const waiting = surfaces.get(`${KEY}&index=${await warm(KEY)}`);

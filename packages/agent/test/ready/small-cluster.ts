@@ -112,6 +112,16 @@ export class SmallCluster {
     return result;
   }
 
+  /** Saves the present state. @returns a function that restores it on both servers. */
+  save(): () => void {
+    const { state } = this.#servers[this.leader];
+    return () => {
+      this.catchUp();
+      const index = this.#log.push(new Uint8Array(0));
+      for (const { holder } of Object.values(this.#servers)) holder.abandon(state, index);
+    };
+  }
+
   lag(): void {
     this.lagSinceMs ??= this.clock.nowMs();
   }
