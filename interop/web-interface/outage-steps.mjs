@@ -18,9 +18,10 @@ export async function findCause(visitor, { servers }) {
   await agent.put('/v1/kv/global/web/pool-size', '0');
   await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: OUTPUT });
   await visitor.sees('Possible cause: Global key global/web/pool-size was created');
-  await visitor.follow('Service web has a critical check');
+  await visitor.follow('Service web has failing instances');
   await visitor.sees('2 of 3 instances work.');
-  await visitor.page.locator('.explanation').getByText(OUTPUT).waitFor();
+  await visitor.sees(OUTPUT);
+  await visitor.sees('konsul global undo global/web/pool-size');
   await visitor.sees('Health page is critical, was passing');
   await visitor.takePicture('web-service');
 }
@@ -81,15 +82,17 @@ export async function loseDatacenter(visitor, { far }) {
 /** Two of three servers die. The page of the last one says so and what to do, and keys can still be read. */
 export async function loseMajority(visitor, { servers: [, ...others] }) {
   await visitor.turnTo('now');
-  await visitor.sees('1 more server may fail.');
+  await visitor.sees('survives the loss of 1 server.');
   await Promise.all(others.map((agent) => agent.stop('SIGKILL')));
   await visitor.sees('Start these servers again: server-2, server-3.');
   await visitor.logIn(ROOT);
   await visitor.page.getByRole('heading', { name: 'Nothing can be written' }).waitFor();
-  await visitor.page.locator('.explanation').getByText('has no leader').waitFor();
+  await visitor.page.locator('.explanation').getByText('server-2 refuses connections').waitFor();
   await visitor.takePicture('web-now');
   await visitor.turnTo('servers');
   await visitor.sees('cannot be asked');
+  await visitor.follow('cannot be asked');
+  await visitor.sees('This node is down.');
   await visitor.turnTo('keys/motd');
   await visitor.sees('There is no leader.');
   await visitor.sees('the last word');

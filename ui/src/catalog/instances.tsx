@@ -22,10 +22,12 @@ interface InstancesProps {
   readonly instances: readonly Instance[];
   /** The first column. */
   readonly by: 'Node' | 'Service';
+  /** Whether the node of all instances is down, whatever their checks say. */
+  readonly isNodeDown?: boolean;
 }
 
 /** A table of instances, those in trouble first. */
-export function Instances({ instances, by }: InstancesProps): JSX.Element | null {
+export function Instances({ instances, by, isNodeDown }: InstancesProps): JSX.Element | null {
   const [sought, setSought] = useState('');
   if (instances.length === 0) return null;
   const found = matching(
@@ -48,7 +50,11 @@ export function Instances({ instances, by }: InstancesProps): JSX.Element | null
               <a href={linkTo(by === 'Node' ? 'nodes' : 'services', one[by])}>{one[by]}</a>
             ),
           },
-          { title: 'Health', cell: (one) => <Health instance={one} /> },
+          {
+            title: 'Health',
+            cell: (one) =>
+              isNodeDown ? <Mark tone="bad">node is down</Mark> : <Health instance={one} />,
+          },
           { title: 'ID', cell: ({ ID }) => ID, isExtra: true },
           { title: 'Address', cell: addressOf, isExtra: true },
         ]}

@@ -32,12 +32,18 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
   const node = live.value ?? undefined;
   const checks = [...(node?.Checks ?? [])].sort(worstFirst);
   const failing = checks.filter(({ Status }) => Status !== 'passing');
-  const isDown = failing.some(({ CheckID }) => CheckID === 'serfHealth');
   const isOld = live.caveat === 'leaderless';
   const history = useHistory('node', name, live.asOfMs);
+  // Without a leader, nobody updates the checks. The servers still notice a failed member.
+  const isDown = isOld
+    ? history.find(({ Kind }) => Kind === 'member')?.After === 'failed'
+    : failing.some(({ CheckID }) => CheckID === 'serfHealth');
+  // The passing checks of a dead node are its last report, not its state.
+  const shownChecks = isDown ? failing : checks;
   return (
     <>
       <Head title={name} within={['nodes', 'Nodes']} live={live}>
+        {isDown && <strong class="bad">This node is down. </strong>}
         {node !== undefined &&
           `${node.Address}, with ${countOf(node.Instances.length, 'instance')}.`}
       </Head>
@@ -50,12 +56,12 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
           isQuiet={failing.length === 0}
         />
       )}
-      {isDown && chosenDatacenter() === '' && <Removal name={name} />}
-      {checks.length > 0 && (
+      {isDown && !isOld && chosenDatacenter() === '' && <Removal name={name} />}
+      {shownChecks.length > 0 && (
         <section>
           <h2>{isOld ? 'Last known checks of the node' : 'Checks of the node'}</h2>
           <ul class="causes">
-            {checks.map(({ CheckID, Name, Status, Output }) => (
+            {shownChecks.map(({ CheckID, Name, Status, Output }) => (
               <li key={CheckID}>
                 <h3>
                   <Mark tone={isOld && Status === 'passing' ? 'quiet' : toneOf(Status)}>
@@ -69,7 +75,7 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
         </section>
       )}
       <LatestChanges changes={history} about={name} />
-      <Instances instances={node?.Instances ?? []} by="Service" />
+      <Instances instances={node?.Instances ?? []} by="Service" isNodeDown={isDown} />
     </>
   );
 }
@@ -87,6 +93,7 @@ function Removal({ name }: { readonly name: string }): JSX.Element {
         Remove {name} with its services, checks and sessions? Do this only if the machine is gone
         for good. If its agent starts again, it joins as a new member.
       </Confirmed>
+      <span class="small">For a machine that is gone for good: it disappears from all lists.</span>
       <Problem action={action} />
     </div>
   );

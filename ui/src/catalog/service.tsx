@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
+import { type Change, LatestChanges, Suspect, useHistory } from '../cluster/changes';
 import { useLive } from '../data/follow';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { countOf } from '../data/words';
@@ -18,8 +18,15 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
   const working = all.filter(({ Status }) => Status !== 'critical').length;
   const reasons = reasonsOf(all);
   const history = useHistory('service', name, live.asOfMs);
-  const failure =
-    working < all.length ? history.find(({ After }) => After === 'critical') : undefined;
+  // The earliest of the present failures, which the first page also counts from.
+  const failure = history
+    .filter((change) => change === history.find(({ Node }) => Node === change.Node))
+    .filter(({ After }) => After === 'critical')
+    .at(-1);
+  const withoutShownOutput = (change: Change): Change =>
+    reasons.some(({ first }) => first.Output.startsWith(change.Detail))
+      ? { ...change, Detail: '' }
+      : change;
   const kinds = reasons.map(({ first }) => `${first.Status} ${first.CheckName}`).sort();
   return (
     <>
@@ -37,12 +44,21 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
               <OneReason key={reason.first.ID + reason.first.Node} reason={reason} />
             ))}
           </ol>
-          <Explain name={name} version={kinds.join()}>
-            {failure?.JustBefore && <Suspect change={failure.JustBefore} failedAt={failure.Time} />}
+          <Explain name={name} version={kinds.join()} known="checks-failing">
+            {failure?.JustBefore ? (
+              <Suspect change={failure.JustBefore} failedAt={failure.Time} />
+            ) : (
+              reasons.some(({ first }) => !first.IsOfNode) && (
+                <p>
+                  The checks of {name} itself fail. If their output gives no reason, read its log on
+                  these nodes.
+                </p>
+              )
+            )}
           </Explain>
         </>
       )}
-      <LatestChanges changes={history} about={name} />
+      <LatestChanges changes={history.map(withoutShownOutput)} about={name} />
       <Instances instances={all} by="Node" />
     </>
   );

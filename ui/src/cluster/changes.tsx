@@ -109,6 +109,12 @@ export function Suspect({
     <div class="suspect">
       <strong>Possible cause:</strong> <a href={pageOf(change)}>{sentenceOf(change)}</a>{' '}
       {shortTimeOf(Date.parse(failedAt) - Date.parse(change.Time))} before the failure.
+      {/* Other names would need quotes, which differ between shells. */}
+      {change.Kind === 'key' && /^[\w./-]+$/.test(change.Subject) && (
+        <div>
+          To take the change back: <code class="inline">konsul global undo {change.Subject}</code>
+        </div>
+      )}
     </div>
   );
 }

@@ -2,6 +2,7 @@ import type { Rollout } from '../rollouts/rollout-answer';
 import type { Change } from './changes';
 import type { GlobalData } from './global-data';
 import type { Reached } from './map-layout';
+import type { Opinion } from './opinions';
 
 /** A part of the answer, or the reason why it is missing. */
 export interface Part<T> {
@@ -60,6 +61,10 @@ export interface NowAnswer {
     readonly Failed: readonly { readonly Name: string; readonly Address: string }[];
   }>;
   readonly Causes: Part<readonly Cause[]>;
+  /** Empty unless a running server is unhealthy. */
+  readonly Opinions: readonly Opinion[];
+  /** The services without a working instance. */
+  readonly DownServices: readonly string[];
   readonly Certificates: readonly Certificate[];
   readonly Reached: Part<readonly Reached[]>;
   readonly GlobalData: Part<GlobalData>;

@@ -31,6 +31,7 @@ export function Now(): JSX.Element {
       )}
       <Freshness live={live} />
       {value.Raft.Denied && live.caveat !== 'anonymous' && <Denied reason={value.Raft.Error} />}
+      <DownServices names={value.DownServices} />
       <Figures now={value} />
       {(mayLook || troubles.length > 0) && (
         <section>
@@ -64,7 +65,7 @@ function Headline({ verdict }: { readonly verdict: Verdict }): JSX.Element {
           ))}
         </ul>
       )}
-      {tone === 'bad' && <Explain name="" version={detail} />}
+      {tone === 'bad' && <Explain name="" version={detail} known="no-leader" />}
     </section>
   );
 }
@@ -74,10 +75,14 @@ function Figures({ now }: { readonly now: NowAnswer }): JSX.Element {
   const servers = now.Raft.Value?.Servers ?? [];
   const { Alive = 0, FailedCount = 0 } = now.Members?.Value ?? {};
   const others = now.Reached.Value ?? [];
-  const upCount = servers.filter(({ Status }) => Status === 'alive').length;
+  const hasLeader = Boolean(now.Leader.Value);
+  // Only a leader knows whether a running server is healthy.
+  const wellCount = servers.filter(({ Status, Healthy }) =>
+    hasLeader ? Healthy : Status === 'alive',
+  ).length;
   const reachedCount = others.filter(({ Route }) => Route.length > 0).length;
   const figures = [
-    ['servers', 'server', 'up', upCount, servers.length],
+    ['servers', 'server', hasLeader ? 'healthy' : 'up', wellCount, servers.length],
     ['nodes', 'agent', 'up', Alive, Alive + FailedCount],
     ['map', 'other datacenter', 'reached', reachedCount, others.length],
   ] as const;
@@ -86,16 +91,29 @@ function Figures({ now }: { readonly now: NowAnswer }): JSX.Element {
       {figures
         .filter(([, , , , all]) => all > 0)
         .map(([view, noun, state, well, all]) => {
-          const tone: Tone = well === all ? 'good' : 'warning';
+          const lack: Tone = view === 'servers' && !hasLeader ? 'bad' : 'warning';
           return (
             <li key={view}>
-              <Mark tone={tone} href={linkTo(view)}>
+              <Mark tone={well === all ? 'good' : lack} href={linkTo(view)}>
                 {well.toLocaleString('en')} of {countOf(all, noun)} {state}
               </Mark>
             </li>
           );
         })}
     </ul>
+  );
+}
+
+function DownServices({ names }: { readonly names: readonly string[] }): JSX.Element | null {
+  if (names.length === 0) return null;
+  return (
+    <p class="lead">
+      <Mark tone="bad" href={linkTo('services', names.length === 1 ? names[0] : '')}>
+        <strong>
+          {names.join(', ')} {names.length === 1 ? 'has' : 'have'} no working instance.
+        </strong>
+      </Mark>
+    </p>
   );
 }
 

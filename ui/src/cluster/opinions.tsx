@@ -7,6 +7,8 @@ interface Seen {
   readonly Name: string;
   readonly Gossip: string;
   readonly CallMs: number | null;
+  /** The address and the reason, if the call failed. */
+  readonly Failure: string;
 }
 
 /** One server's view of the others. */
@@ -42,6 +44,17 @@ export function disagreementsOf(opinions: readonly Opinion[]): readonly string[]
   );
 }
 
+/** The errors of the calls that failed, one on each line. */
+export function failuresOf(opinions: readonly Opinion[]): string {
+  return opinions
+    .flatMap(({ Observer, Others }) =>
+      Others.filter(({ CallMs }) => CallMs === null).map(
+        ({ Name, Failure }) => `${Observer} to ${Name} at ${Failure}`,
+      ),
+    )
+    .join('\n');
+}
+
 /** A table with a row for each server, which tells how it sees each of the others. */
 export function Opinions({ opinions }: { readonly opinions: readonly Opinion[] }): JSX.Element {
   const sorted = [...opinions].sort((left, right) => (left.Observer < right.Observer ? -1 : 1));
@@ -55,6 +68,7 @@ export function Opinions({ opinions }: { readonly opinions: readonly Opinion[] }
           <Mark tone="warning">{cuts.join(' ')}</Mark>
           <br />
           Look for a firewall rule or a broken route between them, on the server port.
+          <span class="small lines">{failuresOf(sorted)}</span>
         </p>
       )}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboards must be able to scroll a wide table */}

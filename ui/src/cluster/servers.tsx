@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
-import { momentOf, shortTimeOf } from '../data/words';
+import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
@@ -86,13 +86,13 @@ function State({
       </Mark>
     );
   if (!hasLeader) return <Mark tone="warning">waits for a leader</Mark>;
-  if (!Healthy) return <Mark tone="warning">does not keep up</Mark>;
+  if (!Healthy) return <Mark tone="warning">out of contact or behind</Mark>;
   return <Mark tone="good">{Voter ? 'follows' : 'copies, no vote'}</Mark>;
 }
 
 function logOf({ LastIndex }: RaftServer, newest: number): string {
   if (LastIndex === 0) return 'unknown';
-  return LastIndex === newest ? 'complete' : `${(newest - LastIndex).toLocaleString('en')} behind`;
+  return LastIndex === newest ? 'complete' : `lacks ${countOf(newest - LastIndex, 'write')}`;
 }
 
 function byName(left: RaftServer, right: RaftServer): number {

@@ -8,7 +8,14 @@ const NOW_MS = Date.parse('2026-01-10T00:00:00Z');
 
 function titlesOf(changes: Partial<NowAnswer>): readonly string[] {
   const well: NowAnswer = {
-    ...{ Datacenter: 'dc1', Node: 'a', Version: '1', Certificates: [] },
+    ...{
+      Datacenter: 'dc1',
+      Node: 'a',
+      Version: '1',
+      Certificates: [],
+      Opinions: [],
+      DownServices: [],
+    },
     Leader: part('a:8300'),
     Raft: part({ Warnings: [], Servers: [] }),
     Members: part({ Alive: 3, FailedCount: 0, Failed: [] }),
@@ -53,7 +60,12 @@ test('failures come before warnings, and maintenance is no failure', () => {
 });
 
 function opinion(Observer: string, calls: Readonly<Record<string, number | null>>): Opinion {
-  const Others = Object.entries(calls).map(([Name, CallMs]) => ({ Name, CallMs, Gossip: 'alive' }));
+  const Others = Object.entries(calls).map(([Name, CallMs]) => ({
+    Name,
+    CallMs,
+    Gossip: 'alive',
+    Failure: '',
+  }));
   return { Observer, Error: Others.length === 0 ? 'timeout' : '', Leader: 'a', Others };
 }
 
@@ -66,4 +78,14 @@ test('a cut link between running servers is named, and a dead server is no cut l
     'a cannot call b, although both run.',
   ]);
   expect(disagreementsOf([a, opinion('b', {}), opinion('c', { a: 1, b: null })])).toEqual([]);
+});
+
+test('the first page names a cut link, and a service without a working instance', () => {
+  const Opinions = [opinion('a', { b: null }), opinion('b', { a: null })];
+  const Causes = part(['web', 'db'].map((Service) => ({ ...causeOn('a', 'http'), Service })));
+  expect(titlesOf({ Opinions, Causes, DownServices: ['db'] })).toEqual([
+    'bad: Service web has failing instances',
+    'bad: Service db is down',
+    'bad: a and b cannot call each other, although both run.',
+  ]);
 });

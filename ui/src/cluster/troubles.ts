@@ -5,6 +5,7 @@ import type { Change } from './changes';
 import { globalSentence, isGlobalDataWell } from './global-data';
 import type { Reached } from './map-layout';
 import type { Cause, Certificate, NowAnswer } from './now-answer';
+import { disagreementsOf, failuresOf } from './opinions';
 
 /** Something that needs the attention of an operator. */
 export interface Trouble {
@@ -29,7 +30,7 @@ export function troublesOf(now: NowAnswer, nowMs: number): readonly Trouble[] {
     ...(now.Reached.Value ?? []).flatMap((other) => ofLink(now.Datacenter, other)),
     ...ofFailedAgents(now),
     ...now.Certificates.map((certificate) => ofCertificate(certificate, nowMs)),
-    ...(now.Causes.Value ?? []).map(ofCause),
+    ...(now.Causes.Value ?? []).map((cause) => ofCause(cause, now.DownServices)),
     ...(now.Rollouts.Value ?? []).map(ofRollout),
     ...ofServers(now),
     ...ofGlobalData(now),
@@ -83,11 +84,13 @@ function ofCertificate({ Name, Expires, Nodes }: Certificate, nowMs: number): Tr
   };
 }
 
-function ofCause(cause: Cause): Trouble {
+function ofCause(cause: Cause, downServices: readonly string[]): Trouble {
   const { Status, Service, CheckID, Output, Nodes, Since } = cause;
   const isMaintenance = MAINTENANCE_CHECK.test(CheckID);
   const subject = Service === '' ? `Node ${Nodes.join(', ')}` : `Service ${Service}`;
-  const failure = Status === 'critical' ? 'has a critical check' : 'has a warning';
+  const extent = downServices.includes(Service) ? 'is down' : 'has failing instances';
+  const failure =
+    Status !== 'critical' ? 'has a warning' : Service === '' ? 'has a critical check' : extent;
   const state =
     CheckID === GOSSIP_CHECK ? 'is down' : isMaintenance ? 'is in maintenance' : failure;
   return {
@@ -123,12 +126,21 @@ function ofRollout(rollout: Rollout): Trouble {
 }
 
 /** Servers that answer gossip but do not follow the leader, and problems of the whole Raft group. */
-function ofServers({ Raft, Leader }: NowAnswer): readonly Trouble[] {
+function ofServers({ Raft, Leader, Opinions }: NowAnswer): readonly Trouble[] {
   const { Servers = [], Warnings = [] } = Raft.Value ?? {};
   const common = { tone: 'warning', href: linkTo('servers') } as const;
   const trailing = Servers.filter(({ Status, Healthy }) => Status === 'alive' && !Healthy);
+  const cuts = disagreementsOf(Opinions);
+  const cut: Trouble = {
+    ...common,
+    tone: 'bad',
+    title: cuts.join(' '),
+    text: 'Look for a firewall rule or a broken route between them, on the server port.',
+    output: failuresOf(Opinions),
+  };
   return [
-    ...(Leader.Value ? trailing : []).map(({ Name, StableSince }) => ({
+    ...(cuts.length > 0 ? [cut] : []),
+    ...(Leader.Value && cuts.length === 0 ? trailing : []).map(({ Name, StableSince }) => ({
       ...common,
       title: `${Name} does not keep up with the leader`,
       text: 'It answers gossip, but the leader does not hear from it in time, or its log is behind.',

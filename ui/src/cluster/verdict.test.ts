@@ -30,7 +30,7 @@ function verdictOf(leader: string | null, ...servers: RaftServer[]): ReturnType<
 test('three healthy servers can lose one', () => {
   expect(verdictOf('a', server('a'), server('b'), server('c'))).toMatchObject({
     tone: 'good',
-    detail: '1 more server may fail.',
+    detail: 'The datacenter survives the loss of 1 server.',
     steps: [],
   });
 });
@@ -38,7 +38,7 @@ test('three healthy servers can lose one', () => {
 test('after the loss of one of three, none may fail, and the page names the lost one', () => {
   expect(verdictOf('a', server('a'), server('b'), server('c', dead))).toMatchObject({
     tone: 'warning',
-    title: 'Writes work, but no server may fail',
+    title: 'The next server failure stops all writes',
     steps: [{ text: 'Start c again.' }],
   });
 });

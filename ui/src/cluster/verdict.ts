@@ -16,7 +16,7 @@ export interface Step {
 }
 
 const RECOVER: Step = {
-  text: 'If they are lost for good, run this on a remaining server, so that it continues alone:',
+  text: 'Only if they are lost for good, run this on one remaining server. Writes that it has not received are lost, and if the others still run behind a broken link, you get two clusters.',
   command: 'konsul cluster recover',
 };
 
@@ -83,8 +83,8 @@ function judgeLed(voters: readonly RaftServer[]): Verdict {
   if (spare <= 0) {
     return {
       tone: 'warning',
-      title: 'Writes work, but no server may fail',
-      detail: `${voters.length - unwell.length} of ${countOf(voters.length, 'server')} are healthy, and ${majorityOf(voters)} are needed.`,
+      title: 'The next server failure stops all writes',
+      detail: `Writes still work: ${voters.length - unwell.length} of ${countOf(voters.length, 'server')} are healthy, and ${majorityOf(voters)} are needed.`,
       steps:
         steps.length > 0 ? steps : [{ text: 'Add a server: three servers tolerate one failure.' }],
     };
@@ -92,7 +92,7 @@ function judgeLed(voters: readonly RaftServer[]): Verdict {
   return {
     tone: unwell.length === 0 ? 'good' : 'warning',
     title: 'Writes work',
-    detail: `${countOf(spare, 'more server')} may fail.`,
+    detail: `The datacenter survives the loss of ${countOf(spare, unwell.length === 0 ? 'server' : 'more server')}.`,
     steps,
   };
 }
@@ -103,7 +103,7 @@ function stepsFor(unwell: readonly RaftServer[]): readonly Step[] {
   const steps = [];
   if (lost.length > 0) steps.push({ text: `Start ${namesOf(lost)} again.` });
   if (trailing.length > 0) {
-    steps.push({ text: `Check the load of ${namesOf(trailing)}, and the network to the leader.` });
+    steps.push({ text: `Restore the contact between the leader and ${namesOf(trailing)}.` });
   }
   return steps;
 }

@@ -4,6 +4,7 @@ import { useOnce } from '../data/once';
 
 export interface ExplainedCause {
   readonly Cause: string;
+  readonly Subject: string;
   readonly Text: string;
   readonly Cure: string;
   readonly Evidence: readonly string[];
@@ -24,17 +25,27 @@ interface ExplainProps {
   readonly version?: string;
   /** Show nothing unless a cause is found. */
   readonly isQuiet?: boolean;
+  /** A kind of cause that the page states already, so that it is left out here. */
+  readonly known?: string;
   /** Further hints, which stand before the servers' answer. */
   readonly children?: ComponentChildren;
 }
 
 /** The cause of a failure and its cure, as `konsul explain` finds them. */
-export function Explain({ name, version, isQuiet, children }: ExplainProps): JSX.Element | null {
+export function Explain({
+  name,
+  version,
+  isQuiet,
+  known,
+  children,
+}: ExplainProps): JSX.Element | null {
   const { value, error } = useOnce<Explanation>(
     `internal/explain/${encodeURIComponent(name)}`,
     version,
   );
-  if (isQuiet && (value?.Causes.length ?? 0) === 0) return null;
+  const found = withoutConsequences(value?.Causes ?? []).filter(({ Cause }) => Cause !== known);
+  const isSaid = found.length === 0 && (value?.Causes.length ?? 0) > 0;
+  if (!children && found.length === 0 && (isQuiet || isSaid)) return null;
   return (
     <div class="explanation" role="status">
       <p class="label">Cause</p>
@@ -46,7 +57,7 @@ export function Explain({ name, version, isQuiet, children }: ExplainProps): JSX
       {value?.Causes.length === 0 && (
         <p>{value.Working ? 'The server that was asked finds no fault.' : 'No cause was found.'}</p>
       )}
-      {byKind(value?.Causes ?? []).map((causes) => (
+      {byKind(found).map((causes) => (
         <div key={causes[0]?.Cause}>
           {causes.slice(0, SHOWN_COUNT_MAX).map(({ Text, Evidence }) => (
             <p key={Text + Evidence.join()}>
@@ -55,7 +66,7 @@ export function Explain({ name, version, isQuiet, children }: ExplainProps): JSX
             </p>
           ))}
           {causes.length > SHOWN_COUNT_MAX && <p class="small">Others fail in the same way.</p>}
-          <p>{causes[0]?.Cure}</p>
+          <Cure text={causes[0]?.Cure ?? ''} />
         </div>
       ))}
     </div>
@@ -66,4 +77,30 @@ export function Explain({ name, version, isQuiet, children }: ExplainProps): JSX
 export function byKind(causes: readonly ExplainedCause[]): readonly (readonly ExplainedCause[])[] {
   const kinds = new Set(causes.map(({ Cause }) => Cause));
   return [...kinds].map((kind) => causes.filter(({ Cause }) => Cause === kind));
+}
+
+/** Leaves out that a node does not answer, if the first cause says why it does not. */
+function withoutConsequences(causes: readonly ExplainedCause[]): readonly ExplainedCause[] {
+  const [first] = causes;
+  return causes.filter(
+    (one) => one === first || one.Cause !== 'node-failed' || one.Subject !== first?.Subject,
+  );
+}
+
+/** A cure, in which commands in parentheses are set as code. */
+function Cure({ text }: { readonly text: string }): JSX.Element {
+  const pieces = text.split(/(?<=\()(konsul [^)]+)(?=\))/);
+  return (
+    <p>
+      {pieces.map((piece, at) =>
+        at % 2 === 0 ? (
+          piece
+        ) : (
+          <code key={piece} class="inline">
+            {piece}
+          </code>
+        ),
+      )}
+    </p>
+  );
 }

@@ -1,4 +1,4 @@
-import type { ComponentChildren, JSX } from 'preact';
+import { type ComponentChildren, type JSX, toChildArray } from 'preact';
 import { isDenied, reasonOf } from '../data/api';
 import type { Live } from '../data/follow';
 import { linkTo } from '../data/place';
@@ -24,7 +24,7 @@ export function Head({ title, within, live, children }: HeadProps): JSX.Element 
         </p>
       )}
       <h1>{title}</h1>
-      {children && <p class="lead">{children}</p>}
+      {toChildArray(children).length > 0 && <p class="lead">{children}</p>}
       <Freshness live={live} />
     </>
   );

@@ -7,19 +7,21 @@ import { rolloutList } from '../rollouts/endpoints.js';
 import { isActive, type Rollout } from '../rollouts/model.js';
 import { rolloutView } from '../rollouts/views.js';
 import type { RouteContext } from '../route-context.js';
-import { uiCauses, uiChanges } from './endpoints.js';
+import { uiCauses, uiChanges, uiServices } from './endpoints.js';
 import { certificatesOf } from './expiring-certificates.js';
+import { uiOpinions } from './opinions.js';
 import { mapPart, part, partOptions } from './part-views.js';
 import {
   causeView,
   certificateView,
   changeView,
   globalDataView,
+  opinionView,
   serversView,
   wayView,
 } from './views.js';
 
-/** The longest list of failed members. */
+/** The longest list of failed members, and of services that are down. */
 const FAILED_COUNT_MAX = 50;
 const CHANGE_COUNT_MAX = 6;
 /** A halted rollout stays on the first page for this long. */
@@ -30,24 +32,37 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
   const { gateway, config, local, clock } = context;
   const options = partOptions(request);
   const datacenter = request.datacenter || config.datacenter;
-  const [leader, servers, causes, changes, reached, globalData, rollouts, members] =
+  const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
       part(gateway.serve(statusLeader, {}, options)),
-      part(gateway.serve(autopilotState, {}, options).then(serversView)),
+      part(gateway.serve(autopilotState, {}, options)),
       part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
       part(gateway.serve(uiChanges, {}, options)),
       part(gateway.serve(reachList, {}, options)),
       part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
       part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
+      part(gateway.read(uiServices, {}, { ...options, consistency: 'stale' })),
       // This agent gossips only with the members of its own datacenter.
       datacenter === config.datacenter ? part(membersView(context, request)) : null,
     ]);
+  // Let the servers call each other only if one that runs is unhealthy: a cut link may be the reason.
+  const isPuzzling = servers.Value?.servers.some(
+    ({ status, isHealthy }) => status === 'alive' && !isHealthy,
+  );
+  const opinions = isPuzzling
+    ? await part(gateway.serve(uiOpinions, {}, partOptions(request)))
+    : undefined;
   return {
     Datacenter: datacenter,
     Node: config.nodeName,
     Version: local.control.self().version,
     Leader: leader,
-    Raft: servers,
+    Raft: mapPart(servers, serversView),
+    Opinions: opinions?.Value?.map(opinionView) ?? [],
+    DownServices: (services.Value?.value ?? [])
+      .filter(({ passing, warning }) => passing + warning === 0)
+      .slice(0, FAILED_COUNT_MAX)
+      .map(({ service }) => service),
     Members: members,
     Causes: mapPart(causes, ({ value }) =>
       value

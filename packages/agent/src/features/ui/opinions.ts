@@ -10,6 +10,8 @@ export interface SeenServer {
   readonly gossip: string;
   /** The time that a call to its server port took; undefined: the call failed. */
   readonly callMs: number | undefined;
+  /** The address of its server port and the reason, if the call failed; otherwise empty. */
+  readonly failure: string;
 }
 
 /** One server's view of the others. Servers disagree if only some links between them are cut. */
@@ -28,7 +30,12 @@ const opinionCodec = messageCodec<Opinion>({
   leader: text(3),
   others: many(
     4,
-    messageCodec<SeenServer>({ name: text(1), gossip: text(2), callMs: maybeDecimal(3) }),
+    messageCodec<SeenServer>({
+      name: text(1),
+      gossip: text(2),
+      callMs: maybeDecimal(3),
+      failure: text(4),
+    }),
   ),
 });
 

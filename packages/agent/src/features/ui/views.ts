@@ -87,10 +87,10 @@ export function opinionView({ observer, error, leader, others }: Opinion): View 
     Observer: observer,
     Error: error,
     Leader: leader,
-    Others: others.map(({ name, gossip, callMs }) => ({
+    Others: others.map(({ name, gossip, callMs, failure }) => ({
       Name: name,
       Gossip: gossip,
-      Answers: callMs !== undefined,
+      Failure: failure,
       CallMs: callMs ?? null,
     })),
   };

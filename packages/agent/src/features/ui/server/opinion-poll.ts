@@ -39,8 +39,7 @@ export function opinionAnswers(server: ServerParts): readonly BoundEndpoint[] {
 function poll(server: ServerParts): Promise<readonly Opinion[]> {
   const others = otherServers(server).map(({ name, peer }) =>
     ask(server, peer, statusOpinion, OPINION_TIMEOUT_MS).catch((error: unknown) => {
-      const reason = isRpcError(error) ? error.detail : (error as Error).message;
-      return { observer: name, error: reason, leader: '', others: [] };
+      return { observer: name, error: reasonOf(error), leader: '', others: [] };
     }),
   );
   return Promise.all([ownOpinion(server), ...others]);
@@ -52,11 +51,13 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
   const known = otherServers(server);
   const ping = async ({ name, gossip, peer }: OtherServer): Promise<SeenServer> => {
     const sentAtMs = clock.nowMs();
-    const callMs = await ask(server, peer, statusPing, PING_TIMEOUT_MS).then(
-      () => clock.nowMs() - sentAtMs,
-      () => undefined,
-    );
-    return { name, gossip, callMs };
+    try {
+      await ask(server, peer, statusPing, PING_TIMEOUT_MS);
+      return { name, gossip, callMs: clock.nowMs() - sentAtMs, failure: '' };
+    } catch (error) {
+      const failure = `${peer.host}, port ${peer.port}: ${reasonOf(error)}`;
+      return { name, gossip, callMs: undefined, failure };
+    }
   };
   const others = await Promise.all(known.map(ping));
   const { leader } = group.raft.status();
@@ -65,6 +66,10 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
       ? config.nodeName
       : (known.find(({ id }) => id === leader?.id)?.name ?? leader?.address ?? '');
   return { observer: config.nodeName, error: '', leader: leaderName, others };
+}
+
+function reasonOf(error: unknown): string {
+  return isRpcError(error) ? error.detail : (error as Error).message;
 }
 
 function ask<Response>(
