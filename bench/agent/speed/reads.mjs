@@ -85,7 +85,9 @@ export function measureToken(options) {
 
 export function measureClient(options) {
   const size = 3;
-  return withData(options, { size, clientCount: 1 }, async (cluster) => {
+  // Use long timeouts, so that the load causes no election on a small machine.
+  const settings = { performance: { raft_multiplier: 5 } };
+  return withData(options, { size, clientCount: 1, settings }, async (cluster) => {
     const lines = [];
     for (const kind of ['key', 'health']) {
       const { paths, change } = READS[kind];
