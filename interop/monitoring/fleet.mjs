@@ -58,6 +58,12 @@ export async function startFleet(directory) {
   );
   await Promise.all(agents.map((agent) => agent.start()));
   await Promise.all(agents.map(leaderOf));
+  // Found and join by request: the servers would wait ten seconds before they do it themselves.
+  await eventually('dc2 joins the federation', async () => {
+    await first.http('/v1/operator/federation/found', { method: 'PUT' });
+    await far.http('/v1/operator/federation/join?name=dc1', { method: 'PUT' });
+    assert.equal((await far.get('/v1/operator/federation')).State, 'level');
+  });
   await eventually('dc2 signs certificates', () => far.get('/v1/agent/connect/ca/leaf/echo'));
   const run = (name, agent, line) => {
     const words = [...line.split(' '), `-http-addr=${agent.address}`];
