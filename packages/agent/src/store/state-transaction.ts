@@ -17,14 +17,15 @@ export interface StateCommit {
 export class StateTransaction implements OpenTrees {
   /** The Raft index of the command that is being applied. */
   readonly index: number;
-  readonly #base: State;
+  /** The state before the command. */
+  readonly base: State;
   readonly #open: Map<string, RadixTransaction<unknown>> = new Map();
   readonly #bumped: Set<string> = new Set();
   readonly #changes: Map<string, TableChange<unknown, string>> = new Map();
   #putOff: Iterable<unknown>[] = [];
 
   constructor(base: State, index: number) {
-    this.#base = base;
+    this.base = base;
     this.index = index;
   }
 
@@ -91,7 +92,7 @@ export class StateTransaction implements OpenTrees {
   commit(): StateCommit {
     this.settle();
     const touched: TouchedKeys[] = [];
-    let trees: Record<string, RadixTree<unknown>> = { ...this.#base.trees };
+    let trees: Record<string, RadixTree<unknown>> = { ...this.base.trees };
     for (const [name, open] of this.#open) {
       const { tree, keys, dropped } = open.commit();
       if (keys.length === 0 && dropped.length === 0) continue;
@@ -101,9 +102,9 @@ export class StateTransaction implements OpenTrees {
       else delete trees[name];
       if (isNew) trees = byName(trees);
     }
-    if (touched.length === 0) return { state: this.#base, touched };
-    const isFirst = Array.from(this.#bumped).some((name) => !(name in this.#base.tableIndexes));
-    const tableIndexes: Record<string, number> = { ...this.#base.tableIndexes };
+    if (touched.length === 0) return { state: this.base, touched };
+    const isFirst = Array.from(this.#bumped).some((name) => !(name in this.base.tableIndexes));
+    const tableIndexes: Record<string, number> = { ...this.base.tableIndexes };
     for (const table of this.#bumped) tableIndexes[table] = this.index;
     return {
       state: { trees, tableIndexes: isFirst ? byName(tableIndexes) : tableIndexes },
@@ -112,7 +113,7 @@ export class StateTransaction implements OpenTrees {
   }
 
   #treeOf<Value>(name: string): RadixTree<Value> {
-    return (this.#base.trees[name] as RadixTree<Value> | undefined) ?? emptyTree(name);
+    return (this.base.trees[name] as RadixTree<Value> | undefined) ?? emptyTree(name);
   }
 }
 

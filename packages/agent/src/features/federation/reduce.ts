@@ -9,7 +9,7 @@ import {
 } from '@konsul/replicator/core';
 import { writtenFormatIn } from '../../store/log-format.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
-import { GlobalItems, transactionReader } from './global-items.js';
+import { GlobalItems, stateReader, transactionReader } from './global-items.js';
 import type { GlobalKind } from './global-kind.js';
 import {
   clearBelow,
@@ -74,11 +74,13 @@ export function reduceFederation(
   });
   const objection = objectionOf(transaction, kinds, { command, refusal: outcome.refusal });
   if (objection !== undefined) return { ...refused('unfit'), objection };
-  const setAside = outcome.setAside.filter(({ item }) => isUsersItem(kinds, item.key));
+  // Use only the kinds that all servers know, so that older servers set the same items aside.
+  const commonKinds = kinds.filter((kind) => kind.format <= rules.format);
+  const setAside = outcome.setAside.filter(({ item }) => isUsersItem(commonKinds, item.key));
   const setAsideCount = transaction.table(setAsideTable).count() + setAside.length;
   if (setAside.length > 0 && setAsideCount > setAsideMax) return refused('list-full');
   const companions =
-    command.action.type === 'write' ? companionsOf(transaction, rules, { outcome, items }) : [];
+    command.action.type === 'write' ? companionsOf(transaction, rules, outcome) : [];
   for (const prefix of outcome.cleared) clearBelow(transaction, kinds, prefix);
   for (const [key, item] of outcome.changes) replaceItem(transaction, rules, { key, item });
   for (const item of companions) replaceItem(transaction, rules, { key: item.key, item });
@@ -127,11 +129,11 @@ function objectionOf(
 function companionsOf(
   transaction: StateTransaction,
   { kinds, format }: ItemRules,
-  { outcome, items }: { readonly outcome: RoleOutcome; readonly items: GlobalItems },
+  { version, changes, cleared }: RoleOutcome,
 ): readonly Item[] {
-  const { version, changes, cleared } = outcome;
   if (version === undefined) return [];
-  const write = { changes, cleared, before: items };
+  // Read the state before the entry: a lock command has already put its value into the table.
+  const write = { changes, cleared, before: new GlobalItems(kinds, stateReader(transaction.base)) };
   return kinds
     .filter((kind) => kind.format <= format)
     .flatMap((kind) =>

@@ -150,6 +150,22 @@ describe('global items of a kind that this release does not know', () => {
 describe('the list of items that were set aside', () => {
   const foreign = { ...run, run: '00000000000000cc' };
 
+  it('is the same on old and new servers, even for a kind that new servers never list', () => {
+    const incidental = [...older, { ...lamps, isIncidental: true } as GlobalKind];
+    const [old, next] = [older, incidental].map((kinds) => {
+      const replica = new Replica(kinds);
+      replica.act({ type: 'join', record });
+      replica.take([lamp]);
+      const { revision } = roleOf(replica.state);
+      const parts = { revision, claim: record, line: [foreign], members: record.members, gone: [] };
+      const rest = { items: [], absent: [lamp.key], isCompared: true, rest: undefined };
+      replica.act({ type: 'apply', ...parts, ...rest });
+      return [...treeOf(replica.state, setAsideTable).entries()];
+    });
+    expect(old).toHaveLength(1);
+    expect(next).toEqual(old);
+  });
+
   it('accepts an item only if there is room; otherwise no item is replaced', () => {
     const [replica] = replicas;
     if (replica === undefined) throw new Error('there are two');

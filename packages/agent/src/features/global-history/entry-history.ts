@@ -10,15 +10,8 @@ import { isFederated } from '../federation/table.js';
 import type { EntryType } from './entry-type.js';
 import { typeAndName } from './entry-types.js';
 import type { ShownRevision, UndoRequest } from './messages.js';
-import { changesAmong, nextSlot, type Revision, revisionsOf } from './revisions.js';
-import {
-  type Change,
-  changeKey,
-  changesPrefix,
-  changeTable,
-  HEAD_KEY,
-  headTable,
-} from './table.js';
+import { changesOfEntry, nextSlot, type Revision, revisionsOf } from './revisions.js';
+import { type Change, changeKey, changeTable, HEAD_KEY, headTable } from './table.js';
 
 /** The result of planning an undo. */
 export type UndoPlan =
@@ -51,7 +44,7 @@ export class EntryHistory {
     this.#type = type;
     this.#name = name;
     this.#items = new GlobalItems(globalKinds, stateReader(state));
-    this.#changes = changesAmong(treeOf(state, changeTable).entries(changesPrefix(key)), key);
+    this.#changes = changesOfEntry(treeOf(state, changeTable), key);
     this.#present = this.#items.get(key)?.value;
     // A later release may have written values that this one cannot read, and so cannot redact.
     this.#revisions = revisionsOf(this.#changes, this.#present).map((revision) =>

@@ -6,7 +6,7 @@ import type { StateTransaction } from '../../store/state-transaction.js';
 import { policyDefinitionCodec, roleDefinitionCodec } from '../acl/table.js';
 import type { AcceptedWrite, Companion } from '../federation/global-kind.js';
 import {
-  changesAmong,
+  changesOfEntry,
   fingerprintOf,
   nextSlot,
   presentNumber,
@@ -17,7 +17,6 @@ import {
   type Change,
   changeCodec,
   changeKey,
-  changesPrefix,
   changeTable,
   HEAD_KEY,
   type HistoryHead,
@@ -65,7 +64,7 @@ export function recordChanges(
     const { key } = item;
     const before = write.before.get(key)?.value;
     if (isSameValue(before, item.value)) continue;
-    const changes = changesAmong(transaction.table(changeTable).scan(changesPrefix(key)), key);
+    const changes = changesOfEntry(transaction.table(changeTable), key);
     room.add({
       ...stampOf(head),
       isStamped,

@@ -1,7 +1,6 @@
 import { digestOf } from '@konsul/replicator/core';
 import type { ByteString } from '../../store/byte-string.js';
-import type { RadixEntry } from '../../store/radix-node.js';
-import type { Change, Stamp } from './table.js';
+import { type Change, changeKey, type Stamp } from './table.js';
 
 /** The number of changes that are kept for each entry. */
 export const SLOT_COUNT = 10;
@@ -30,13 +29,16 @@ export function fingerprintOf(value: Uint8Array | undefined): string {
   return `${high}/${low}`;
 }
 
-/** The changes of one entry among the rows below its prefix, oldest first. */
-export function changesAmong(
-  rows: Iterable<RadixEntry<Change>>,
+/**
+ * The changes of one entry, oldest first. Looks up each slot: a scan of the entry's prefix would also
+ * visit all longer keys that continue with NUL, and a writer can create any number of them.
+ */
+export function changesOfEntry(
+  rows: { get(key: ByteString): Change | undefined },
   key: ByteString,
 ): readonly Change[] {
-  return Array.from(rows, ({ value }) => value)
-    .filter((change) => change.key === key)
+  return Array.from({ length: SLOT_COUNT }, (_, slot) => rows.get(changeKey({ key, slot })) ?? [])
+    .flat()
     .sort((one, other) => one.revision - other.revision);
 }
 

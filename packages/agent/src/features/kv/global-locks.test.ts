@@ -1,9 +1,13 @@
 import type { FederationRecord } from '@konsul/replicator/core';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { keyWrite } from '../../../test/support/primary-log.js';
 import { StateLog } from '../../../test/support/state-log.js';
 import type { CommandResult } from '../../store/command-result.js';
 import { treeOf } from '../../store/state.js';
 import { type ItemVersion, roleOf, versionTable } from '../federation/table.js';
+import { EntryHistory } from '../global-history/entry-history.js';
+import { globalHistoryHead } from '../global-history/global-kinds.js';
+import { HEAD_KEY, headCodec } from '../global-history/table.js';
 import { type KvPair, kvTable } from './table.js';
 
 const KEY = 'global/lock';
@@ -56,6 +60,26 @@ beforeEach(() => {
 });
 
 describe('a lock on a global key', () => {
+  it('leaves the values that it replaces in the history', () => {
+    const head = {
+      timeMs: 1,
+      accessorId: 'ann',
+      datacenter: 'dc1',
+      rolloutId: '',
+      bytesMax: 99_999,
+    };
+    const value = headCodec.encode(head);
+    const stamp = { type: 'set', key: HEAD_KEY, kind: globalHistoryHead.number, value } as const;
+    const operations = [keyWrite(KEY, 'good'), stamp];
+    log.act({ type: 'write', claim: undefined, id: undefined, operations });
+    createSession(false);
+    lock('kv-acquire', 'locked');
+    lock('kv-release', 'released');
+    const { shown } = new EntryHistory(log.state, KEY);
+    const texts = shown.map((revision) => Buffer.from(revision.value.subarray(8)).toString());
+    expect(texts).toEqual(['released', 'locked', 'good', '']);
+  });
+
   it('is taken in the primary, and values written under it reach the other datacenters', () => {
     createSession(false);
     expect(lock('kv-acquire', 'x')).toEqual({ type: 'value', value: true });
