@@ -112,7 +112,8 @@ export function Suspect({
       {/* Other names would need quotes, which differ between shells. */}
       {change.Kind === 'key' && /^[\w./-]+$/.test(change.Subject) && (
         <div>
-          To take the change back: <code class="inline">konsul global undo {change.Subject}</code>
+          In a federation, this takes the change back:{' '}
+          <code class="inline">konsul global undo {change.Subject}</code>
         </div>
       )}
     </div>

@@ -69,7 +69,7 @@ async function ownOpinion(server: ServerParts): Promise<Opinion> {
 }
 
 function reasonOf(error: unknown): string {
-  return isRpcError(error) ? error.detail : (error as Error).message;
+  return isRpcError(error) ? error.detail : (error as Error).message.replace(/^\[\w+\] /, '');
 }
 
 function ask<Response>(
