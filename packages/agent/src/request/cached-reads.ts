@@ -59,10 +59,10 @@ export class CachedReads {
     options: ReadOptions,
     bounds: AgeBounds,
   ): Promise<CachedAnswer<Response>> {
-    const { datacenter = '', token = '', filter = '' } = options;
+    const { datacenter = '', token = '' } = options;
     const { maxAgeMs, staleIfErrorMs } = bounds;
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('base64');
-    const key = JSON.stringify([endpoint.name, datacenter, token, filter, bytes]);
+    const key = JSON.stringify([endpoint.name, datacenter, token, bytes]);
     const known = this.#entries.get(key);
     const ageMs = known === undefined ? Infinity : this.#ageOf(known);
     if (known !== undefined && maxAgeMs !== 0 && ageMs <= (maxAgeMs ?? 0)) {
@@ -78,7 +78,6 @@ export class CachedReads {
           this.#gateway.read(endpoint, request, {
             datacenter,
             token,
-            filter,
             consistency,
             maxStaleMs,
             inParts: true,

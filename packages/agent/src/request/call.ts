@@ -65,7 +65,6 @@ export class Call {
         // Agents exchange whole milliseconds; Go durations may have fractions of them.
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
-        ...(options.filter ? { filter: options.filter } : {}),
       },
       { signal: options.signal, longAnswerUse: 'parts' },
     );

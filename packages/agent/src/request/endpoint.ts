@@ -25,12 +25,6 @@ export interface ReadEndpoint<Request, Response, Found = Response> {
   readonly request: Codec<Request>;
   readonly response: Codec<Response>;
   /**
-   * The items of an answer, or of one part of a long answer, that match a `?filter=` expression. Only
-   * used to tell callers whether access control hid items that match their filter. Absent: any hidden
-   * item counts.
-   */
-  narrow?(answer: Response, filter: string): Response;
-  /**
    * A pure function. Before it returns, it records in `watch` everything that the answer depends
    * on.
    */

@@ -18,11 +18,6 @@ export interface RequestEnvelope {
    * answer.
    */
   readonly takesLong?: boolean;
-  /**
-   * The `?filter=` expression that the caller will apply to the answer, which holds all items. It decides
-   * whether the caller is told that access control removed some. Absent: the caller uses the whole answer.
-   */
-  readonly filter?: string;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */
   readonly route?: readonly string[];
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */

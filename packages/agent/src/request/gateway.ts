@@ -69,11 +69,6 @@ export interface ReadOptions extends RequestOptions, KeepOptions {
   readonly maxStaleMs?: number;
   /** Take a long list part by part, which holds up the event loop less and takes little memory. */
   readonly inParts?: boolean;
-  /**
-   * The `?filter=` expression by which the caller selects items. The answer still holds all items;
-   * only `onTrimmed` depends on it.
-   */
-  readonly filter?: string;
 }
 
 /** A result, and how fresh it is. */

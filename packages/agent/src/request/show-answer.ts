@@ -34,25 +34,27 @@ export async function showAnswer(
 ): Promise<Answer> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
-  const isTold = toldOf(call, may, show);
+  // Ignore the caller's `?filter=` here. If only hidden items that match it counted, a caller could
+  // find out their contents by trying filters.
+  const isTold = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isNamed(may);
   const marked = (isTrimmed: boolean): AnswerMetadata =>
     isTrimmed ? { ...metadata, isTrimmed } : metadata;
   if (!isList(value)) {
     const shown = show(value);
-    return Answer.ofValue(endpoint, shown.value, marked(isTold(shown, value)));
+    return Answer.ofValue(endpoint, shown.value, marked(isTold(shown)));
   }
   const { turns, partWeightMax } = parts;
   const rest = new ListParts(value, partWeightMax);
   const first = rest.take();
   const shown = show(first);
-  const isTrimmed = isTold(shown, first);
+  const isTrimmed = isTold(shown);
   if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(isTrimmed));
   const isMarked =
     isTrimmed ||
     (isNamed(may) &&
       again !== undefined &&
       (await isAnyPart(new ListParts(again() as Iterable<unknown>, partWeightMax), turns, (part) =>
-        isTold(show(part), part),
+        isTold(show(part)),
       )));
   const list = ownLongList({
     codec: endpoint.response,
@@ -62,23 +64,6 @@ export async function showAnswer(
     turns,
   });
   return Answer.ofParts(endpoint, list, marked(isMarked));
-}
-
-/**
- * Makes the test of whether to tell the caller that items were hidden from a part. The caller must
- * have sent a token, and its filter must match a hidden item. Without the second condition, filters
- * would reveal what the caller may not see.
- */
-function toldOf(
-  { endpoint, options }: Call,
-  may: AclVerdict,
-  show: (part: unknown) => Visible<unknown>,
-): (shown: Visible<unknown>, part: unknown) => boolean {
-  if (!isNamed(may)) return () => false;
-  const { filter = '' } = options;
-  const isNarrowed = endpoint.kind === 'read' && filter !== '' && endpoint.narrow !== undefined;
-  if (!isNarrowed) return ({ isTrimmed }) => isTrimmed;
-  return ({ isTrimmed }, part) => isTrimmed && show(endpoint.narrow?.(part, filter)).isTrimmed;
 }
 
 function isNamed({ bearer }: AclVerdict): boolean {

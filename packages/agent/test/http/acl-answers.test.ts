@@ -67,13 +67,13 @@ describe('an answer without the items that the caller may not see', () => {
     }
   });
 
-  test("is marked only for items that match the caller's filter", async () => {
+  test("is marked whatever the caller's filter is, so that filters reveal nothing hidden", async () => {
     await register('a', { rack: '1' });
     await register('b', { rack: '2' });
     const secret = closed.tokenWith(rules);
     const headersOf = async (filter: string): Promise<HttpAnswer['headers']> =>
       (await call('GET', `/v1/catalog/nodes?filter=${encodeURIComponent(filter)}`, secret)).headers;
-    expect(await headersOf('Meta.rack == "1"')).not.toHaveProperty(FILTERED);
+    expect(await headersOf('Meta.rack == "1"')).toMatchObject({ [FILTERED]: 'true' });
     expect(await headersOf('Meta.rack == "2"')).toMatchObject({ [FILTERED]: 'true' });
   });
 

@@ -1,4 +1,3 @@
-import { narrowList } from '../../kit/filter/narrow-list.js';
 import {
   type NoRequest,
   noRequestCodec,
@@ -32,7 +31,6 @@ import {
   registerCommand,
 } from './commands.js';
 import { failoverProblem } from './failover-targets.js';
-import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-schemas.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
 import { meshProblem } from './mesh.js';
 import {
@@ -51,10 +49,8 @@ import {
 } from './messages.js';
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
-import { nodeView } from './node-view.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
-import { nodeServiceView, serviceNodeView } from './service-view.js';
 import {
   instancesOfService,
   listServices,
@@ -75,14 +71,6 @@ function serviceRead(name: string): AclDemand {
   return { resource: 'service', name, access: 'read' };
 }
 
-const asRegistered = { isTranslated: false };
-const narrowServices = narrowList<NodeService>(serviceSchema, (service) =>
-  nodeServiceView(service, asRegistered),
-);
-const narrowInstances = narrowList<ServiceInstance>(serviceNodeSchema, (found) =>
-  serviceNodeView(found, asRegistered),
-);
-
 /** Every node, sorted by name or by distance. */
 export const catalogListNodes: ReadEndpoint<
   NodesRequest,
@@ -94,7 +82,6 @@ export const catalogListNodes: ReadEndpoint<
   rule: listOf(({ node }, may) => may(nodeRead(node))),
   request: nodesRequestCodec,
   response: nodesCodec,
-  narrow: narrowList(nodeSchema, (node) => nodeView(node, asRegistered)),
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
     return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
@@ -126,7 +113,6 @@ export const catalogServiceNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
-  narrow: narrowInstances,
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -149,11 +135,6 @@ export const catalogNodeServices: ReadEndpoint<
   ),
   request: nameRequestCodec,
   response: nodePartsCodec,
-  narrow(parts, filter) {
-    const services = parts.flatMap((part) => (part.type === 'service' ? [part.service] : []));
-    const wanted = new Set(narrowServices(services, filter));
-    return parts.filter((part) => part.type === 'node' || wanted.has(part.service));
-  },
   read(state, { name }, watch) {
     const node = getNode(state, name, watch).value;
     const { index, value: services } = servicesOfNode(state, name, watch);
@@ -198,14 +179,6 @@ export const internalNodeDump: ReadEndpoint<NodesRequest, readonly NodeDump[], S
   },
   request: nodesRequestCodec,
   response: nodeDumpsCodec,
-  // Apply the filter to service instances: the route that lists services is the only caller that
-  // sends a filter.
-  narrow: (dumps, filter) =>
-    dumps.flatMap(({ node, services }) => {
-      const instances = services.map((service) => ({ node, service }));
-      const wanted = narrowInstances(instances, filter).map(({ service }) => service);
-      return wanted.length === 0 ? [] : [{ node, services: wanted, checks: [] }];
-    }),
   read(state, { nodeMeta, near }, watch) {
     const { index, value } = dumpNodes(state, watch);
     const isWanted = nodeMetaFilter(nodeMeta);

@@ -1,10 +1,7 @@
-import { narrowList } from '../../kit/filter/narrow-list.js';
 import { demandAll, listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import type { Sifted } from '../../store/sifted.js';
 import { sortByDistance } from '../coordinates/node-order.js';
-import { serviceHealthView } from './check-view.js';
-import { serviceHealthSchema, serviceNodeSchema } from './filter-schemas.js';
 import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
@@ -14,10 +11,7 @@ import {
   serviceRequestCodec,
 } from './messages.js';
 import type { ServiceHealth } from './service-health.js';
-import { serviceNodeView } from './service-view.js';
 import { nearestWithChecks, type ServiceInstance } from './services.js';
-
-const asRegistered = { isTranslated: false };
 
 /** The instances through which the mesh reaches a service, whatever their health. */
 export const catalogConnectNodes: ReadEndpoint<
@@ -30,7 +24,6 @@ export const catalogConnectNodes: ReadEndpoint<
   rule: listOf(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceInstancesCodec,
-  narrow: narrowList(serviceNodeSchema, (found) => serviceNodeView(found, asRegistered)),
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
@@ -54,7 +47,6 @@ export const healthConnectNodes: ReadEndpoint<
   },
   request: serviceRequestCodec,
   response: serviceHealthCodec,
-  narrow: narrowList(serviceHealthSchema, (found) => serviceHealthView(found, asRegistered)),
   read(state, request, watch) {
     const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };

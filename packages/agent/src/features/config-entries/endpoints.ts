@@ -1,4 +1,3 @@
-import { narrowList } from '../../kit/filter/narrow-list.js';
 import { outcomeCodec } from '../../kit/plain-codecs.js';
 import { writeEndpoint } from '../../kit/write-endpoint.js';
 import { type AccessRule, type AclDemand, demandAll } from '../../request/access-rule.js';
@@ -22,7 +21,6 @@ import {
 import { kindNamed } from './kinds.js';
 import { canonicalContent, entryProblem, kindProblem } from './read-entry.js';
 import { type ConfigEntry, configTable, entryKey } from './table.js';
-import { configEntrySchema, entryView } from './view.js';
 
 /** The request for one entry or for all entries of a kind. */
 export interface EntryQuery {
@@ -73,7 +71,6 @@ export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Sifted
   rule: visible,
   request: queryCodec,
   response: entriesCodec,
-  narrow: narrowList(configEntrySchema, entryView),
   read: (state, { kind }, watch) => listValues(state, configTable, watch, entryKey(kind)),
 };
 

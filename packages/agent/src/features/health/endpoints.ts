@@ -1,13 +1,10 @@
-import { narrowList } from '../../kit/filter/narrow-list.js';
 import { type AccessRule, type AclVerdict, listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint } from '../../request/endpoint.js';
 import { tableKey } from '../../store/byte-string.js';
 import { keep, type Sifted } from '../../store/sifted.js';
 import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../store/state.js';
 import type { WatchSet } from '../../store/watch-set.js';
-import { checkView, serviceHealthView } from '../catalog/check-view.js';
 import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
-import { checkSchema, serviceHealthSchema } from '../catalog/filter-schemas.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from '../catalog/instance-query.js';
 import {
   type ChecksRequest,
@@ -34,7 +31,6 @@ function maySeeCheck(check: HealthCheck, may: AclVerdict): boolean {
 }
 
 const checksRule: AccessRule<unknown, readonly HealthCheck[]> = listOf(maySeeCheck);
-const narrowChecks = narrowList<HealthCheck>(checkSchema, checkView);
 
 /** The instances of a service, with the checks that decide their health. */
 export const healthServiceNodes: ReadEndpoint<
@@ -47,9 +43,6 @@ export const healthServiceNodes: ReadEndpoint<
   rule: listOf<ServiceHealth>(isVisibleInstance),
   request: serviceRequestCodec,
   response: serviceHealthCodec,
-  narrow: narrowList(serviceHealthSchema, (found) =>
-    serviceHealthView(found, { isTranslated: false }),
-  ),
   read(state, request, watch) {
     const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
     return { index, value: nearestWithChecks(state, value, request) };
@@ -67,7 +60,6 @@ export const healthNodeChecks: ReadEndpoint<
   rule: checksRule,
   request: nameRequestCodec,
   response: checksCodec,
-  narrow: narrowChecks,
   read: (state, { name }, watch) => checksOfNode(state, name, watch),
 };
 
@@ -82,7 +74,6 @@ export const healthServiceChecks: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
-  narrow: narrowChecks,
   read: (state, request, watch) =>
     arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
 };
@@ -101,7 +92,6 @@ export const healthChecksInState: ReadEndpoint<
   rule: checksRule,
   request: checksRequestCodec,
   response: checksCodec,
-  narrow: narrowChecks,
   read(state, request, watch) {
     if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
     const found = checksInStatus(state, request.name, watch);

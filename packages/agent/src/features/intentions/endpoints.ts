@@ -1,4 +1,3 @@
-import { narrowList } from '../../kit/filter/narrow-list.js';
 import { outcomeCodec } from '../../kit/plain-codecs.js';
 import { plainRecord } from '../../kit/plain-records.js';
 import { outcomeOf } from '../../kit/write-outcome.js';
@@ -29,7 +28,6 @@ import {
   intentionsOf,
   WILDCARD,
 } from './model.js';
-import { intentionSchema, intentionView } from './views.js';
 
 interface TravellingIntention extends Omit<Intention, 'permissions'> {
   readonly permissions: Readonly<Record<string, unknown>>;
@@ -97,7 +95,6 @@ export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
   ),
   request: matchCodec,
   response: intentionsCodec,
-  narrow: narrowList(intentionSchema, intentionView),
   read: (state, _request, watch) => allIntentions(state, watch),
 };
 

@@ -104,7 +104,6 @@ async function answerWith<Request, Response>(
   const maxStaleMs = isDiscovery ? context.config.discoveryMaxStaleMs : 0;
   const options = {
     ...readOptionsOf(request, { ...context.config, maxStaleMs }),
-    ...(endpoint.narrow === undefined ? {} : { filter: request.text('filter') }),
     ...request.keeping,
     inParts: true,
   };

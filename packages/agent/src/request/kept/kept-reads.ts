@@ -38,9 +38,9 @@ export class KeptReads {
     request: Request,
     options: ReadOptions,
   ): Promise<BasedRead<Response>> {
-    const { datacenter, token, consistency, maxStaleMs, minIndex, filter } = options;
+    const { datacenter, token, consistency, maxStaleMs, minIndex } = options;
     const bytes = Buffer.from(endpoint.request.encode(request)).toString('latin1');
-    const parts = [endpoint.name, datacenter, token, consistency, maxStaleMs, minIndex, filter];
+    const parts = [endpoint.name, datacenter, token, consistency, maxStaleMs, minIndex];
     const key = JSON.stringify(parts) + bytes;
     const known = this.#kept.find(key);
     const checked = known?.basis.check();
