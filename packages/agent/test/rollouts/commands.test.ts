@@ -50,7 +50,8 @@ test(
       '-config=web.hcl -policy=web=@rules.hcl -role=site=web global/app=@app.json global/old web:db=allow api>db=deny';
 
     const plan = await said(`rollout start -dry-run -wave=DC1 ${changes}`);
-    expect(plan).toMatch(/^create +config-entry +service-intentions\/db$/m);
+    expect(plan).toMatch(/^create +config-entry +service-intentions\/db +- +\{/m);
+    expect(plan).toMatch(/^delete +key +global\/old +gone-soon +-$/m);
     expect(plan).toMatch(/^1 +dc1 +waiting/m);
     expect(await said('rollout list')).toBe('There are no rollouts.\n');
 
@@ -70,9 +71,13 @@ test(
     expect(await said('rollout continue all')).toContain('is open');
     expect(await said('rollout abort all')).toContain('is aborted');
     expect(await said('kv get global/old')).toBe('gone-soon\n');
+    expect(await said('rollout show all')).toContain('gone-soon');
     await refusal('acl role read -name=site');
     expect((await konsul('rollout show -wait all')).code).toBe(1);
 
+    expect(await refusal('rollout prefix set -wave=dc1 global/app/*')).toContain(
+      'write "global/app/"',
+    );
     await said('rollout prefix set -wave=dc1 -hold=0s global/app/');
     expect(await said('rollout prefix list')).toMatch(/^global\/app\/ +dc1 +0s$/m);
     const put = { method: 'PUT', body: 'x', headers: { 'X-Consul-Token': ROOT } };
@@ -80,6 +85,7 @@ test(
     const id = headers.get('X-Konsul-Rollout');
     expect(await said(`rollout show -wait ${id}`)).toMatch(/is done[\s\S]*Started by: +\S{36}/);
     expect(await said(`rollout abort ${id}`)).toContain('is reverted');
+    expect((await said('global history global/app/x')).split(`${id}`)).toHaveLength(3);
     expect(JSON.parse(await said('rollout list -format=json'))).toMatchObject([
       { State: 'reverted', Prefix: 'global/app/' },
       { ID: 'all', State: 'aborted' },
@@ -90,6 +96,32 @@ test(
     expect(await refusal('rollout start -wave=* web:db=maybe')).toContain("'allow' or 'deny'");
     expect(await refusal('rollout start -wave=* -policy=web=nonsense{')).toContain('change 1:');
     expect(await refusal('rollout abort nothing')).toMatch(/404.*there is no rollout "nothing"/);
+    expect(await refusal('rollout start -wave=* web:none')).toContain('no "web:none" to delete');
+    expect(await refusal('rollout show none')).toContain('no rollout "none"');
+
+    // The quota counts values and the growth of active rollouts, but no records.
+    const limit = (maxBytes: number): Promise<void> => {
+      const { config } = agent.agent;
+      const globalData = { ...config.globalData, maxBytes };
+      return agent.agent.reload({
+        ...config,
+        globalData,
+        settings: { ...config.settings, globalData },
+      });
+    };
+    const used = async (): Promise<number> =>
+      Number(/^Bytes +(\d+)/m.exec(await said('global usage'))?.[1]);
+    const before = await used();
+    await limit(before + 20_000);
+    const large = 'x'.repeat(12_000);
+    await said(`rollout start -id=large -wave=* -hold=1h global/large=${large}`);
+    expect(await refusal(`rollout start -dry-run -wave=* global/more=${large}`)).toContain('quota');
+    expect(await refusal(`kv put global/more ${large}`)).toContain('quota');
+    await said('rollout abort large');
+    expect(await used()).toBe(before);
+    await limit(1);
+    await said('rollout start -wave=* -hold=1h global/old');
+
     const token = await agent.put('/v1/rollout', { Changes: [{ Token: {} }] });
     expect(token).toMatchObject({ status: 400, text: expect.stringContaining('tokens cannot') });
   },

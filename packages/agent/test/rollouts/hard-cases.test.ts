@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest';
 import { policiesOf, rolesOf } from '../../src/features/acl/lookup.js';
-import { policyCreate, roleCreate } from '../../src/features/acl/write-endpoints.js';
+import { policyCreate, policyDelete, roleCreate } from '../../src/features/acl/write-endpoints.js';
+import { configApply } from '../../src/features/config-entries/endpoints.js';
 import { configTable } from '../../src/features/config-entries/table.js';
 import { roleOf } from '../../src/features/federation/table.js';
+import { isExempt } from '../../src/features/global-bounds/exemptions.js';
 import { settingOf } from '../../src/features/intentions/commands.js';
 import { intentionApply } from '../../src/features/intentions/endpoints.js';
 import { intentionsOf } from '../../src/features/intentions/model.js';
+import { damageOf } from '../../src/features/rollouts/damage.js';
 import { rolloutGet, rolloutList, rolloutReport } from '../../src/features/rollouts/endpoints.js';
-import { ACTIVE_MAX, ENDED_MAX } from '../../src/features/rollouts/limits.js';
+import { ACTIVE_MAX, ACTIVE_PER_TOKEN_MAX, ENDED_MAX } from '../../src/features/rollouts/limits.js';
+import { itemsOf, updateOperation } from '../../src/features/rollouts/records.js';
 import { requestedWrite } from '../../src/features/rollouts/requested-writes.js';
-import { rolloutTable } from '../../src/features/rollouts/table.js';
+import { shorten } from '../../src/features/rollouts/shorten.js';
+import { rolloutTable, standingTable } from '../../src/features/rollouts/table.js';
 import { treeOf } from '../../src/store/state.js';
 import { ClosedDatacenter } from '../support/closed-datacenter.js';
 import {
@@ -285,7 +290,11 @@ test.each<[string, Parameters<typeof start>[1]]>([
   ['at least one wave', { waves: [] }],
   ['at most 168h', { holdMs: 1e10 }],
   ['the id of a rollout', { id: 'a/b' }],
-  ['would change nothing', { writes: keys({ 'global/app': 'old', 'global/none': undefined }) }],
+  ['would change nothing', { writes: keys({ 'global/app': 'old' }) }],
+  [
+    'there is no key "global/none" to delete',
+    { writes: keys({ 'global/app': 'new', 'global/none': undefined }) },
+  ],
   ['change 2: only keys below "global/"', { writes: keys({ 'global/app': 'new', app: 'new' }) }],
   ['must fit into 4194304 bytes', { writes: keys({ 'global/app': 'x'.repeat(4_194_304) }) }],
 ])('a start is refused: %s', async (reason, request) => {
@@ -300,4 +309,93 @@ test('a dry run reports every datacenter, and writes nothing', async () => {
   expect(reports.map(({ readiness }) => readiness)).toEqual(['ready', 'ready', 'silent']);
   expect(await world.finish(write(dc1, setting('global/app', 'free')))).toBe(true);
   expect(rolloutAt(dc1)).toBeUndefined();
+});
+
+test('no two policies get the same name, by a rollout or by its revert', async () => {
+  const access = new ClosedDatacenter(() => ({ wallMs: () => 0 }));
+  const { world, dc1, dc3, open, becomes } = await startScene({ access });
+  const root = { token: 'root' };
+  const web = (digit: string): Parameters<typeof policyCreate.command>[0] => {
+    const id = `${digit.repeat(8)}-1111-4111-8111-111111111111`;
+    return { id, name: 'web', description: '', rules: '', datacenters: [] };
+  };
+  await open({
+    writes: [...keys({ 'global/app': 'new' }), requestedWrite(policyCreate, web('1'))],
+  });
+  const claimed = 'rollout "r" is changing policy "web"';
+  await expect(world.finish(dc3.path.write(policyCreate, web('2'), root))).rejects.toThrow(claimed);
+  const second = { id: 'r2', writes: [requestedWrite(policyCreate, web('2'))] };
+  await expect(world.finish(start(dc1, second, 'root'))).rejects.toThrow(claimed);
+  await becomes('done');
+  await world.finish(
+    start(dc1, { id: 'r3', writes: [requestedWrite(policyDelete, web('1'))] }, 'root'),
+  );
+  await world.until(() => rolloutAt(dc1, 'r3')?.state === 'done');
+  await world.finish(dc1.path.write(policyCreate, web('2'), root));
+  await expect(world.finish(steer(dc1, 'abort', 'r3', 'root'))).rejects.toThrow(
+    'another policy "web" exists',
+  );
+});
+
+test('one token cannot use up the rollouts of all, or read an entry by another spelling', async () => {
+  const access = new ClosedDatacenter(() => ({ wallMs: () => 0 }));
+  const token = access.tokenWith(
+    'key_prefix "" { policy = "write" } service "DB" { policy = "write" }',
+  );
+  const { world, dc1 } = await startScene({ access, names: ['dc1', 'dc2'] });
+  const begin = (at: number, caller: string): Promise<unknown> =>
+    start(dc1, { id: `r${at}`, ...LONG, writes: keys({ [`global/${at}`]: 'new' }) }, caller);
+  await world.finish(
+    Promise.all(Array.from({ length: ACTIVE_PER_TOKEN_MAX }, (_, at) => begin(at, token))),
+  );
+  await expect(world.finish(begin(90, token))).rejects.toThrow('this token has 16 rollouts');
+  const change = (name: string, Protocol: string): Parameters<typeof configApply.command>[0] => ({
+    entry: { kind: 'service-defaults', name, content: { Protocol } },
+    isConditional: false,
+    expectedIndex: 0,
+  });
+  await world.finish(dc1.path.write(configApply, change('db', 'tcp'), { token: 'root' }));
+  await world.finish(
+    start(dc1, { writes: [requestedWrite(configApply, change('DB', 'http'))] }, 'root'),
+  );
+  await expect(dc1.path.read(rolloutGet, 'r', { token })).rejects.toThrow('Permission denied');
+  await expect(world.finish(steer(dc1, 'abort', 'r', token))).rejects.toThrow('on "db"');
+});
+
+test('the health is compared again only after the catalogue has changed', async () => {
+  const { world, dc2, open } = await startScene();
+  await open(LONG);
+  const look = (): unknown =>
+    [...treeOf(dc2.state, standingTable).entries()].map(({ value }) =>
+      damageOf(dc2.state, value),
+    )[0];
+  const first = look();
+  await world.finish(write(dc2, setting('local', 'x')));
+  expect(look()).toBe(first);
+  await world.finish(register(dc2, { service: 'db' }));
+  expect(look()).not.toBe(first);
+});
+
+test('a long reason is cut after a word', () => {
+  expect(shorten('look whether\nits agent runs', 20)).toBe('look whether its...');
+});
+
+test('an abort without a primary says that the rollout goes back by itself', async () => {
+  const { world, dc2, open } = await startScene();
+  await open(LONG);
+  world.island.add('dc1');
+  await expect(world.finish(steer(dc2, 'abort'))).rejects.toThrow('by itself after 10 s');
+});
+
+test('only a pause of an open rollout and an abort are exempt from the write limit', async () => {
+  const { world, dc1, open } = await startScene();
+  await open(LONG);
+  const exempt = (): readonly string[] =>
+    (['open', 'paused', 'aborted'] as const).filter((state) => {
+      const held = rolloutAt(dc1);
+      return held && isExempt([updateOperation(dc1.state, { ...held, state })], itemsOf(dc1.state));
+    });
+  expect(exempt()).toEqual(['paused', 'aborted']);
+  await world.finish(steer(dc1, 'pause'));
+  expect(exempt()).toEqual(['aborted']);
 });

@@ -6,7 +6,7 @@ import { entryDefinitionCodec, type JsonObject } from '../config-entries/table.j
 import type { GlobalItems } from '../federation/global-items.js';
 import { globalKinds } from '../federation/kinds.js';
 import { kindOf } from '../federation/replace-items.js';
-import { ROLLOUT_KEYS } from '../rollouts/table.js';
+import { rolloutIn } from '../rollouts/claims.js';
 
 /**
  * Whether a write passes both the quota and the rate limit. Operators must always be able to delete,
@@ -15,10 +15,21 @@ import { ROLLOUT_KEYS } from '../rollouts/table.js';
 export function isExempt(operations: readonly WriteOperation[], items: GlobalItems): boolean {
   const sets = operations.filter((operation) => operation.type === 'set');
   // The abort of a finished rollout writes the old values together with the rollout's record.
-  const steersRollout = sets.some(
-    ({ key }) => key.startsWith(ROLLOUT_KEYS) && items.head(key)?.isDeleted === false,
+  return (
+    sets.some((set) => stopsRollout(set, items)) ||
+    sets.every(({ key, value }) => isExemptValue(key, value, items))
   );
-  return steersRollout || sets.every(({ key, value }) => isExemptValue(key, value, items));
+}
+
+/** Whether an operation aborts a rollout, or pauses one that is open. */
+function stopsRollout(
+  operation: Extract<WriteOperation, { type: 'set' }>,
+  items: GlobalItems,
+): boolean {
+  const next = rolloutIn(operation)?.state;
+  const value = next === undefined ? undefined : items.get(operation.key)?.value;
+  if (value === undefined || next === 'open') return false;
+  return next !== 'paused' || rolloutIn({ ...operation, value })?.state === 'open';
 }
 
 function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): boolean {

@@ -1,7 +1,11 @@
 import type { ItemHead, WriteOperation } from '@konsul/replicator/core';
-import type { GlobalItems } from '../federation/global-items.js';
+import type { State } from '../../store/state.js';
+import { type GlobalItems, stateReader } from '../federation/global-items.js';
 import { globalKinds } from '../federation/kinds.js';
 import { isUsersItem } from '../federation/replace-items.js';
+import { activeRollouts, rolloutIn } from '../rollouts/claims.js';
+import { isActive, type RolloutRecord } from '../rollouts/model.js';
+import { ROLLOUT_KEYS } from '../rollouts/table.js';
 
 /** An amount of global data, or a difference between two amounts. */
 export interface Usage {
@@ -30,9 +34,10 @@ export function addUsage(one: Usage, other: Usage, sign: 1 | -1 = 1): Usage {
   return { bytes: one.bytes + sign * other.bytes, items: one.items + sign * other.items };
 }
 
-/** The amount of one item. Tombstones and the history count for nothing. */
+/** The amount of one item. Tombstones, the history and the records of rollouts count for nothing. */
 export function usageOf(head: Pick<ItemHead, 'key' | 'isDeleted' | 'bytes'> | undefined): Usage {
   if (head === undefined || head.isDeleted || !isUsersItem(globalKinds, head.key)) return NO_USAGE;
+  if (head.key.startsWith(ROLLOUT_KEYS)) return NO_USAGE;
   return { bytes: head.key.length + head.bytes, items: 1 };
 }
 
@@ -45,11 +50,37 @@ export function growthOf(operations: readonly WriteOperation[], items: GlobalIte
     const { key, value } = operation;
     after.set(key, usageOf({ key, isDeleted: false, bytes: value.length }));
   }
-  let growth = NO_USAGE;
+  const started = operations.flatMap((operation) => rolloutIn(operation) ?? []).filter(isActive);
+  const isNew = ({ id }: RolloutRecord): boolean =>
+    items.head(ROLLOUT_KEYS + id)?.isDeleted !== false;
+  let growth = started
+    .filter(isNew)
+    .map(rolloutGrowth)
+    .reduce((sum, one) => addUsage(sum, one), NO_USAGE);
   for (const [key, usage] of after) {
     growth = addUsage(addUsage(growth, usage), usageOf(items.head(key)), -1);
   }
   return growth;
+}
+
+/** The growth that a rollout causes when it is done. */
+export function rolloutGrowth({ changes }: RolloutRecord): Usage {
+  return changes.reduce((sum, { key, isDeletion, value, base, before }) => {
+    const next = usageOf({ key, isDeleted: isDeletion, bytes: value.length });
+    const old = usageOf({ key, isDeleted: base === undefined, bytes: before.length });
+    return addUsage(addUsage(sum, next), old, -1);
+  }, NO_USAGE);
+}
+
+/** The room that active rollouts will need. Room that they would free does not count yet. */
+export function pendingGrowth(state: State): Usage {
+  return activeRollouts(stateReader(state))
+    .map(rolloutGrowth)
+    .reduce(
+      (sum, { bytes, items }) =>
+        addUsage(sum, { bytes: Math.max(0, bytes), items: Math.max(0, items) }),
+      NO_USAGE,
+    );
 }
 
 /** The used part of each quota, or of the advised amount where no quota is set. */

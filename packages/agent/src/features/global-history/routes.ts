@@ -4,7 +4,7 @@ import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import { indexParameter } from '../../kit/http/index-parameter.js';
 import type { Route } from '../../kit/http/route.js';
-import type { ByteString } from '../../store/byte-string.js';
+import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import type { RouteContext } from '../route-context.js';
 import { historyGet, historyUndo } from './endpoints.js';
 import { revisionView } from './views.js';
@@ -25,7 +25,7 @@ export function historyRoutes(context: RouteContext): readonly Route[] {
             query: { entry: entryOf(request) },
             answer: (revisions, read) =>
               revisions.length === 0 && read !== undefined
-                ? text(404, UNKNOWN)
+                ? text(404, `${UNKNOWN}: ${JSON.stringify(fromByteString(entryOf(request)))}`)
                 : json(revisions.map(revisionView)),
           }),
       },

@@ -1,12 +1,9 @@
 import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
-import { type ByteString, fromByteString } from '../../store/byte-string.js';
-import { isMalformed } from '../../store/codec.js';
+import type { ByteString } from '../../store/byte-string.js';
 import type { State } from '../../store/state.js';
-import { policyDefinitionCodec, roleDefinitionCodec } from '../acl/table.js';
-import { entryDefinitionCodec } from '../config-entries/table.js';
-import { itemTypeOf } from './item-types.js';
 import { CHANGES_MAX, ROLLOUT_BYTES_MAX } from './limits.js';
 import type { RolloutChange } from './model.js';
+import { nameOf } from './names.js';
 import { bytesOfChanges, itemsOf } from './records.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -40,9 +37,12 @@ export function changesOf(
     const held = items.get(key);
     const before = held?.value;
     if (isSameValue(before, value)) continue;
+    const name = nameOf(key, value ?? before ?? NO_BYTES);
+    const formerName = before === undefined ? name : nameOf(key, before);
     const change = {
       key,
-      name: nameOf(key, value ?? before ?? NO_BYTES),
+      name,
+      formerName: formerName === name ? '' : formerName,
       isDeletion: value === undefined,
       value: value ?? NO_BYTES,
       base: before && held?.version,
@@ -55,16 +55,4 @@ export function changesOf(
     if (changes.push(change) > CHANGES_MAX) return TOO_MANY;
   }
   return changes;
-}
-
-function nameOf(key: ByteString, bytes: Uint8Array): string {
-  const type = itemTypeOf(key);
-  if (type === 'config-entry') {
-    const entry = entryDefinitionCodec.decode(bytes);
-    if (!isMalformed(entry)) return `${entry.kind}/${entry.name}`;
-  } else if (type === 'policy' || type === 'role') {
-    const named = (type === 'policy' ? policyDefinitionCodec : roleDefinitionCodec).decode(bytes);
-    if (!isMalformed(named)) return named.name;
-  }
-  return fromByteString(key);
 }

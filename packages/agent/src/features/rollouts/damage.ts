@@ -4,6 +4,7 @@ import { checksBearingOn } from '../catalog/checks.js';
 import type { HealthCheck } from '../catalog/model.js';
 import { checkTable, serviceIndexTable, serviceTable } from '../catalog/table.js';
 import type { Standing } from './model.js';
+import { shorten } from './shorten.js';
 
 const OUTPUT_LENGTH_MAX = 120;
 
@@ -18,16 +19,45 @@ export interface Damage {
   readonly suspects: ReadonlyMap<ByteString, string>;
 }
 
-const baselines = new WeakMap<Standing, ReadonlySet<ByteString>>();
+/** The last result for a standing, with the tables that it came from. */
+interface Look {
+  readonly known: ReadonlySet<ByteString>;
+  readonly checks: object;
+  readonly services: object;
+  readonly damage: Damage;
+}
+
+const looks = new WeakMap<Standing, Look>();
+
+/** The critical checks of each version of the table, so that all rollouts share one list. */
+const criticalLists = new WeakMap<object, readonly (readonly [ByteString, HealthCheck])[]>();
 
 /** Compares the health of this datacenter with the moment when a rollout reached it. */
 export function damageOf(state: State, standing: Standing): Damage {
-  const known = baselines.get(standing) ?? new Set(standing.criticalChecks);
-  baselines.set(standing, known);
+  const [checks, services] = [treeOf(state, checkTable), treeOf(state, serviceTable)];
+  const last = looks.get(standing);
+  if (last?.checks === checks && last.services === services) return last.damage;
+  const known = last?.known ?? new Set(standing.criticalChecks);
+  const damage = compare(state, standing, known);
+  looks.set(standing, { known, checks, services, damage });
+  return damage;
+}
+
+function criticalIn(state: State): readonly (readonly [ByteString, HealthCheck])[] {
+  const tree = treeOf(state, checkTable, 'status');
+  const list =
+    criticalLists.get(tree) ??
+    Array.from(
+      tree.entries(tableKey('critical')),
+      ({ value }) => [checkTable.key(value), value] as const,
+    );
+  criticalLists.set(tree, list);
+  return list;
+}
+
+function compare(state: State, standing: Standing, known: ReadonlySet<ByteString>): Damage {
   const suspects = new Map<ByteString, string>();
-  const critical = treeOf(state, checkTable, 'status').entries(tableKey('critical'));
-  for (const { value: check } of critical) {
-    const key = checkTable.key(check);
+  for (const [key, check] of criticalIn(state)) {
     if (known.has(key) || isInMaintenance(state, check)) continue;
     const isBeginning = check.createIndex > standing.atIndex || check.output === '';
     if (!isBeginning) return { certain: describeCheck(check), suspects };
@@ -67,11 +97,6 @@ function isLost(
 
 function describeCheck({ node, checkId, serviceName, output }: HealthCheck): string {
   const subject = serviceName === '' ? '' : ` of service "${serviceName}"`;
-  // Cut between characters: half of a surrogate pair cannot be encoded.
-  const words = output.slice(0, 4 * OUTPUT_LENGTH_MAX).replace(/[\s\p{Cc}]+/gu, ' ');
-  const said = [...words.trim()]
-    .slice(0, OUTPUT_LENGTH_MAX)
-    .join('')
-    .replace(/\p{Cs}/gu, '');
+  const said = shorten(output, OUTPUT_LENGTH_MAX);
   return `check "${checkId}"${subject} on node "${node}" became critical${said && `: ${said}`}`;
 }

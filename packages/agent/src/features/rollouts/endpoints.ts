@@ -86,7 +86,10 @@ export const rolloutStart: ServerEndpoint<StartRequest, Overview> = {
   kind: 'server',
   rule: {
     authorise: ({ writes }, state, may) => deniedWrite(writes, state, globalVerdict(may)),
-    show: (value) => ({ value, isTrimmed: false }),
+    show({ rollout, reports }, may) {
+      const shown = mayRead(rollout, may) ? rollout : withoutValues(rollout);
+      return { value: { rollout: shown, reports }, isTrimmed: false };
+    },
   },
   request: startRequestCodec,
   response: overviewCodec,

@@ -7,6 +7,12 @@ export const ROLLOUT_BYTES_MAX = 4_194_304;
 /** Maximum number of rollouts that are open or paused at the same time. */
 export const ACTIVE_MAX = 64;
 
+/** The same maximum for one token, so that no token can use up the federation's. */
+export const ACTIVE_PER_TOKEN_MAX = 16;
+
+/** Maximum size of the values that a rollout keeps for `show` after it was taken back. */
+export const SHOWN_BYTES_MAX = 65_536;
+
 /** Maximum number of ended rollouts that the federation keeps. */
 export const ENDED_MAX = 20;
 

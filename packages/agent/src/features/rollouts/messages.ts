@@ -5,11 +5,13 @@ import {
   flag,
   listCodec,
   many,
+  maybeNested,
   messageCodec,
   nested,
   text,
 } from '../../store/message.js';
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
+import type { Quotas, Usage } from '../global-bounds/usage.js';
 import type { PrefixSetting, Rollout, RolloutRecord, Schedule } from './model.js';
 import type { DatacenterReport, Readiness, StandingReport } from './reports.js';
 import type { RequestedWrite } from './requested-writes.js';
@@ -95,6 +97,15 @@ export const reportCodec: Codec<DatacenterReport> = messageCodec<DatacenterRepor
   datacenter: text(1),
   readiness: text(2) as Field<Readiness>,
   obstacle: text(3),
+  quotaUse: maybeNested(
+    5,
+    messageCodec<Usage & Quotas>({
+      bytes: count(1),
+      items: count(2),
+      maxBytes: count(3),
+      maxItems: count(4),
+    }),
+  ),
   standings: many(
     4,
     messageCodec<StandingReport>({
@@ -111,7 +122,7 @@ export const reportCodec: Codec<DatacenterReport> = messageCodec<DatacenterRepor
 /** Codec of the reports of all members. */
 export const reportsCodec: Codec<readonly DatacenterReport[]> = listCodec(reportCodec);
 
-/** A rollout without its values, and the present reports of all members. */
+/** A rollout, and the present reports of all members. */
 export interface Overview {
   readonly rollout: RolloutRecord;
   readonly reports: readonly DatacenterReport[];

@@ -8,6 +8,8 @@ export interface RolloutChange {
   readonly key: ByteString;
   /** The name that people know the item by. */
   readonly name: string;
+  /** The item's name before the change, if it was another one; otherwise empty. */
+  readonly formerName: string;
   readonly isDeletion: boolean;
   readonly value: Uint8Array;
   /**

@@ -5,8 +5,9 @@ import { transactionReader } from '../federation/global-items.js';
 import { lockTable } from '../kv/table.js';
 import { activeRollouts, claimOn, claimText, rolloutIn, targetsOf } from './claims.js';
 import { describeItem, quoteKey } from './item-types.js';
-import { ACTIVE_MAX } from './limits.js';
+import { ACTIVE_MAX, ACTIVE_PER_TOKEN_MAX } from './limits.js';
 import { isActive, type Rollout, type RolloutRecord } from './model.js';
+import { claimOnName, hasUniqueName, isNameTaken, type Naming, namingsOf } from './names.js';
 import { allPrefixes, inWavesText, PREFIXES_MAX, prefixesOf } from './prefixes.js';
 import { PREFIX_KEYS, prefixTable, rolloutKey, rolloutTable } from './table.js';
 
@@ -37,7 +38,15 @@ export function objectionToWrite(
     } else if (record.state === 'done') for (const { key } of held.changes) finished.add(key);
     if (held?.state === 'done' && record.state === 'reverted') {
       for (const { key } of held.changes) reverted.add(key);
+      const taken = namingsOf(operations).find((one) =>
+        isNameTaken(transaction, one, held.changes),
+      );
+      if (taken !== undefined) return takenText(taken);
     }
+  }
+  for (const naming of active.length === 0 ? [] : namingsOf(operations)) {
+    const claim = finished.has(naming.key) ? undefined : claimOnName(active, naming);
+    if (claim !== undefined) return claimText(claim);
   }
   for (const target of targetsOf(operations)) {
     if ('key' in target && finished.has(target.key)) continue;
@@ -57,18 +66,28 @@ export function objectionToWrite(
 function objectionToStart(
   transaction: StateTransaction,
   active: readonly Rollout[],
-  { changes }: RolloutRecord,
+  { changes, startedBy }: RolloutRecord,
 ): string | undefined {
   for (const change of changes) {
-    const claim = claimOn(active, change);
+    const isNaming = hasUniqueName(change.key) && !change.isDeletion;
+    const claim = claimOn(active, change) ?? (isNaming ? claimOnName(active, change) : undefined);
     if (claim !== undefined) return claimText(claim);
+    if (isNaming && isNameTaken(transaction, change, changes)) return takenText(change);
     // Releasing a lock writes its key, which the rollout would refuse.
     if (transaction.table(lockTable).get(change.key) !== undefined) {
       return `${describeItem(change)} is locked by a session, and cannot change in waves`;
     }
   }
+  const own = active.filter((one) => startedBy !== '' && one.startedBy === startedBy);
+  if (own.length >= ACTIVE_PER_TOKEN_MAX) {
+    return `this token has ${own.length} rollouts under way, which is the maximum: wait for one to end`;
+  }
   if (active.length < ACTIVE_MAX) return undefined;
   return `${ACTIVE_MAX} rollouts are under way, which is the maximum: wait for one to end`;
+}
+
+function takenText(naming: Naming): string {
+  return `another ${describeItem(naming)} exists already`;
 }
 
 function objectionToPrefix(

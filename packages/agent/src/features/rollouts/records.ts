@@ -10,7 +10,7 @@ import { GlobalItems, stateReader } from '../federation/global-items.js';
 import { globalKinds } from '../federation/kinds.js';
 import { kindOf } from '../federation/replace-items.js';
 import { describeItem } from './item-types.js';
-import { ENDED_BYTES_MAX, ENDED_MAX } from './limits.js';
+import { ENDED_BYTES_MAX, ENDED_MAX, SHOWN_BYTES_MAX } from './limits.js';
 import {
   isActive,
   type RolloutChange,
@@ -64,12 +64,13 @@ function setRecord(record: RolloutRecord, expected: Expectation): WriteOperation
   return { type: 'set', key: rolloutKey(record.id), kind: itemKinds.rollout, value, expected };
 }
 
-/** A rollout that was taken back. Its values are dropped, since nothing needs them any more. */
+/** A rollout that was taken back. Large values are dropped, so that its end spreads quickly. */
 export function takenBack(
   record: RolloutRecord,
   end: { readonly state: RolloutState; readonly reason: string; readonly endedAtMs: number },
 ): RolloutRecord {
-  return { ...withoutValues(record), ...end };
+  const isSmall = bytesOfChanges(record.changes) <= SHOWN_BYTES_MAX;
+  return { ...(isSmall ? record : withoutValues(record)), ...end };
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Quotas, Usage } from '../global-bounds/usage.js';
 import type { RolloutName } from './model.js';
 
 /** A datacenter's report about a rollout that has reached it. */
@@ -29,4 +30,6 @@ export interface DatacenterReport {
   /** Why the datacenter is not ready; empty: it is. */
   readonly obstacle: string;
   readonly standings: readonly StandingReport[];
+  /** The datacenter's quotas for global data, and their use. Only the primary's have an effect. */
+  readonly quotaUse?: (Usage & Quotas) | undefined;
 }

@@ -3,7 +3,7 @@ import type { AclVerdict } from '../../request/access-rule.js';
 import type { WriteEndpoint } from '../../request/endpoint.js';
 import { isFailure } from '../../store/apply-entry.js';
 import { isMalformed } from '../../store/codec.js';
-import type { State } from '../../store/state.js';
+import { type State, treeOf } from '../../store/state.js';
 import { StateTransaction } from '../../store/state-transaction.js';
 import {
   policyCreate,
@@ -20,6 +20,8 @@ import { withoutStaged } from '../federation/staged-items.js';
 import { intentionApply } from '../intentions/endpoints.js';
 import { kvApply } from '../kv/endpoints.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
+import { kvTable } from '../kv/table.js';
+import { quoteKey } from './item-types.js';
 
 /**
  * One write of a rollout, as a request to the endpoint that would carry it out at once. A rollout
@@ -102,7 +104,29 @@ function tryWrite(write: RequestedWrite, state: State): readonly WriteOperation[
   const operations = read.endpoint.global?.(read.request, state);
   if (operations === undefined) return `only keys below "${GLOBAL_PREFIX}" change in waves`;
   if (operations === 'conflict') return 'the key was changed after the index that was given';
-  return isFailure(operations) ? operations.message : operations;
+  if (isFailure(operations)) return operations.message;
+  return missingItem(read.endpoint, read.request, { operations, state }) ?? operations;
+}
+
+/** Names the item that a deletion does not find. It is most likely misspelt. */
+function missingItem(
+  endpoint: AnyWrite,
+  request: unknown,
+  { operations, state }: { operations: readonly WriteOperation[]; state: State },
+): string | undefined {
+  const { type = '', key, prefix, ...others } = request as Record<string, string | undefined>;
+  if (!/delete/i.test(endpoint.name + type)) return undefined;
+  const pairs = treeOf(state, kvTable);
+  if (prefix !== undefined) {
+    return pairs.count(prefix) > 0
+      ? undefined
+      : `there is no key below ${quoteKey(prefix)} to delete`;
+  }
+  if (key !== undefined) {
+    return pairs.get(key) === undefined ? `there is no key ${quoteKey(key)} to delete` : undefined;
+  }
+  const name = others['id'] ?? others['name'] ?? `${others['source']}:${others['destination']}`;
+  return operations.length > 0 ? undefined : `there is no ${JSON.stringify(name)} to delete`;
 }
 
 function withOperations(state: State, operations: readonly WriteOperation[]): State {

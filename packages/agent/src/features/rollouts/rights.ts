@@ -13,16 +13,19 @@ export const operatorRead: AclDemand = { resource: 'operator', name: '', access:
 export const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'write' };
 const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
 
-/** The rights needed to read or write the item of a change. They follow from its name. */
+/** The rights needed to read or write the item of a change. They follow from its names. */
 export function changeDemands(
-  { key, name }: RolloutChange,
+  { key, name, formerName }: RolloutChange,
   access: 'read' | 'write',
 ): readonly AclDemand[] {
   const type = itemTypeOf(key);
   if (type === 'key') return [{ resource: 'key', name: key, access }];
   if (type !== 'config-entry') return [{ resource: 'acl', name: '', access }];
-  const at = name.indexOf('/');
-  return kindNamed(name.slice(0, at))?.[access](name.slice(at + 1)) ?? [managing];
+  // Entries are found regardless of letter case, but access rules apply to the exact name.
+  return [name, formerName || name].flatMap((one) => {
+    const at = one.indexOf('/');
+    return kindNamed(one.slice(0, at))?.[access](one.slice(at + 1)) ?? [managing];
+  });
 }
 
 /** Whether a caller may read all items of a rollout. */

@@ -16,6 +16,7 @@ import {
   rolloutStart,
   rolloutSteer,
 } from './endpoints.js';
+import { quoteKey } from './item-types.js';
 import { CHANGES_MAX, HOLD_MS_DEFAULT, ROLLOUT_BYTES_MAX } from './limits.js';
 import type { SteerAction } from './messages.js';
 import type { RequestedWrite } from './requested-writes.js';
@@ -50,7 +51,8 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/rollout/:id',
-      summary: 'Reads a rollout with its old and new values.',
+      summary:
+        'Reads a rollout with its old and new values. One that was taken back keeps them if they fit into 64 KiB.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {
@@ -58,7 +60,7 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
             query: request.parameter('id'),
             answer: ([found]) =>
               found === undefined
-                ? text(404, 'there is no such rollout')
+                ? text(404, `there is no rollout ${JSON.stringify(request.parameter('id'))}`)
                 : json(rolloutView(found)),
           }),
       },
@@ -152,7 +154,7 @@ function prefixRoutes(context: RouteContext): readonly Route[] {
         DELETE: async ({ tailBytes: prefix, options }) =>
           (await gateway.serve(rolloutPrefixApply, { ...deletion, prefix }, options))
             ? json(true)
-            : text(404, 'there is no such rollout prefix'),
+            : text(404, `there is no rollout prefix ${quoteKey(prefix)}`),
       },
     },
   ];

@@ -53,6 +53,7 @@ const changeCodec = messageCodec<RolloutChange>({
   value: nested(4, ownBytesCodec),
   base: maybeNested(5, messageCodec<Version>({ run: text(1), index: count(2) })),
   before: nested(6, ownBytesCodec),
+  formerName: text(7),
 });
 
 const waveCodec = messageCodec<Wave>({

@@ -41,7 +41,8 @@ export function wavesOf({ waves }: Pick<Schedule, 'waves'>): readonly Wave[] {
 /** Why a schedule is invalid in any federation; undefined: it is valid. */
 export function scheduleProblem({ waves, holdMs }: Schedule): string | undefined {
   const patterns = waves.flat();
-  if (waves.length === 0) return 'a rollout needs at least one wave';
+  if (waves.length === 0)
+    return 'a rollout needs at least one wave: give -wave, or Waves in the API';
   if (waves.length > WAVES_MAX) return `${waves.length} waves are more than ${WAVES_MAX}`;
   if (waves.some((wave) => wave.length === 0)) return 'a wave must name at least one datacenter';
   if (patterns.length > PATTERNS_MAX) {

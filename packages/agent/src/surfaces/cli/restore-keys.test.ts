@@ -1,10 +1,13 @@
 import { beforeAll, expect, test } from 'vitest';
+import { globalKinds } from '../../features/federation/kinds.js';
+import { stageItem } from '../../features/federation/staged-items.js';
 import { setKvCommand } from '../../features/kv/commands.js';
 import { packImage } from '../../features/snapshots/archive.js';
 import { applyCommand, stateSchema } from '../../features/state-machine.js';
 import { entryOf } from '../../store/command-set.js';
 import { concatenate, encodeSnapshot } from '../../store/snapshot.js';
 import { emptyState } from '../../store/state.js';
+import { StateTransaction } from '../../store/state-transaction.js';
 import { FakeHost } from './testing/fake-host.js';
 
 const present = (key: string, value: string): object => ({
@@ -19,6 +22,7 @@ const answers = {
     present('app/changed', 'newer'),
     present('app/new', 'x'),
   ],
+  'GET /v1/kv/global/?recurse=': [present('global/hidden', 'x')],
   'PUT /v1/txn': { status: 409, text: '' },
   'PUT /v1/kv/app/changed?flags=0&cas=9': false,
   'PUT /v1/kv/app/gone?flags=0&cas=0': true,
@@ -27,10 +31,19 @@ let backup: Uint8Array;
 
 beforeAll(async () => {
   let state = emptyState();
-  for (const [at, key] of ['app/changed', 'app/gone', 'app/same', 'other'].entries()) {
+  for (const [at, key] of ['app/changed', 'app/gone', 'app/same', 'global/hidden'].entries()) {
     const write = { key, value: new TextEncoder().encode('x'), flags: 0n };
     state = applyCommand(state, entryOf(setKvCommand, write), at + 1).state;
   }
+  // A rollout shows a new key and hides another one. Neither may change what is restored.
+  const transaction = new StateTransaction(state, 9);
+  for (const [key, value] of [
+    ['global/hidden', undefined],
+    ['global/staged', new Uint8Array(8)],
+  ] as const) {
+    stageItem(transaction, globalKinds, { key, value, owner: 'r' });
+  }
+  state = transaction.commit().state;
   const chunks = [...encodeSnapshot(stateSchema, state)];
   const bytes = concatenate(
     chunks,
@@ -67,4 +80,9 @@ test.each([
   ['-prefix=/', /-prefix is empty/],
 ])('backup restore refuses %s', async (flag, words) => {
   expect((await restore(flag)).stderr).toMatch(words);
+});
+
+test('backup restore -prefix ignores the values that a rollout showed', async () => {
+  const { stdout } = await restore('-prefix=global/');
+  expect(stdout).toMatch(/^Written anew: 0\. Changed back: 0\. The same already: 1\.$/m);
 });

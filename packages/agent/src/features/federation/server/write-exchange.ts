@@ -115,11 +115,12 @@ export class WriteExchange {
       admitted = { ...admitted, ...gate.beforeAccept?.({ ...arrived, operations }) };
     }
     const { operations, rolloutId } = admitted;
+    const author = rolloutId === undefined ? arrived : { ...arrived, rolloutId };
     const {
       refusal = '',
       version,
       objection,
-    } = await this.commit({ ...action, operations }, arrived);
+    } = await this.commit({ ...action, operations }, author);
     // Send an error, not a refusal code: older releases repeat a write for seconds after a code
     // that they do not know.
     if (objection !== undefined) throw new RequestError('INVALID', objection);

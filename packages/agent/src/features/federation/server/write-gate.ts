@@ -25,7 +25,7 @@ export interface Author {
 /** The operations that the primary writes for a request. */
 export interface AdmittedWrite {
   readonly operations: readonly WriteOperation[];
-  /** The id of the rollout that the write was turned into; absent: it takes effect at once. */
+  /** The id of the rollout that the write was turned into, or that it reverts; absent: none. */
   readonly rolloutId?: string;
 }
 

@@ -6,7 +6,7 @@ import { tokensOf } from '../../acl/lookup.js';
 import type { ArrivedWrite, WriteGate } from '../../federation/server/write-gate.js';
 import { knownWriteTable, roleOf } from '../../federation/table.js';
 import { isExempt } from '../exemptions.js';
-import { addUsage, growthOf, NO_USAGE, quotaRefusal, type Usage } from '../usage.js';
+import { addUsage, growthOf, NO_USAGE, pendingGrowth, quotaRefusal, type Usage } from '../usage.js';
 import { itemsOf } from './usage-meter.js';
 import { WriteRates } from './write-rates.js';
 
@@ -62,11 +62,18 @@ export class BoundsGate implements WriteGate {
     this.#reserved.delete(id);
   }
 
+  /** The amount of data, with the room that writes and rollouts under way need; undefined: unknown. */
+  get used(): Usage | undefined {
+    const { usage, state } = this.#options;
+    const stored = usage();
+    return stored && addUsage(addUsage(stored, this.#reservedSum), pendingGrowth(state()));
+  }
+
   #checkQuota(growth: Usage): void {
-    const { usage, settings, metrics } = this.#options;
-    const used = usage();
+    const { settings, metrics } = this.#options;
+    const { used } = this;
     // Let writes pass while a new leader counts: an election must not stop global writes for longer.
-    const refusal = used && quotaRefusal(addUsage(used, this.#reservedSum), growth, settings());
+    const refusal = used && quotaRefusal(used, growth, settings());
     if (refusal === undefined) return;
     metrics.increment('global.refused.quota');
     throw new RequestError('TOO_LARGE', refusal);

@@ -7,15 +7,21 @@ import { federationServer } from '../../federation/server/federation-server.js';
 import { isFederated, roleOf } from '../../federation/table.js';
 import { headTable, historySizeTable } from '../../global-history/table.js';
 import { globalUsage, type UsageReport } from '../endpoints.js';
-import type { Usage } from '../usage.js';
+import type { Quotas, Usage } from '../usage.js';
 import { BoundsGate } from './bounds-gate.js';
 import { UsageMeter } from './usage-meter.js';
 import { UsageReporter } from './usage-reporter.js';
 
 const REPORT_INTERVAL_MS = 1000;
 
+/** The part of the limits that runs on servers. */
+export interface BoundsHalf extends ServerHalf {
+  /** This server's quotas and their use; undefined while the use is unknown. */
+  quotaUse(): (Usage & Quotas) | undefined;
+}
+
 /** Measures global data on the leader, and applies the limits if the datacenter is the primary. */
-export function boundsServer(server: ServerParts): ServerHalf {
+export function boundsServer(server: ServerParts): BoundsHalf {
   const { context, holder, use } = server;
   const { config, clock, rng, logger } = context;
   const { datacenter } = config;
@@ -40,6 +46,11 @@ export function boundsServer(server: ServerParts): ServerHalf {
   });
   const stopListening = holder.onChanged(() => leader.update());
   return {
+    quotaUse() {
+      const { maxBytes, maxItems } = config.globalData;
+      const { used } = gate;
+      return used && { ...used, maxBytes, maxItems };
+    },
     answers: [
       bind(globalUsage, async () => {
         const { meter } = leader;

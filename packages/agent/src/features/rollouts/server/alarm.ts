@@ -2,13 +2,15 @@ import type { Cancel, Clock } from '@konsul/runtime';
 
 /** Minimum time between two calls, so that a busy catalogue cannot keep the leader looking. */
 const GAP_MS = 10;
+/** The gap after a slow call, as a multiple of its duration. */
+const GAP_FACTOR = 10;
 
 /** Calls a function at a deadline, or soon after a change. */
 export class Alarm {
   readonly #clock: Pick<Clock, 'nowMs' | 'schedule'>;
   readonly #ring: () => void;
   #atMs = Number.POSITIVE_INFINITY;
-  #rangAtMs = Number.NEGATIVE_INFINITY;
+  #quietUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: Cancel | undefined;
 
   constructor(clock: Pick<Clock, 'nowMs' | 'schedule'>, ring: () => void) {
@@ -18,7 +20,7 @@ export class Alarm {
 
   /** Calls the function in a later turn of the event loop. */
   soon(): void {
-    this.at(Math.max(this.#clock.nowMs(), this.#rangAtMs + GAP_MS));
+    this.at(Math.max(this.#clock.nowMs(), this.#quietUntilMs));
   }
 
   /** Calls the function at this time, unless an earlier call is planned. */
@@ -28,8 +30,10 @@ export class Alarm {
     this.#atMs = atMs;
     this.#cancel = this.#clock.schedule(atMs, () => {
       this.#atMs = Number.POSITIVE_INFINITY;
-      this.#rangAtMs = this.#clock.nowMs();
+      const fromMs = this.#clock.nowMs();
       this.#ring();
+      const tookMs = this.#clock.nowMs() - fromMs;
+      this.#quietUntilMs = fromMs + Math.max(GAP_MS, GAP_FACTOR * tookMs);
     });
   }
 

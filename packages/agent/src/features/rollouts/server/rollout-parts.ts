@@ -3,6 +3,7 @@ import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import type { ServerParts } from '../../../cluster/server-half.js';
 import type { Federation } from '../../federation/server/federation.js';
+import type { BoundsHalf } from '../../global-bounds/server/bounds-server.js';
 
 /** The parts of a server that rollouts use. */
 export interface RolloutParts
@@ -10,6 +11,7 @@ export interface RolloutParts
   readonly context: PoolContext;
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly federation: Federation;
+  readonly quotaUse?: BoundsHalf['quotaUse'];
   /** The servers of other datacenters that gossip knows. */
   readonly wideMembers: () => readonly PoolMember[];
 }

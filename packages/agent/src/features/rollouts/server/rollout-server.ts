@@ -1,6 +1,7 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { RequestError } from '../../../request/request-error.js';
 import { federationServer } from '../../federation/server/federation-server.js';
+import { boundsServer } from '../../global-bounds/server/bounds-server.js';
 import {
   rolloutOverview,
   rolloutPrefixApply,
@@ -23,6 +24,7 @@ export function rolloutServer(server: ServerParts): ServerHalf {
   return rolloutHalf({
     ...server,
     federation: server.use(federationServer).federation,
+    quotaUse: () => server.use(boundsServer).quotaUse(),
     wideMembers: () => server.widePools().flatMap((pool) => pool.members()),
   });
 }
@@ -32,7 +34,7 @@ export function rolloutHalf(parts: RolloutParts): ServerHalf {
   let duties: { readonly watchdog: Watchdog; readonly waves: WaveDriver } | undefined;
   const ownReport = (): DatacenterReport => {
     if (duties === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
-    return duties.watchdog.report();
+    return { ...duties.watchdog.report(), quotaUse: parts.quotaUse?.() };
   };
   const surveyor = new Surveyor(parts, ownReport);
   const starter = new Starter(parts, surveyor);
@@ -52,6 +54,7 @@ export function rolloutHalf(parts: RolloutParts): ServerHalf {
         // Leave out the other rollouts, which the caller may have no right to see.
         const reports = (await surveyor.survey()).map((report) => ({
           ...report,
+          quotaUse: undefined,
           standings: report.standings.filter((one) => isSameRollout(one, rollout)),
         }));
         return { rollout, reports };

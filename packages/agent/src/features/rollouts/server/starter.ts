@@ -6,8 +6,10 @@ import { tokensOf } from '../../acl/lookup.js';
 import { stateReader } from '../../federation/global-items.js';
 import type { AdmittedWrite, PassingWrite, WriteGate } from '../../federation/server/write-gate.js';
 import { roleOf } from '../../federation/table.js';
+import { quotaRefusal, rolloutGrowth } from '../../global-bounds/usage.js';
 import { changesOf } from '../changes.js';
-import { activeRollouts, claimOn, claimText, targetsOf } from '../claims.js';
+import { activeRollouts, claimOn, claimText, rolloutIn, targetsOf } from '../claims.js';
+import { quoteKey } from '../item-types.js';
 import { HOLD_MS_DEFAULT } from '../limits.js';
 import type { Overview, PrefixRequest, StartRequest } from '../messages.js';
 import { type RolloutRecord, type Schedule, withoutValues } from '../model.js';
@@ -47,13 +49,14 @@ export class Starter implements WriteGate {
     if (!firstWave.some(({ readiness }) => readiness === 'ready')) {
       refuse(`no datacenter of the first wave can be watched: ${obstaclesOf(firstWave)}`);
     }
+    if (request.isDryRun) checkQuota(holder.state, { rollout, reports });
     if (!request.isDryRun && !(await federation.write(startOperations(rollout), token)).isDone) {
       refuse('the items were changed at the same time by somebody else; try again');
     }
-    // Leave out the standings of other rollouts, which the caller may have no right to see.
+    // Leave out the quotas and the other rollouts, which the caller may have no right to see.
     return {
-      rollout: withoutValues(rollout),
-      reports: reports.map((one) => ({ ...one, standings: [] })),
+      rollout: request.isDryRun ? rollout : withoutValues(rollout),
+      reports: reports.map((one) => ({ ...one, standings: [], quotaUse: undefined })),
     };
   }
 
@@ -65,6 +68,11 @@ export class Starter implements WriteGate {
     if (request.isDeletion) {
       if (treeOf(holder.state, prefixTable).get(key) === undefined) return false;
       return (await federation.write([{ type: 'delete', key }], token)).isDone;
+    }
+    if (request.prefix.endsWith('*')) {
+      refuse(
+        `a rollout prefix is no pattern: write ${quoteKey(request.prefix.replace(/\*+$/, ''))} for all keys that begin so`,
+      );
     }
     refuse(settingProblem(request) ?? membersProblem(request, members));
     await this.#survey(request);
@@ -78,6 +86,9 @@ export class Starter implements WriteGate {
   }
 
   beforeAccept(write: PassingWrite & { readonly id: string }): AdmittedWrite | undefined {
+    // Name the rollout that an abort reverts, so that the history of its items shows it.
+    const reverted = write.operations.map(rolloutIn).find((one) => one?.state === 'reverted');
+    if (reverted !== undefined) return { operations: write.operations, rolloutId: reverted.id };
     // The rollout's id comes from the write's, so that a repeated write gets the same answer.
     const originOf = (): Origin => this.#originOf(write.id.slice(0, DRAWN_ID_LENGTH), write.token);
     const conversion = convertWrite(this.#parts.holder.state, write.operations, originOf);
@@ -106,6 +117,14 @@ export class Starter implements WriteGate {
     }
     return reports;
   }
+}
+
+/** Refuses a dry run that the primary's quota would refuse as a real one. */
+function checkQuota(state: State, { rollout, reports }: Overview): void {
+  const primary = roleOf(state).record?.primary;
+  const use = reports.find(({ datacenter }) => datacenter === primary)?.quotaUse;
+  const refusal = use && quotaRefusal(use, rolloutGrowth(rollout), use);
+  if (refusal !== undefined) throw new RequestError('TOO_LARGE', refusal);
 }
 
 /** The record of a new rollout. @throws RequestError INVALID with the reason. */

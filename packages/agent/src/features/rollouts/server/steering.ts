@@ -3,6 +3,7 @@ import { RequestError } from '../../../request/request-error.js';
 import type { State } from '../../../store/state.js';
 import { refusalText } from '../../federation/server/refusal-texts.js';
 import { rolloutSteer } from '../endpoints.js';
+import { SILENCE_MS } from '../limits.js';
 import type { SteerAction, SteerRequest } from '../messages.js';
 import { isActive, type RolloutRecord, withoutValues } from '../model.js';
 import { findRollout, revertOperations, takenBack, updateOperation } from '../records.js';
@@ -12,6 +13,11 @@ import type { RolloutParts } from './rollout-parts.js';
 /** Time that a secondary gets to copy a record that has just changed in the primary. */
 const RETRY_INTERVAL_MS = 100;
 const CONFLICTS_MAX = 30;
+const NO_PRIMARY: readonly string[] = [
+  'NO_PATH_TO_DATACENTER',
+  'DATACENTER_UNREACHABLE',
+  'UNKNOWN_OUTCOME',
+];
 const REASON = 'an operator aborted it';
 
 /** A rollout after an operator's command, and the write that is needed for it. */
@@ -81,6 +87,14 @@ async function write(
   try {
     return (await federation.write(operations, token)).isDone;
   } catch (error) {
+    if (
+      next.state === 'aborted' &&
+      error instanceof RequestError &&
+      NO_PRIMARY.includes(error.code)
+    ) {
+      const note = `without the primary, each datacenter takes the rollout back by itself after ${SILENCE_MS / 1000} s`;
+      throw new RequestError(error.code, `${error.detail}; ${note}`, { cause: error });
+    }
     if (isActive(next) || !isUnreadable(error)) throw error;
     // A primary with servers of an older release stores no new record, but deletes the old one.
     const key = rolloutKey(next.id);

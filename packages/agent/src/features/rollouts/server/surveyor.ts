@@ -2,11 +2,13 @@ import { answerWithin } from '../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { ServerEndpoint } from '../../../request/endpoint.js';
 import { RequestError } from '../../../request/request-error.js';
+import { causeTable } from '../../explain/causes.js';
 import { isByMember, proveMember } from '../../federation/server/member-proof.js';
 import { roleOf } from '../../federation/table.js';
 import { rolloutReport, rolloutSurvey } from '../endpoints.js';
 import type { MemberQuestion } from '../messages.js';
 import type { DatacenterReport } from '../reports.js';
+import { shorten } from '../shorten.js';
 import { ROLLOUT_FORMAT } from '../table.js';
 import type { RolloutParts } from './rollout-parts.js';
 
@@ -77,7 +79,7 @@ export class Surveyor {
   #failure(datacenter: string, error: unknown): DatacenterReport {
     const detail = error instanceof RequestError ? error.detail : String(error);
     if (!detail.includes("can't find method")) {
-      const obstacle = `not reachable (${detail.slice(0, OBSTACLE_LENGTH_MAX)})`;
+      const obstacle = `not reachable: ${shorten(withoutCure(detail), OBSTACLE_LENGTH_MAX)}`;
       return { datacenter, readiness: 'silent', obstacle, standings: [] };
     }
     const older = this.#parts.wideMembers().filter(({ tags, status }) => {
@@ -88,4 +90,11 @@ export class Surveyor {
     const obstacle = `servers run a release without rollouts${names && `; upgrade first: ${names}`}`;
     return { datacenter, readiness: 'older', obstacle, standings: [] };
   }
+}
+
+/** The cause in an error text, without the advice after it, which `konsul explain` gives. */
+function withoutCure(detail: string): string {
+  const places = Object.values(causeTable).map(({ cure }) => detail.indexOf(`: ${cure}`));
+  const cause = detail.slice(0, Math.min(detail.length, ...places.filter((at) => at >= 0)));
+  return cause.split('(').length > cause.split(')').length ? `${cause})` : cause;
 }

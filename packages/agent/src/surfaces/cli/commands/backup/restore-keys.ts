@@ -1,5 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { AgentError } from '../../../../errors.js';
+import { globalKinds } from '../../../../features/federation/kinds.js';
+import { withoutStaged } from '../../../../features/federation/staged-items.js';
 import { kvTable } from '../../../../features/kv/table.js';
 import type { Image } from '../../../../features/snapshots/archive.js';
 import { stateSchema } from '../../../../features/state-machine.js';
@@ -55,7 +57,9 @@ function savedKeys(state: Uint8Array, prefix: string): readonly SavedPair[] {
   reader.push(state);
   const read = reader.finish();
   if ('message' in read) throw new AgentError('INVALID_USAGE', read.message);
-  return [...treeOf(read, kvTable).entries(toByteString(prefix))].map(({ value: pair }) => ({
+  // A backup from the time of a rollout may show values that the federation never had.
+  const pairs = treeOf(withoutStaged(read, globalKinds), kvTable);
+  return [...pairs.entries(toByteString(prefix))].map(({ value: pair }) => ({
     key: fromByteString(pair.key),
     value: Buffer.from(pair.value),
     flags: String(pair.flags),

@@ -28,7 +28,7 @@ export const formatFlag: readonly FlagSpec[] = valueFlags({ format: 'pretty, or 
 export function scheduleOf(flags: FlagValues): Readonly<Record<string, unknown>> {
   const hold = flags.text('hold')?.trim();
   if (hold !== undefined && parseGoDuration(hold) === undefined) {
-    const detail = `-hold must be a duration with a unit, such as 30s or 5m, got ${JSON.stringify(hold)}`;
+    const detail = `-hold must be a duration with a unit of ms, s, m or h, such as 30s or 24h, got ${JSON.stringify(hold)}`;
     throw new AgentError('INVALID_USAGE', detail);
   }
   return { Waves: flags.list('wave'), Hold: hold, AllowOlder: flags.isOn('allow-older') };

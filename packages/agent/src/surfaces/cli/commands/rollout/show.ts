@@ -27,7 +27,7 @@ export const rolloutList: CliCommand = {
 /** `rollout show`. */
 export const rolloutShow: CliCommand = {
   usage: '[options] ID',
-  help: 'Shows a rollout with its old and new values, and asks each datacenter about it.',
+  help: 'Shows a rollout with its old and new values, and asks each datacenter about it. A rollout that was taken back keeps its values if they fit into 64 KiB.',
   flags: [
     ...serverFlags,
     ...formatFlag,
