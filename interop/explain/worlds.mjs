@@ -329,7 +329,7 @@ async function policies(directory, judge) {
     assert.equal((await spoke.get('/v1/operator/federation')).Members.length, 3);
   });
   const ask = { at: spoke.address, name: 'dc3' };
-  await judge.expect('a hub that passes on no calls', 'no-way', ask);
+  await judge.expect('a hub that passes on no calls', 'relay-denied', ask);
   const back = { at: other.address, name: 'dc1' };
   await judge.expect('a hub that passes calls on', undefined, back);
   await link(spoke, 'dc3', other.host);
@@ -337,5 +337,46 @@ async function policies(directory, judge) {
   await stop([spoke, hub, other]);
 }
 
+/** A chain dc1 - hub - dc3, in which the hub is the primary and dc3 cannot be dialled. */
+async function hubs(directory, judge) {
+  const [spoke, hub, far] = await start(directory, [
+    near,
+    { name: 'centre', host: '127.0.31.2', flags: serverOf('hub') },
+    { name: 'far', host: '127.0.31.3', flags: serverOf('dc3'), config: { dial_only: true } },
+  ]);
+  await Promise.all([spoke, hub, far].map(leaderOf));
+  const link = (agent, body) =>
+    eventually('the area is there', () => agent.post('/v1/operator/area', body));
+  await link(hub, { PeerDatacenter: 'dc1', RelayTo: ['dc3'] });
+  await link(hub, { PeerDatacenter: 'dc3', RelayTo: ['dc1'] });
+  for (const agent of [spoke, far])
+    await link(agent, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
+  await knowsDatacenters(spoke, 3);
+  await hub.put('/v1/operator/federation/found');
+  for (const agent of [far, spoke]) {
+    await eventually('it joins', () => agent.put('/v1/operator/federation/join?name=hub'));
+  }
+  const checkIs = (status) =>
+    eventually(`the check of global data is ${status}`, async () => {
+      const [check] = await spoke.get('/v1/health/checks/konsul-global-data');
+      assert.equal(check?.Status, status);
+    });
+  await checkIs('passing');
+  const at = spoke.address;
+
+  await far.stop('SIGKILL');
+  await knowsDatacenters(spoke, 2);
+  await judge.expect('a dead datacenter behind a hub', 'dial-only', { at, name: 'dc3' });
+  await hub.stop('SIGKILL');
+  await checkIs('warning');
+  await judge.expect('a dead hub', 'refused', { at, name: 'dc3' });
+  await judge.expect('a dead primary', 'refused', { at });
+  await judge.expect('global data without a primary', 'refused', {
+    at,
+    name: 'konsul-global-data',
+  });
+  await stop([spoke]);
+}
+
 /** The test clusters by name. Each function starts its own agents and stops them. */
-export const worlds = { links, joins, certificates, conditions, services, policies };
+export const worlds = { links, joins, certificates, conditions, services, policies, hubs };

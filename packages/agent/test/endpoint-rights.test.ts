@@ -228,6 +228,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),
   'Internal.Explain': operatorRead,
+  'Internal.ExplainRelay': operatorRead,
   'Internal.NodeDump': instances(),
   'Keyring.Operate': refused('keyring:write')({ operation: 'use' }),
   'KVS.Apply': refused('key:write')(key),

@@ -44,6 +44,7 @@ export type CauseName =
   | 'relay-denied'
   | 'no-way'
   | 'no-leader'
+  | 'primary-unreachable'
   | 'node-left'
   | 'node-failed'
   | 'maintenance'
@@ -187,7 +188,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'relay-denied': {
     text: 'is behind a datacenter that passes on no calls from here',
-    cure: 'Connect the two datacenters by a network area, or let the datacenter between them pass calls on.',
+    cure: 'Connect the two datacenters by a network area, or let the datacenter between them pass calls on: konsul operator area update -relay-to there.',
   },
   'no-way': {
     text: 'is in the federation, but no way leads there from here',
@@ -196,6 +197,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'no-leader': {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
+  },
+  'primary-unreachable': {
+    text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
+    cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, make another datacenter the primary: konsul datacenter promote.',
   },
   'node-left': {
     text: 'has left the cluster',
@@ -230,6 +235,11 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
 const ranks: ReadonlyMap<string, number> = new Map(
   Object.keys(causeTable).map((name, rank) => [name, rank]),
 );
+
+/** Whether this release knows a cause of that name. */
+export function isCauseName(name: string): name is CauseName {
+  return ranks.has(name);
+}
 
 /** A reason why something does not work. */
 export interface Cause {

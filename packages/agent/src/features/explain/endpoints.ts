@@ -8,6 +8,8 @@ import {
   type Explanation,
   explainRequestCodec,
   explanationCodec,
+  type RelayRequest,
+  relayRequestCodec,
   serverConditionCodec,
 } from './messages.js';
 
@@ -31,6 +33,17 @@ export const explainName: ServerEndpoint<ExplainRequest, Explanation> = {
   kind: 'server',
   rule: demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]),
   request: explainRequestCodec,
+  response: explanationCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
+};
+
+/** Explains to a neighbouring datacenter why its calls are not relayed to another one. */
+export const explainRelay: ServerEndpoint<RelayRequest, Explanation> = {
+  name: 'Internal.ExplainRelay',
+  kind: 'server',
+  rule: demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]),
+  request: relayRequestCodec,
   response: explanationCodec,
   isLeaderOnly: false,
   isRepeatable: true,

@@ -42,6 +42,19 @@ export const explainRequestCodec: Codec<ExplainRequest> = messageCodec<ExplainRe
   name: text(1),
 });
 
+/** Asks a neighbour why it relays no calls to a datacenter. */
+export interface RelayRequest {
+  readonly datacenter: string;
+  /** The datacenters that have this question already. The receiver does not pass it on to them. */
+  readonly asked: readonly string[];
+}
+
+/** Codec of {@link RelayRequest}. */
+export const relayRequestCodec: Codec<RelayRequest> = messageCodec<RelayRequest>({
+  datacenter: text(1),
+  asked: texts(2),
+});
+
 /**
  * A cause as it is sent between agents. A newer release may send names that this one does not know.
  */

@@ -108,6 +108,20 @@ test('datacenter federate lists a command for each datacenter if they have no ac
   );
 });
 
+test('datacenter federate says plainly that the primary must found the federation first', async () => {
+  const refusal = { status: 403, text: 'Ask an agent of "hub": this is decided there alone' };
+  const host = new FakeHost({
+    [`GET ${PATH}`]: own,
+    [`GET ${PATH}?dc=hub`]: { ...own, Datacenter: 'hub' },
+    [`GET ${PATH}/check?dc=hub&epoch=0&action=found`]: refusal,
+  });
+  const { code, stderr } = await host.run('datacenter', 'federate', '-primary=hub', '-yes');
+  expect(code).toBe(1);
+  expect(stderr).toBe(
+    'hub has not founded a federation yet. Without access control, only an agent of hub can change hub, so nothing was changed. Step by step: "datacenter federate -primary=hub -yes" at hub, then "datacenter federate -primary=hub -yes" at dc2\n',
+  );
+});
+
 test('datacenter federate lists the keys that a rebuilt datacenter gives up before it takes over', async () => {
   const rebuilt = { ...own, Datacenter: 'dc4' };
   const host = new FakeHost({

@@ -1,7 +1,7 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { VERSION } from '../../../version.js';
-import { explainName, statusCondition } from '../endpoints.js';
+import { explainName, explainRelay, statusCondition } from '../endpoints.js';
 import type { ServerCondition } from '../findings.js';
 import type { ConditionRequest } from '../messages.js';
 import { isDiskFull } from './disk-space.js';
@@ -23,7 +23,8 @@ export function explainServer(server: ServerParts): ServerHalf {
     stop: () => stopWatching(),
     answers: [
       bind(statusCondition, (request) => conditionOf(server, prober, request)),
-      bind(explainName, ({ name }) => explainer.explain(name)),
+      bind(explainName, ({ name }, { token }) => explainer.explain(name, token)),
+      bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
     ],
   };
 }

@@ -1,7 +1,8 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
-import type { ServerParts } from '../../../cluster/server-half.js';
+import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import { GLOBAL_DATA_SERVICE } from '../../../config/agent-services.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { readValues } from '../../../store/read-table.js';
 import { allOf } from '../../../store/sifted.js';
@@ -21,9 +22,10 @@ import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
 import type { ServerFinding } from '../findings.js';
-import type { Explanation } from '../messages.js';
+import type { Explanation, RelayRequest } from '../messages.js';
 import { linkFailure } from './link-cause.js';
 import type { Door, Prober } from './prober.js';
+import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 
 /** The longest wait for a datacenter that is reached through others. */
@@ -33,33 +35,67 @@ const FAR_TIMEOUT_MS = 4000;
 export class Explainer {
   readonly #server: ServerParts;
   readonly #prober: Prober;
+  readonly #relays: RelayInquiry;
 
   constructor(server: ServerParts, prober: Prober) {
     this.#server = server;
     this.#prober = prober;
+    this.#relays = new RelayInquiry(server, (datacenter) => this.#knownDatacenter(datacenter));
   }
 
-  /** @param asked a datacenter, a service or a node; empty: the datacenter of this server. */
-  async explain(asked: string): Promise<Explanation> {
-    const { holder, context, use } = this.#server;
+  /**
+   * @param asked a datacenter, a service or a node; empty: the datacenter of this server.
+   * @param token the caller's token, with which neighbouring datacenters are asked.
+   */
+  async explain(asked: string, token: string): Promise<Explanation> {
+    const { holder, context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
     const service = explainService(holder.state, name);
-    const doors = this.#doorsTo(datacenter);
-    const isKnown = use(reachServer).datacenters().includes(datacenter) || doors.length > 0;
-    const [node, place] = await Promise.all([
+    const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
+    const [node, place, ofPrimary] = await Promise.all([
       this.#node(name),
-      isKnown ? this.#datacenter(datacenter, doors) : undefined,
+      this.#knownDatacenter(datacenter),
+      needsPrimary ? this.#primaryCauses(token) : [],
     ]);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
-    if (kinds.length === 0) return await this.#unknown(name);
+    if (kinds.length === 0 && ofPrimary.length === 0) {
+      const { isDatacenter, ...verdict } = await this.#unknown(name, token);
+      return explanationOf(name, isDatacenter ? ['datacenter'] : [], [verdict]);
+    }
     const verdicts = kinds.flatMap(([, verdict]) => verdict ?? []);
+    // A datacenter serves its local data without the primary, so it still counts as working.
+    const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
     return explanationOf(
       name,
       kinds.map(([kind]) => kind),
-      verdicts,
+      [...verdicts, primary],
     );
+  }
+
+  /** Explains to a neighbour why its calls are not relayed to a datacenter. */
+  explainRelay(request: RelayRequest, asker: Asker): Promise<Explanation> {
+    return this.#relays.answer(request, asker);
+  }
+
+  /** Why the primary of the federation takes no writes from here; empty: it does, or is this one. */
+  async #primaryCauses(token: string): Promise<readonly Cause[]> {
+    const { holder, context } = this.#server;
+    const own = context.config.datacenter;
+    const primary = roleOf(holder.state).record?.primary ?? own;
+    if (primary === own) return [];
+    const verdict = (await this.#knownDatacenter(primary)) ?? (await this.#unknown(primary, token));
+    if (verdict.isWorking) return [];
+    const evidence = [`${own} is a secondary of ${primary}`];
+    return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
+  }
+
+  /** Probes a datacenter; undefined: there is neither a link nor a route to it. */
+  async #knownDatacenter(datacenter: string): Promise<Verdict | undefined> {
+    const doors = this.#doorsTo(datacenter);
+    const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
+    return isListed || doors.length > 0 ? await this.#datacenter(datacenter, doors) : undefined;
   }
 
   /** The network areas that lead to a datacenter, with the addresses to join there. */
@@ -154,20 +190,29 @@ export class Explainer {
    * Explains an unknown name: it may belong to a datacenter that cannot be joined, or to which
    * there is no route.
    */
-  async #unknown(name: string): Promise<Explanation> {
+  async #unknown(
+    name: string,
+    token: string,
+  ): Promise<Verdict & { readonly isDatacenter: boolean }> {
     const datacenter = name.toLowerCase();
-    const { holder, use } = this.#server;
-    const findings = await this.#prober.lookAt(datacenter);
+    const { holder, context, use } = this.#server;
+    const [findings, relays] = await Promise.all([
+      this.#prober.lookAt(datacenter),
+      this.#relays.ask({ datacenter, asked: [] }, { token, neighbour: undefined }),
+    ]);
     const verdict = explainDatacenter(findings);
-    if (findings.servers.length > 0) return explanationOf(name, ['datacenter'], [verdict]);
-    const known = use(reachServer).datacenters().join(', ');
+    if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
     const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
+    const isDatacenter = isMember || relays.isConfirmed;
+    const causes = [...verdict.causes, ...relays.causes];
+    if (isDatacenter && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
+    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const known = [context.config.datacenter, ...reached].join(', ');
     const cause: Cause = {
       cause: isMember ? 'no-way' : 'unknown',
       subject: name,
-      evidence: [`datacenters with a way from here: ${known}`],
+      evidence: [`datacenters with a way from here: ${known}`, ...relays.notes],
     };
-    const kinds = isMember ? ['datacenter'] : [];
-    return explanationOf(name, kinds, [{ isWorking: false, causes: [...verdict.causes, cause] }]);
+    return { isWorking: false, causes: [...causes, cause], isDatacenter };
   }
 }

@@ -35,6 +35,12 @@ test.each([
     'warning',
     expect.stringMatching(/^primary, open; nothing is heard of dc2; .*datacenter remove -yes dc2$/),
   ],
+  [
+    { silent: ['dc1'] },
+    'warning',
+    expect.stringMatching(/^secondary of dc1; the primary does not answer.*konsul explain dc1/),
+  ],
+  [{ members: ['dc1', 'dc2', 'dc3'], silent: ['dc3'] }, 'passing', 'secondary of dc1, level'],
   [{ setAsideCount: 2 }, 'warning', 'secondary of dc1, level; items set aside: 2'],
   [
     { lagSeconds: 90.4, lastError: 'no way' },

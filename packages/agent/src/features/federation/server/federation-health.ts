@@ -52,12 +52,19 @@ export function federationHealth(report: FederationReport): TtlReport {
     return { status: 'critical', output: `not level with ${primary} ${since}${cause}` };
   }
   const role = isPrimary ? 'primary' : `secondary of ${primary}`;
+  const isPrimarySilent = report.silent.includes(primary);
   const warnings = [
+    isPrimarySilent ? silentPrimaryText(primary) : undefined,
     isolationOf(report),
     setAsideCount === 0 ? undefined : `items set aside: ${setAsideCount}`,
   ].filter((warning) => warning !== undefined);
-  const output = [`${role}, ${state}`, ...warnings].join('; ');
+  // Leave out the state while the primary is silent: `level` may be out of date.
+  const output = [isPrimarySilent ? role : `${role}, ${state}`, ...warnings].join('; ');
   return { status: warnings.length === 0 ? 'passing' : 'warning', output };
+}
+
+function silentPrimaryText(primary: string): string {
+  return `the primary does not answer, so global data cannot be written here and may be out of date; "konsul explain ${primary}" gives the cause`;
 }
 
 export interface FederationHealthOptions {

@@ -42,7 +42,10 @@ export async function checkSteps(
         throw error;
       }
       const all = steps.map(commandOf).join(', then ');
-      throw new AgentError(error.code, `${error.detail}. Step by step: ${all}`, { cause: error });
+      const lack = step.type === 'found' ? `${step.at} has not founded a federation yet. ` : '';
+      const rule = `Without access control, only an agent of ${step.at} can change ${step.at}`;
+      const detail = `${lack}${rule}, so nothing was changed. Step by step: ${all}`;
+      throw new AgentError(error.code, detail, { cause: error });
     }
   }
 }

@@ -1,0 +1,118 @@
+import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import { readValues } from '../../../store/read-table.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
+import { type Area, areaTable } from '../../areas/table.js';
+import { roleOf } from '../../federation/table.js';
+import { reachServer } from '../../reach/server/reach-server.js';
+import { type Cause, isCauseName } from '../causes.js';
+import { explainRelay } from '../endpoints.js';
+import type { Verdict } from '../explain-datacenter.js';
+import { type RelayFinding, relayCauses } from '../explain-relays.js';
+import { explanationOf } from '../explanation.js';
+import type { Explanation, RelayRequest, SentCause } from '../messages.js';
+import { linkFailure } from './link-cause.js';
+
+/** The longest wait for a neighbour, which probes the datacenter before it answers. */
+const NEIGHBOUR_TIMEOUT_MS = 6000;
+
+/** The causes that the neighbours gave, and a note for each one that could not be asked. */
+export interface RelayOutcome {
+  readonly causes: readonly Cause[];
+  readonly notes: readonly string[];
+  /** Whether a neighbour knows a datacenter of that name. */
+  readonly isConfirmed: boolean;
+}
+
+/** Probes a datacenter that has a link or a route from here; undefined: it has neither. */
+type Probe = (datacenter: string) => Promise<Verdict | undefined>;
+
+/** Asks the peers of the network areas why they relay no calls, and answers the same question. */
+export class RelayInquiry {
+  readonly #server: ServerParts;
+  readonly #probe: Probe;
+
+  constructor(server: ServerParts, probe: Probe) {
+    this.#server = server;
+    this.#probe = probe;
+  }
+
+  /** Finds out why no neighbour offers a route to a datacenter. */
+  async ask({ datacenter, asked }: RelayRequest, asker: Asker): Promise<RelayOutcome> {
+    const { context, gateway, use } = this.#server;
+    const peers = this.#areas().map(({ peerDatacenter }) => peerDatacenter);
+    const neighbours = peers.filter((peer) => !asked.includes(peer));
+    const request = { datacenter, asked: [...asked, context.config.datacenter, ...neighbours] };
+    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const notes: string[] = [];
+    let isConfirmed = false;
+    const findings = neighbours.map(async (neighbour): Promise<RelayFinding> => {
+      if (!reached.includes(neighbour)) {
+        const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
+        const verdict = isVisible ? await this.#probe(neighbour) : undefined;
+        const causes = verdict?.isWorking === false ? verdict.causes : [];
+        return { neighbour, state: 'down', causes };
+      }
+      const signal = AbortSignal.timeout(NEIGHBOUR_TIMEOUT_MS);
+      try {
+        const options = { datacenter: neighbour, token: asker.token, signal };
+        const { kinds, causes } = await gateway().serve(explainRelay, request, options);
+        isConfirmed ||= kinds.includes('datacenter');
+        return { neighbour, state: 'answered', causes: causes.map(receivedCause) };
+      } catch (error) {
+        notes.push(`${neighbour} could not be asked: ${linkFailure(error).detail}`);
+        return { neighbour, state: 'answered', causes: [] };
+      }
+    });
+    const found = await Promise.all(findings);
+    return { causes: relayCauses(datacenter, found), notes, isConfirmed };
+  }
+
+  /** Tells a neighbour why its calls to a datacenter do not pass through this one. */
+  async answer(request: RelayRequest, asker: Asker): Promise<Explanation> {
+    const { datacenter } = request;
+    const { neighbour } = asker;
+    const reply = (causes: readonly Cause[], isKnown = causes.length > 0): Explanation =>
+      explanationOf(datacenter, isKnown ? ['datacenter'] : [], [{ isWorking: false, causes }]);
+    if (neighbour === undefined) return reply([]);
+    if (!this.#server.use(reachServer).reach.mayRelay(neighbour, datacenter)) {
+      return reply(this.#denial(neighbour, datacenter));
+    }
+    const verdict = await this.#probe(datacenter);
+    if (verdict !== undefined) return reply(verdict.isWorking ? [] : verdict.causes);
+    const { causes, isConfirmed } = await this.ask(request, asker);
+    return reply(causes, isConfirmed);
+  }
+
+  /**
+   * A denial reveals that the datacenter exists, which a hub hides from unrelated neighbours. So
+   * it is only given if both are members of the federation, or if the neighbour's relay list has a
+   * name that is unknown here, and thus probably mistyped.
+   */
+  #denial(neighbour: string, datacenter: string): readonly Cause[] {
+    const { holder, use } = this.#server;
+    const areas = this.#areas();
+    const known = [...use(reachServer).datacenters(), ...areas.map((one) => one.peerDatacenter)];
+    const { relayTo = [] } = areas.find((one) => one.peerDatacenter === neighbour) ?? {};
+    const mistyped = relayTo.filter((name) => !known.includes(name));
+    const members = roleOf(holder.state).record?.members ?? [];
+    const areMembers = members.includes(neighbour) && members.includes(datacenter);
+    if (!known.includes(datacenter) || (!areMembers && mistyped.length === 0)) return [];
+    const setting = relayTo.length === 0 ? 'no -relay-to' : `-relay-to=${relayTo.join(',')}`;
+    const evidence = [
+      `the area with ${neighbour} has ${setting}`,
+      ...mistyped.map((name) => `no datacenter ${name} is known`),
+    ];
+    return [{ cause: 'relay-denied', subject: datacenter, evidence }];
+  }
+
+  #areas(): readonly Area[] {
+    return readValues(this.#server.holder.state, areaTable, ignoredWatches).value;
+  }
+}
+
+/** A newer release may send a cause that is unknown here; its text is kept as evidence. */
+function receivedCause({ cause, subject, text, evidence }: SentCause): Cause {
+  return isCauseName(cause)
+    ? { cause, subject, evidence }
+    : { cause: 'no-way', subject, evidence: [text, ...evidence] };
+}

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { eventually, start, stopAgentsAfterEach, type TestAgent } from './agents.js';
+
+stopAgentsAfterEach();
+
+interface Explained {
+  readonly Causes: readonly { Cause: string; Subject: string; Evidence: readonly string[] }[];
+}
+
+async function link(agent: TestAgent, area: object): Promise<string> {
+  const body = JSON.stringify(area);
+  const answer = await agent.ask('/v1/operator/area', { method: 'POST', body });
+  expect(answer, answer.text).toMatchObject({ status: 200 });
+  return (JSON.parse(answer.text) as { ID: string }).ID;
+}
+
+function expectCauses(agent: TestAgent, name: string, ...expected: string[]): Promise<string> {
+  return eventually(async () => {
+    const { Causes } = await agent.get<Explained>(`/v1/internal/explain/${name}`);
+    expect(Causes.map(({ Cause, Subject }) => `${Cause} ${Subject}`)).toEqual(expected);
+    return Causes.flatMap(({ Evidence }) => Evidence).join('\n');
+  });
+}
+
+test('explain names a wrong relay list, a dead hub and a dead primary', async () => {
+  const [dc1, hub, dc3] = await Promise.all([
+    start({ host: '127.0.178.1', name: 'a', datacenter: 'dc1' }),
+    start({ host: '127.0.178.2', name: 'b', datacenter: 'hub' }),
+    start({ host: '127.0.178.3', name: 'c', datacenter: 'dc3' }),
+  ]);
+  const area = await link(hub, { PeerDatacenter: 'dc1' });
+  const relayTo = (...RelayTo: string[]) => hub.put(`/v1/operator/area/${area}`, { RelayTo });
+  await link(hub, { PeerDatacenter: 'dc3', RelayTo: ['dc1'] });
+  for (const spoke of [dc1, dc3])
+    await link(spoke, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
+  await eventually(async () => {
+    await hub.get('/v1/status/leader?dc=dc3');
+    expect(await dc1.get('/v1/operator/reach')).toMatchObject([{ Route: ['hub'] }]);
+  });
+
+  // A hub that is not meant to relay does not reveal its other neighbours.
+  await expectCauses(dc1, 'dc3', 'unknown dc3');
+  await relayTo('dc4');
+  expect(await expectCauses(dc1, 'dc3', 'relay-denied dc3')).toContain('-relay-to=dc4');
+  await expectCauses(dc1, 'dc9', 'unknown dc9');
+
+  await relayTo('dc3');
+  await expectCauses(dc1, 'dc3');
+  await hub.put('/v1/operator/federation/found');
+  await eventually(async () =>
+    expect(await dc1.put('/v1/operator/federation/join?name=hub')).toMatchObject({ status: 200 }),
+  );
+  await expectCauses(dc1, '');
+
+  await hub.stop();
+  expect(await expectCauses(dc1, 'dc3', 'refused b.hub', 'unknown dc3')).not.toContain('dc1, hub');
+  await expectCauses(dc1, '', 'refused b.hub', 'primary-unreachable hub');
+}, 60_000);
