@@ -90,3 +90,33 @@ test('new permissions end a raw connection and a running request that they deny,
   expect(await streaming.ask('')).toBe('ended');
   expect(await idle.ask(get('/admin'))).toContain(' 200 ');
 });
+
+const MANY_HEADERS = 'a: b\r\n'.repeat(2100);
+
+test('a body stays a body when its length follows thousands of headers', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, PUBLIC);
+  const hidden = get('/admin');
+  const socket = openTo(port);
+  socket.write(get('/public/a', `${MANY_HEADERS}Content-Length: ${hidden.length}\r\n`) + hidden);
+  socket.write(get('/public/b', 'Connection: close\r\n'));
+  await allOf(socket);
+  expect(seen).toEqual([`GET /public/a ${hidden.trim()}`, 'GET /public/b']);
+});
+
+test('a header that follows thousands of others is judged', async () => {
+  const { mesh, port } = await start();
+  permit(mesh, { Action: 'deny', HTTP: { Header: [{ Name: 'X-Late', Present: true }] } }, PUBLIC);
+  const request = get('/public', `${MANY_HEADERS}X-Late: 1\r\n`);
+  expect(await new Call(port).ask(request)).toContain(' 403 ');
+});
+
+test('a transfer encoding that does not frame the body is refused', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, PUBLIC);
+  for (const encoding of ['', 'identity']) {
+    const request = get('/public', `Transfer-Encoding: ${encoding}\r\n`);
+    expect(await new Call(port).ask(request)).toContain(' 400 ');
+  }
+  expect(seen).toEqual([]);
+});

@@ -249,3 +249,43 @@ test('intentions for single HTTP requests must have the action allow or deny', a
     Permissions: [{ Action: 'deny', HTTP: http }],
   });
 });
+
+function writeSources(...Sources: readonly object[]): ReturnType<typeof api.put> {
+  return api.put('/v1/config', { Kind: 'service-intentions', Name: 'db', Sources });
+}
+
+test.each([{ Peer: 'b' }, { Partition: 'b' }, { Namespace: 'b' }, { SamenessGroup: 'b' }])(
+  'a source with %j is stored, and is not the local service of its name',
+  async (place) => {
+    const foreign = { Name: 'web', Action: 'allow', ...place };
+    const local = { Name: 'api', Action: 'allow', Namespace: 'default', Partition: 'default' };
+    const written = await writeSources(foreign, local, { Name: '*', Action: 'deny' });
+    expect([await isAllowed('web', 'db'), await isAllowed('api', 'db')]).toEqual([false, true]);
+    expect(JSON.stringify(written.headers)).toContain('match no caller');
+    const ClientCertURI = 'spiffe://11111111-2222.consul/ns/default/dc/dc1/svc/web';
+    const body = JSON.stringify({ Target: 'db', ClientCertURI });
+    const answer = await api.send('POST', '/v1/agent/connect/authorize', { body });
+    expect(parse(answer)).toMatchObject({ Authorized: false });
+    expect(parse(await api.get(`${BASE}/match?by=destination&name=db`))).toMatchObject({
+      db: [{ SourceName: 'api' }, { SourceName: '*' }],
+    });
+    expect(parse(await api.get('/v1/config/service-intentions/db'))).toMatchObject({
+      Sources: expect.arrayContaining([expect.objectContaining(foreign)]),
+    });
+  },
+);
+
+test('an intention whose source is a peer cannot be set by source and destination', async () => {
+  const path = `${BASE}/exact?source=web&destination=db`;
+  expect((await api.put(path, { Action: 'allow', SourcePeer: 'b' })).status).toBe(400);
+});
+
+test.each([
+  [{ PathRegex: '/(?=a)' }, 'HTTP.PathRegex cannot be compiled: unsupported group'],
+  [{ Header: [{ Name: 'h', Regex: '(' }] }, 'HTTP.Header[0].Regex cannot be compiled: missing )'],
+])('a permission with %j is refused with the reason', async (HTTP, reason) => {
+  const Permissions = [{ Action: 'deny', HTTP }];
+  const exact = await api.put(`${BASE}/exact?source=web&destination=db`, { Permissions });
+  expect(exact).toMatchObject({ status: 400, body: `Permissions[0].${reason}` });
+  expect((await writeSources({ Name: 'web', Permissions })).body).toContain(reason);
+});

@@ -1,3 +1,6 @@
+import { type PathReading, type Respell, readingsOf } from './path-readings.js';
+import { matchesPattern } from './rule-pattern.js';
+
 interface HeaderRule {
   readonly Name?: string;
   readonly Present?: boolean;
@@ -46,72 +49,58 @@ export interface RequestHead {
 }
 
 /**
- * Decides whether a request may pass. Services differ in how they read a path, so the path must be allowed both as
- * it was sent and in its plainest form: `/%61dmin` and `//admin` do not get past a rule that denies `/admin`.
+ * Decides whether a request may pass. Services differ in how they read a path, so the path must be allowed in each
+ * of its readings: `/%61dmin` and `//admin` do not get past a rule that denies `/admin`.
  *
- * @throws SyntaxError if the decision depends on a pattern that cannot be read; the request must then be denied.
+ * @throws SyntaxError if the decision depends on a pattern that cannot be compiled; the request must then be denied.
  */
 export function mayRequest(verdict: Verdict, request: RequestHead): boolean {
   if (typeof verdict === 'boolean') return verdict;
-  const [path = ''] = request.target.split('?');
-  const plain = plainPath(path);
-  if (plain === undefined) return false;
-  return [path, plain].every((reading) => {
+  const readings = readingsOf(request.target);
+  if (readings === undefined) return false;
+  return readings.every((reading) => {
     const first = verdict.permissions.find(({ HTTP }) => matches(HTTP ?? {}, reading, request));
     // Nothing here verifies a JWT, so a permission that demands one allows nobody.
     return first ? first.Action === 'allow' && !first.JWT : verdict.isAllowedByDefault;
   });
 }
 
-/** A path without escapes, parameters and repeated slashes. Undefined: it is no path, or has `.` or `..` in it. */
-function plainPath(path: string): string | undefined {
-  if (!path.startsWith('/') || path.includes('#')) return undefined;
-  const plain = path
-    .replace(/%([0-7][\da-f])/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
-    .replace(/;[^/\\]*/g, '')
-    .replace(/[/\\]+/g, '/');
-  return /\/\.\.?(\/|$)/.test(plain) ? undefined : plain;
-}
-
-function matches(rule: HttpRule, path: string, request: RequestHead): boolean {
-  const { method, target, headers: sent } = request;
+function matches(rule: HttpRule, reading: PathReading, request: RequestHead): boolean {
+  const { method, headers: sent } = request;
+  const { path, target, spellStart, spellPart } = reading;
   // Envoy offers these parts of a request as headers, and rules that were written for it use them.
   const headers = { ...sent, ':authority': sent['host'], ':method': [method], ':path': [target] };
   const { PathExact, PathPrefix, PathRegex, Methods, Header } = rule;
   return (
     (!Methods?.length || Methods.some((one) => one.toUpperCase() === method)) &&
-    (!PathExact || path === PathExact) &&
-    (!PathPrefix || path.startsWith(PathPrefix)) &&
-    (!PathRegex || wholePattern(PathRegex).test(path)) &&
-    (Header ?? []).every((one) => matchesHeader(one, headers))
+    (!PathExact || path === spellStart(PathExact)) &&
+    (!PathPrefix || path.startsWith(spellStart(PathPrefix))) &&
+    (!PathRegex || matchesPattern(PathRegex, path, spellPart)) &&
+    (Header ?? []).every((one) => matchesHeader(one, headers, reading))
   );
 }
 
-function matchesHeader(rule: HeaderRule, headers: RequestHead['headers']): boolean {
+function matchesHeader(
+  rule: HeaderRule,
+  headers: RequestHead['headers'],
+  reading: PathReading,
+): boolean {
   const { Name = '', Exact, Prefix, Suffix, Contains, Regex, IgnoreCase, Invert = false } = rule;
   const name = Name.toLowerCase();
   const sent = Object.hasOwn(headers, name) ? headers[name]?.join(',') : undefined;
-  const fold = (text: string): string => (IgnoreCase ? text.toLowerCase() : text);
+  const { spellStart, spellPart }: Partial<PathReading> = name === ':path' ? reading : {};
+  const fold = (text: string, respell?: Respell): string => {
+    const spelled = respell?.(text) ?? text;
+    return IgnoreCase ? spelled.toLowerCase() : spelled;
+  };
   const isMatch =
     sent !== undefined &&
-    (!Exact || fold(sent) === fold(Exact)) &&
-    (!Prefix || fold(sent).startsWith(fold(Prefix))) &&
-    (!Suffix || fold(sent).endsWith(fold(Suffix))) &&
-    (!Contains || fold(sent).includes(fold(Contains))) &&
-    (!Regex || wholePattern(Regex).test(sent));
+    (!Exact || fold(sent) === fold(Exact, spellStart)) &&
+    (!Prefix || fold(sent).startsWith(fold(Prefix, spellStart))) &&
+    (!Suffix || fold(sent).endsWith(fold(Suffix, spellPart))) &&
+    (!Contains || fold(sent).includes(fold(Contains, spellPart))) &&
+    (!Regex || matchesPattern(Regex, sent, spellPart));
   // As in Envoy, a missing header meets no condition on its value, not even an inverted one.
   if (sent === undefined && (Exact || Prefix || Suffix || Contains || Regex)) return false;
   return isMatch !== Invert;
-}
-
-/**
- * Compiles a pattern that must match a whole text. Consul's patterns are RE2. The flag `u` makes JavaScript refuse
- * the constructs that it would read differently, such as `[[:alpha:]]`.
- */
-function wholePattern(source: string): RegExp {
-  const isCaseless = source.startsWith('(?i)');
-  const body = source
-    .slice(isCaseless ? '(?i)'.length : 0)
-    .replace(/\\([ -/:-@[-`{-~])/g, (_, sign: string) => `\\x${sign.charCodeAt(0).toString(16)}`);
-  return new RegExp(`^(?:${body})$`, isCaseless ? 'isu' : 'su');
 }

@@ -9,6 +9,7 @@ export type { Inbound, LocalPlace, Place, ProxyPlan, Upstream, Wanted } from './
 export { listenerFields, parsePlace, placeText } from './proxy-plan.js';
 export type { RegisteredProxy } from './registered-proxy.js';
 export { planOfRegistration } from './registered-proxy.js';
+export { patternProblem } from './rule-pattern.js';
 export type { MeshTarget } from './server-name.js';
 export { parseServerName, serverNameOf } from './server-name.js';
 export type { WantedServer } from './server-traffic.js';

@@ -47,6 +47,8 @@ export class HttpGuard {
     this.#service = service;
     this.#local = local;
     this.#warn = limitedLog(world, 'warn', 'a request could not be passed on');
+    // By default Node hides headers beyond a count, but still obeys them. The limit on their bytes remains.
+    this.#server.maxHeadersCount = 0;
   }
 
   /** Takes over a caller's connection. */
@@ -80,6 +82,11 @@ export class HttpGuard {
   }
 
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
+    if (framingOf(request) === 'unclear') {
+      response.setHeader('Connection', 'close');
+      answer(response, 400, 'Transfer-Encoding must end with chunked');
+      return;
+    }
     const caller = this.#callers.get(request.socket);
     const isAllowed = caller !== undefined && this.#allows(caller.verdict, request);
     const labels = { service: this.#service, result: isAllowed ? 'accepted' : 'refused' };
@@ -116,6 +123,7 @@ export class HttpGuard {
       // Node takes a list of names and values here, which keeps their spelling and order.
       headers: endToEnd(request) as never,
     });
+    passed.maxHeadersCount = 0;
     passed.on('error', fail);
     passed.on('upgrade', (_, socket) => {
       socket.destroy();
@@ -138,8 +146,16 @@ export class HttpGuard {
     });
     // A service may answer without reading the whole body. The caller's next request lies behind the rest.
     passed.once('close', () => request.unpipe().resume());
-    return request.pipe(passed);
+    // The service would read bytes without framing as another request.
+    return framingOf(request) === 'framed' ? request.pipe(passed) : passed.end();
   }
+}
+
+/** Whether the headers, which are passed on, tell the service where the body ends. */
+function framingOf({ headers }: IncomingMessage): 'framed' | 'no body' | 'unclear' {
+  const encoding = headers['transfer-encoding'];
+  if (encoding === undefined) return headers['content-length'] === undefined ? 'no body' : 'framed';
+  return encoding.split(',').at(-1)?.trim().toLowerCase() === 'chunked' ? 'framed' : 'unclear';
 }
 
 function endToEnd({ rawHeaders }: IncomingMessage, alsoWithout = ''): string[] {

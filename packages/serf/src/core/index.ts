@@ -1,3 +1,9 @@
+export {
+  type CapturingPattern,
+  compileCapturingPattern,
+  compilePattern,
+  type LinearPattern,
+} from '@konsul/runtime/core';
 export type { SerfCodec, SerfDecoding, SerfRejectReason } from './codec.js';
 export type { SerfConfig } from './config.js';
 export {
@@ -29,9 +35,6 @@ export type {
 export type { KeyringAccess, KeyringFailure } from './keyring-access.js';
 export type { SerfMember, SerfMemberStatus } from './member.js';
 export type * from './messages.js';
-export { type CapturingPattern, compileCapturingPattern } from './pattern/capturing-pattern.js';
-export type { LinearPattern } from './pattern/linear-pattern.js';
-export { compilePattern } from './pattern/linear-pattern.js';
 export { SerfCore } from './serf-core.js';
 export type { RecoveredState } from './snapshot-replay.js';
 export { replaySnapshot } from './snapshot-replay.js';

@@ -1,5 +1,5 @@
+import { compilePattern } from '@konsul/runtime/core';
 import type { QueryFilter, Tags } from './messages.js';
-import { compilePattern } from './pattern/linear-pattern.js';
 
 /** Largest number of filters in a query; a query with more matches no member. */
 const FILTER_COUNT_MAX = 32;

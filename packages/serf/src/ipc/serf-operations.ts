@@ -1,7 +1,7 @@
 import { unreachable } from '@konsul/runtime';
+import { compilePattern, type LinearPattern } from '@konsul/runtime/core';
 import type { SerfMember } from '../core/member.js';
 import type { Tags } from '../core/messages.js';
-import { compilePattern, type LinearPattern } from '../core/pattern/linear-pattern.js';
 import type { KeyResult, OutgoingQuery, Serf } from '../serf.js';
 import { parseBase64 } from './base64-key.js';
 import type { IpcOutcome } from './ipc-connection.js';

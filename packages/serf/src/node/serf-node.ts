@@ -8,6 +8,7 @@ import {
   type Logger,
   systemClock,
 } from '@konsul/runtime';
+import { compilePattern } from '@konsul/runtime/core';
 import {
   isSwimError,
   othersAmong,
@@ -23,7 +24,6 @@ import type { SerfConfig } from '../core/config.js';
 import type { Coordinate } from '../core/coordinate.js';
 import type { SerfMember } from '../core/member.js';
 import type { QueryFilter, Tags } from '../core/messages.js';
-import { compilePattern } from '../core/pattern/linear-pattern.js';
 import type { SerfStats } from '../core/stats.js';
 import { checkArgument, isSerfError, refuseOption, SerfError } from '../errors.js';
 import { SERF_EVENT_NAMES, type SerfEvents } from '../events.js';

@@ -1,11 +1,15 @@
-import type { EntryDefinition } from './table.js';
+import { isForeignSource } from './foreign-source.js';
+import type { EntryDefinition, JsonObject } from './table.js';
 
 /** The notice about a config entry that Konsul stores but does not use. */
 const NO_EFFECT = 'kept and shown; nothing here acts on it';
 
+const FOREIGN_SOURCES =
+  'sources with a Peer, a SamenessGroup, or another Partition or Namespace match no caller';
+
 /** For the kinds that Konsul acts on: the fields, at any depth, that it only stores. */
 const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['service-intentions', ['JWT', 'Peer', 'SamenessGroup']],
+  ['service-intentions', ['JWT']],
   [
     'service-resolver',
     ['LoadBalancer', 'Peer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout', 'SamenessGroup'],
@@ -24,7 +28,15 @@ export function noEffectNotice({ kind, content }: EntryDefinition): string | und
   }
   const idle = IDLE_FIELDS.get(kind)?.filter((name) => used.includes(name));
   if (idle === undefined) return NO_EFFECT;
-  return idle.length === 0 ? undefined : `in effect, but nothing here acts on ${idle.join(', ')}`;
+  const notices = [
+    ...(idle.length === 0 ? [] : [`nothing here acts on ${idle.join(', ')}`]),
+    ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
+  ];
+  return notices.length === 0 ? undefined : `in effect, but ${notices.join(', and ')}`;
+}
+
+function hasForeignSource({ Sources: sources }: JsonObject): boolean {
+  return Array.isArray(sources) && sources.some((source) => isForeignSource(source ?? {}));
 }
 
 /** The names of all fields that have a value, at any depth. */

@@ -1,3 +1,4 @@
+import { patternProblem } from '@konsul/mesh/core';
 import { isSame } from '../../store/structural-equality.js';
 import { intentionPermission } from './fields/services.js';
 import { objectionTo } from './fields/shape.js';
@@ -67,8 +68,22 @@ export function permissionsProblem(
     const name = `${where}Permissions[${place}]`;
     const problem =
       objectionTo(intentionPermission, permission, name) ??
-      actionProblem(permission['Action'], name);
+      actionProblem(permission['Action'], name) ??
+      patternsProblem(permission, name);
     if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+function patternsProblem({ HTTP: http }: JsonObject, where: string): string | undefined {
+  const { PathRegex: ofPath, Header: headers } = (http ?? {}) as JsonObject;
+  const ofHeaders = (Array.isArray(headers) ? headers : []).map(
+    (header: JsonObject | null, at) => [`Header[${at}].Regex`, header?.['Regex']] as const,
+  );
+  for (const [field, pattern] of [['PathRegex', ofPath] as const, ...ofHeaders]) {
+    if (pattern === undefined || pattern === null) continue;
+    const problem = typeof pattern === 'string' ? patternProblem(pattern) : 'it is no text';
+    if (problem !== undefined) return `${where}.HTTP.${field} cannot be compiled: ${problem}`;
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 import type { PlainPart } from '../../config/plain-fields.js';
 import { filledView, storedPart } from '../../kit/plain-views.js';
+import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import type { ConfigEntry, EntryDefinition, JsonObject } from '../config-entries/table.js';
 
@@ -35,7 +36,7 @@ export function precedenceOf({
   return source === WILDCARD ? 8 : 9;
 }
 
-/** The intentions in a config entry. Invalid sources are left out. */
+/** The intentions in a config entry. Invalid and foreign sources are left out. */
 export function intentionsOf({
   name: destination,
   content,
@@ -46,7 +47,7 @@ export function intentionsOf({
   if (!Array.isArray(sources)) return [];
   return sources.flatMap((given: unknown) => {
     const source = objectOf(given);
-    if (typeof source['Name'] !== 'string') return [];
+    if (typeof source['Name'] !== 'string' || isForeignSource(source)) return [];
     const permissions = source['Permissions'];
     return [
       {

@@ -143,7 +143,7 @@ class PatternParser {
       case '(':
         return this.#readGroup(flags, depth);
       case '[':
-        return one(this.#readBrackets(), flags);
+        return { type: 'one', matches: this.#readBrackets(flags) };
       case '.':
         return { type: 'one', matches: flags.s ? isAnything : isNotNewline };
       case '^':
@@ -212,12 +212,12 @@ class PatternParser {
     return point;
   }
 
-  #readBrackets(): CharacterTest {
+  #readBrackets(flags: Flags): CharacterTest {
     const isNegated = this.#take('^');
     const tests: CharacterTest[] = [];
     while (tests.length === 0 || this.#peek() !== ']') tests.push(this.#readBracketItem());
     this.#at += 1;
-    const union = unionOf(tests);
+    const union = flags.i ? ignoringCase(unionOf(tests)) : unionOf(tests);
     return isNegated ? complementOf(union) : union;
   }
 
