@@ -45,6 +45,15 @@ test('signals are delivered until the last listener is removed', () => {
   expect(heard).toEqual(['SIGINT', 'SIGTERM', 'SIGHUP']);
 });
 
+test('a listener for SIGHUP alone leaves the other ways to end the process as they are', () => {
+  const { node, host } = begun();
+  const heard: ProcessSignal[] = [];
+  host.onSignal((signal) => heard.push(signal), { only: ['SIGHUP'] });
+  expect([node.emit('SIGHUP'), node.emit('SIGTERM')]).toEqual([true, false]);
+  node.stdout.emit('error', failure('EPIPE'));
+  expect([heard, node.exitCount]).toEqual([['SIGHUP'], 1]);
+});
+
 test('SIGQUIT ends the process at once, unless a command listens for it', () => {
   const { node, host } = begun();
   const heard: ProcessSignal[] = [];

@@ -8,6 +8,8 @@ export interface SignalOptions {
    * for it.
    */
   readonly hasQuit?: boolean;
+  /** Listen to these signals alone. The others keep their default effect. */
+  readonly only?: readonly ProcessSignal[];
 }
 
 /** The functions of the process that commands use. Tests replace them. */
@@ -44,7 +46,7 @@ interface OutputStream {
  * The process in which a command runs. Call this once, when the program starts.
  *
  * The program that reads the output may end early, as in `konsul info | head`, or the terminal may
- * be closed. This is no failure. If no command listens to signals, the process then ends at once
+ * be closed. This is no failure. If no command listens to SIGTERM, the process then ends at once
  * with its current exit code; otherwise the listeners get SIGTERM, so that the command cleans up.
  * All other errors of the output are thrown.
  */
@@ -66,13 +68,13 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
     env: node.env,
     stdout: (text) => void node.stdout.write(text),
     stderr: (text) => void node.stderr.write(text),
-    onSignal(listener, { hasQuit = false } = {}) {
+    onSignal(listener, { hasQuit = false, only = SIGNALS } = {}) {
       const handlers = [
-        ...SIGNALS.map((signal) => [signal, () => listener(signal)] as const),
+        ...only.map((signal) => [signal, () => listener(signal)] as const),
         ...(hasQuit ? [['SIGQUIT', () => listener('SIGTERM')] as const] : []),
       ];
       for (const [signal, handler] of handlers) node.on(signal, handler);
-      listeners.add(listener);
+      if (only.includes('SIGTERM')) listeners.add(listener);
       return () => {
         listeners.delete(listener);
         for (const [signal, handler] of handlers) node.off(signal, handler);

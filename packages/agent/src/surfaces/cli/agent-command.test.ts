@@ -120,6 +120,22 @@ test('SIGHUP loads a new configuration, and keeps the old one if the new one is 
   expect(calls).toHaveLength(1);
 });
 
+test('SIGHUP during the start reloads once, after the start', async () => {
+  const { host, calls, stop } = agentHost();
+  host.files['a.hcl'] = 'data_dir = "/d"';
+  host.startAgent = async () => {
+    host.files['a.hcl'] = 'data_dir = "/d" log_level = "warn"';
+    host.signal('SIGHUP');
+    host.signal('SIGHUP');
+    return host.agent;
+  };
+  const result = host.run('agent', '-config-file', 'a.hcl');
+  for (let turn = 0; turn < 1000 && calls.length === 0; turn += 1) await settled();
+  stop(0);
+  await result;
+  expect(calls).toEqual(['reload warn']);
+});
+
 test('changed files are loaded automatically if auto_reload_config is on', async () => {
   const { host, calls, stop } = agentHost();
   let look: () => void = () => undefined;

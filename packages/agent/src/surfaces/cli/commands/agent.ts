@@ -42,41 +42,57 @@ export const agentCommand: CliCommand = {
   ],
   async run(context) {
     refuseMore(context.positionals, 0);
-    const { host, say } = context;
-    const sources = sourcesOf(context);
-    let latest: AgentConfig;
-    const load = async (): Promise<AgentConfig> => {
-      latest = await loadAgentConfig(sources, { host: host.configHost });
-      return latest;
+    // The start may take long, and an uncaught SIGHUP would end the process. systemd counts that as a
+    // clean exit, and does not start the agent again.
+    let isReloadAsked = false;
+    const noteReload = (): void => {
+      isReloadAsked = true;
     };
-    const config = await load();
-    const digest = (): string => digestOf(sources, latest, host.configHost);
-    // Compute the digest before the start, which may take long: files can change meanwhile.
-    const change = new SettledChange(digest());
-    say(`==> Starting ${PRODUCT_NAME} agent...`);
-    const agent = await host.startAgent(config, load);
-    const { pidFile } = config;
-    if (pidFile !== undefined) {
-      try {
-        await host.writeFile(pidFile, String(host.processId));
-      } catch (cause) {
-        await agent.stop();
-        throw unwritable(pidFile, cause);
-      }
-    }
+    const cancel = context.host.onSignal(noteReload, { only: ['SIGHUP'] });
     try {
-      say(startupBlock(config, agent));
-      return await untilStopped(context, {
-        agent,
-        config,
-        load,
-        hasChanged: () => change.look(digest()),
-      });
+      return await runAgent(context, () => isReloadAsked);
     } finally {
-      if (pidFile !== undefined) await host.removeFile(pidFile);
+      cancel();
     }
   },
 };
+
+async function runAgent(context: CommandContext, wasReloadAsked: () => boolean): Promise<number> {
+  const { host, say } = context;
+  const sources = sourcesOf(context);
+  let latest: AgentConfig;
+  const load = async (): Promise<AgentConfig> => {
+    latest = await loadAgentConfig(sources, { host: host.configHost });
+    return latest;
+  };
+  const config = await load();
+  const digest = (): string => digestOf(sources, latest, host.configHost);
+  // Compute the digest before the start, which may take long: files can change meanwhile.
+  const change = new SettledChange(digest());
+  say(`==> Starting ${PRODUCT_NAME} agent...`);
+  const agent = await host.startAgent(config, load);
+  const { pidFile } = config;
+  if (pidFile !== undefined) {
+    try {
+      await host.writeFile(pidFile, String(host.processId));
+    } catch (cause) {
+      await agent.stop();
+      throw unwritable(pidFile, cause);
+    }
+  }
+  try {
+    say(startupBlock(config, agent));
+    return await untilStopped(context, {
+      agent,
+      config,
+      load,
+      hasChanged: () => change.look(digest()),
+      wasReloadAsked,
+    });
+  } finally {
+    if (pidFile !== undefined) await host.removeFile(pidFile);
+  }
+}
 
 function unwritable(pidFile: string, cause: unknown): AgentError {
   const reason = cause instanceof Error ? cause.message : String(cause);
@@ -106,6 +122,8 @@ interface Running {
   readonly load: () => Promise<AgentConfig>;
   /** Whether the files differ from the current configuration. */
   readonly hasChanged: () => boolean;
+  /** Whether a SIGHUP has arrived since the command began. */
+  readonly wasReloadAsked: () => boolean;
 }
 
 /**
@@ -137,6 +155,7 @@ async function untilStopped(context: CommandContext, running: Running): Promise<
       context.say('Gracefully shutting down agent...');
       end(agent.leave(), 0);
     });
+    if (running.wasReloadAsked()) reload(context, running);
     agent.stopped.then(resolve, reject);
     const forget = (): void => {
       ending.abort();
