@@ -38,6 +38,18 @@ test('a call that fails names the datacenter and the reason', async () => {
   expect(await reasonFor(mesh, 'db', 'dc1')).toContain('with a proxy or serveAs is known in dc1');
 });
 
+test.each([
+  [{ Redirect: { Service: 'db2' } }, 'is known in dc1 for "db2"'],
+  [
+    { DefaultSubset: 'v2', Subsets: { v2: { Filter: 'Service.Meta.v == 2' } } },
+    'is known in dc1 for the subset "v2" of "db"',
+  ],
+])('a call that fails after the resolver %j names its real target', async (entry, reason) => {
+  const mesh = await FakeMesh.create();
+  mesh.agent.set('config/service-resolver', [{ Name: 'db', ...entry }]);
+  expect(await reasonFor(mesh, 'db', 'dc1')).toContain(reason);
+});
+
 test('a subset that nothing defines leads to no instance', async () => {
   const mesh = await FakeMesh.create();
   const db = await startBehindProxy(mesh, 'db');

@@ -281,6 +281,8 @@ test('an intention whose source is a peer cannot be set by source and destinatio
 });
 
 test.each([
+  [{ PathPrefix: 'admin' }, `HTTP.PathPrefix must begin with '/', got "admin"`],
+  [{ PathExact: 'admin' }, `HTTP.PathExact must begin with '/', got "admin"`],
   [{ PathRegex: '/(?=a)' }, 'HTTP.PathRegex cannot be compiled: unsupported group'],
   [{ Header: [{ Name: 'h', Regex: '(' }] }, 'HTTP.Header[0].Regex cannot be compiled: missing )'],
 ])('a permission with %j is refused with the reason', async (HTTP, reason) => {
@@ -288,4 +290,25 @@ test.each([
   const exact = await api.put(`${BASE}/exact?source=web&destination=db`, { Permissions });
   expect(exact).toMatchObject({ status: 400, body: `Permissions[0].${reason}` });
   expect((await writeSources({ Name: 'web', Permissions })).body).toContain(reason);
+});
+
+test('a source matches in any letter case', async () => {
+  await say('Web', 'db', 'deny');
+  expect([await isAllowed('web', 'db'), await isAllowed('WEB', 'DB')]).toEqual([false, false]);
+  const ClientCertURI = 'spiffe://11111111-2222.consul/ns/default/dc/dc1/svc/web';
+  const body = JSON.stringify({ Target: 'db', ClientCertURI });
+  const answer = await api.send('POST', '/v1/agent/connect/authorize', { body });
+  expect(parse(answer)).toMatchObject({ Authorized: false });
+  const found = [{ SourceName: 'Web' }];
+  expect(parse(await api.get(`${BASE}/match?by=source&name=web`))).toMatchObject({ web: found });
+  expect(parse(await api.get(`${BASE}/match?by=destination&name=DB`))).toMatchObject({ DB: found });
+});
+
+test.each([
+  ['Web', 'web'],
+  ['web', 'Web'],
+])('a denial of %s wins over an intention that allows %s', async (denied, allowed) => {
+  await say(denied, 'db', 'deny');
+  await say(allowed, 'db', 'allow');
+  expect(await isAllowed(allowed, 'db')).toBe(false);
 });

@@ -84,7 +84,7 @@ export class TargetLists implements PlaceSource {
       return new Error(`no service-resolver defines the subset "${subset}" of "${service}"`);
     }
     const problems = this.#inUse.flatMap(({ lists }) => lists.map(({ problem }) => problem));
-    const places = [...new Set(this.#inUse.map(({ target }) => target.datacenter))].join(', ');
+    const places = [...new Set(this.#inUse.map(({ target }) => this.#describe(target)))].join(', ');
     const mode = this.#mode;
     const needsGateway =
       (mode === 'local' || mode === 'remote') &&
@@ -92,6 +92,12 @@ export class TargetLists implements PlaceSource {
     const gateway = needsGateway ? `, or no healthy gateway for the mode "${mode}"` : '';
     const none = `no healthy instance with a proxy or serveAs is known in ${places}${gateway}`;
     return problems.find((problem) => problem !== undefined) ?? new Error(none);
+  }
+
+  /** The datacenter of a target, with its service and subset if a redirect or a subset applies. */
+  #describe({ service, subset, datacenter }: Target): string {
+    if (subset !== '') return `${datacenter} for the subset "${subset}" of "${service}"`;
+    return service === this.#wanted.service ? datacenter : `${datacenter} for "${service}"`;
   }
 
   get #mode(): GatewayMode {

@@ -116,7 +116,7 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   proxy: [
     'proxy',
     proxyKeys,
-    'Settings of a proxy. The catalogue shows them; no proxy is configured by them.',
+    'Settings of a proxy. The built-in proxy follows them, and logs those that have no effect in it.',
   ],
   datacenter: ['datacenter', datacenterName(), 'May only name the datacenter of the agent.'],
   ...idle('there is one namespace', {
@@ -130,7 +130,7 @@ const connect: ValueKind<Fragment<ConfiguredConnect>> = section<ConfiguredConnec
   sidecar_service: [
     'sidecar',
     section<NonNullable<ConfiguredConnect['sidecar']>>(commonKeys),
-    'Registers a proxy beside it. Missing settings follow from the service. The proxy must be started separately.',
+    'Registers a proxy beside it. Missing settings follow from the service. The agent runs it if `connect.run_proxies` is on; otherwise start it with `konsul connect proxy -sidecar-for ID`.',
   ],
 });
 

@@ -69,8 +69,19 @@ export function permissionsProblem(
     const problem =
       objectionTo(intentionPermission, permission, name) ??
       actionProblem(permission['Action'], name) ??
+      pathsProblem(permission, name) ??
       patternsProblem(permission, name);
     if (problem !== undefined) return problem;
+  }
+  return undefined;
+}
+
+/** The path of a request begins with a slash, so a rule without one would never match. */
+function pathsProblem({ HTTP: http }: JsonObject, where: string): string | undefined {
+  for (const field of ['PathExact', 'PathPrefix']) {
+    const path = ((http ?? {}) as JsonObject)[field] ?? '';
+    if (path === '' || (typeof path === 'string' && path.startsWith('/'))) continue;
+    return `${where}.HTTP.${field} must begin with '/', got ${JSON.stringify(path)}`;
   }
   return undefined;
 }

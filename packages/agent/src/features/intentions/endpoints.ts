@@ -105,8 +105,12 @@ export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
 export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = {
   name: 'Intention.Match',
   kind: 'read',
-  rule: demandAll(({ by, names }) =>
-    names.map((name) => (by === 'source' ? sourceRead(name) : intentionDemand(name, 'read'))),
+  rule: demandAll(({ by, names }, state) =>
+    names.flatMap((name) =>
+      by === 'source'
+        ? sourceRead(name)
+        : entryDemands(state, { kind: INTENTIONS_KIND, name }, 'read'),
+    ),
   ),
   request: matchCodec,
   response: intentionsCodec,

@@ -1,5 +1,6 @@
 import type { PlainPart } from '../../config/plain-fields.js';
 import { filledView, storedPart } from '../../kit/plain-views.js';
+import { foldCase } from '../../store/byte-string.js';
 import { isForeignSource } from '../config-entries/foreign-source.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import type { ConfigEntry, EntryDefinition, JsonObject } from '../config-entries/table.js';
@@ -66,26 +67,37 @@ export function intentionsOf({
   });
 }
 
-/** Sorts intentions by precedence. The first one that matches decides. */
+/**
+ * Sorts intentions by precedence. The first one that matches decides. An entry may contain one
+ * source in several spellings, such as `Web` and `web`; the strictest of them comes first.
+ */
 export function inOrder(intentions: readonly Intention[]): readonly Intention[] {
   return [...intentions].sort(
     (one, other) =>
       precedenceOf(other) - precedenceOf(one) ||
       compare(one.destination, other.destination) ||
+      compare(foldCase(one.source), foldCase(other.source)) ||
+      strictnessOf(other) - strictnessOf(one) ||
       compare(one.source, other.source),
   );
 }
 
+/** A denial is stricter than rules for single requests, and these are stricter than `allow`. */
+function strictnessOf({ action, permissions }: Intention): number {
+  if (action === 'allow') return 0;
+  return permissions.length > 0 ? 1 : 2;
+}
+
 /**
  * Whether an intention applies to a service as its source or destination, by name or by the
- * wildcard.
+ * wildcard. Letter case does not count.
  */
 export function concerns(
   intention: Intention,
   end: 'source' | 'destination',
   name: string,
 ): boolean {
-  return intention[end] === name || intention[end] === WILDCARD;
+  return intention[end] === WILDCARD || foldCase(intention[end]) === foldCase(name);
 }
 
 /** The parts of an intention that its creator chooses. */

@@ -220,7 +220,7 @@ export const commandTree: AgentCommands = {
   catalog: { synopsis: 'Reads the catalogue', children: catalog },
   cluster: { synopsis: 'Works with the servers of datacenters', children: cluster },
   completion: {
-    synopsis: 'Makes a shell complete commands and flags',
+    synopsis: 'Makes a shell complete commands; needs konsul on the PATH, not an alias',
     children: {
       bash: completionFor('bash'),
       fish: completionFor('fish'),

@@ -96,6 +96,18 @@ export class ApiClient {
     throw new AgentError(error.code, `${error.detail}; the token has quotes or spaces in it`);
   }
 
+  /**
+   * Reads the token without sending a call, so that an unreadable token file is not mistaken for
+   * an agent that does not answer. @throws AgentError `INVALID_USAGE`.
+   */
+  async checkToken(): Promise<void> {
+    await this.#token().catch((cause: Error) => {
+      if (cause instanceof AgentError) throw cause;
+      const detail = `The token file ${this.#tokenFile()} cannot be read: ${cause.message}`;
+      throw new AgentError('INVALID_USAGE', detail, { cause });
+    });
+  }
+
   /** Sends a call and reads its JSON answer. @throws the same errors as {@link send}. */
   async json(call: ApiCall): Promise<unknown> {
     return readJson(await this.send(call));
@@ -172,8 +184,12 @@ export class ApiClient {
     };
   }
 
+  #tokenFile(): string | undefined {
+    return this.#flags.text('token-file') ?? this.#variable('HTTP_TOKEN_FILE');
+  }
+
   async #token(): Promise<string | undefined> {
-    const file = this.#flags.text('token-file') ?? this.#variable('HTTP_TOKEN_FILE');
+    const file = this.#tokenFile();
     const flag = this.#flags.text('token');
     if (flag === undefined && file !== undefined) {
       const token = readToken(await this.#environment.readFile(file), file);

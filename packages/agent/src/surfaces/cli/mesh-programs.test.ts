@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { proxyFlagOf, proxySettingOf } from './commands/connect/port-advice.js';
 import { FakeHost } from './testing/fake-host.js';
 
 const SELF = 'GET /v1/agent/self';
@@ -56,6 +57,7 @@ test('a gateway whose port is taken names the port, and registers nothing', asyn
   other.close();
   expect(code).toBe(1);
   expect(stderr).toContain(`address already in use 127.0.0.1:${port}`);
+  expect(stderr).toContain('choose another address with -address');
   expect(requests.filter((request) => request.startsWith('PUT'))).toEqual([]);
 });
 
@@ -79,8 +81,35 @@ test('a gateway whose port for metrics is taken removes its registration and end
   const { code, stderr, requests } = await host.run('gateway', ...argv);
   other.close();
   expect({ code, stderr }).toMatchObject({ code: 1, stderr: expect.stringContaining(`:${port}`) });
+  expect(stderr).toContain('choose another address with -metrics');
   const [, id = ''] =
     /deregister\/mesh-gateway-127\.0\.0\.1-(\d+)$/.exec(requests.at(-1) ?? '') ?? [];
   const [error] = await once(connect(Number(id), '127.0.0.1'), 'error');
   expect(error).toMatchObject({ code: 'ECONNREFUSED' });
+});
+
+test.each([
+  'gateway',
+  'connect proxy -sidecar-for=web',
+  'connect proxy -service=me -upstream=db:1',
+])('%s names a token file that cannot be read', async (line) => {
+  const { code, stderr } = await new FakeHost(ANSWERS).run(...line.split(' '), '-token-file=nope');
+  expect(code).toBe(1);
+  expect(stderr).toContain('The token file nope cannot be read: ENOENT');
+});
+
+test.each([
+  [9191, '-upstream for "db"', 'local_bind_port of the upstream "db"'],
+  [21_000, '-listen', 'port in sidecar_service'],
+])('the taken port %i of a proxy is traced to its flag or setting', (port, flag, setting) => {
+  const listen = { host: '127.0.0.1', port: 9191 };
+  const db = { service: 'db', isQuery: false, subset: '', datacenters: [], listen };
+  const plan = {
+    service: 'web',
+    inbound: undefined,
+    upstreams: [{ ...db, gatewayMode: '' as const }],
+  };
+  const error = Object.assign(new Error('listen EADDRINUSE'), { port });
+  expect(proxyFlagOf(plan, error)).toBe(flag);
+  expect(proxySettingOf(plan, error)).toContain(setting);
 });

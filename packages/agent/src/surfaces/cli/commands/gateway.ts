@@ -9,6 +9,7 @@ import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { meshFlags, meshWorldOf, placeOf, runUntilSignal } from './connect/mesh-program.js';
+import { withPortAdvice } from './connect/port-advice.js';
 
 /** `gateway`: the task for which Consul starts Envoy (`connect envoy -gateway=mesh`). */
 export const gateway: CliCommand = {
@@ -30,6 +31,7 @@ export const gateway: CliCommand = {
     const listen = placeOf('address', withPort(flags.text('address') ?? ''), '::');
     const wan = wanAddressOf(context);
     const world = meshWorldOf(context);
+    await client.checkToken();
     const datacenter = await ownDatacenterOf(world);
     const expected = host.env['DATACENTER']?.trim() || datacenter;
     if (expected.toLowerCase() !== datacenter.toLowerCase()) {
@@ -37,7 +39,7 @@ export const gateway: CliCommand = {
       throw new AgentError('INVALID_USAGE', text);
     }
     const running = new Gateway({ world, listen, datacenter });
-    const port = await running.start();
+    const port = await withPortAdvice(running.start(), () => '-address');
     const registration = registrationOf({ ...listen, port }, wan);
     const body = JSON.stringify(registration);
     const call = client.send({ method: 'PUT', path: 'agent/service/register', body });

@@ -16,7 +16,7 @@ const SETUP: Readonly<Record<Shell, string>> = {
 export function completion(shell: Shell, commands: CommandTree<never>): CliCommand {
   return {
     usage: '',
-    help: `Prints a script with which ${shell} completes commands and flags. To use it, ${SETUP[shell]}.`,
+    help: `Prints a script with which ${shell} completes commands and flags. To use it, ${SETUP[shell]}. The program konsul must be on the PATH; an alias is not enough.`,
     flags: [
       { name: 'words', kind: 'boolean', help: 'Complete the last argument.', isHidden: true },
     ],

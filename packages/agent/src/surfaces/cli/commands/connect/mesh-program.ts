@@ -15,6 +15,7 @@ import { MetricsSink } from '../../../../telemetry/metrics-sink.js';
 import { PROMETHEUS_CONTENT_TYPE, prometheusText } from '../../../../telemetry/prometheus-text.js';
 import type { CommandContext } from '../../command.js';
 import { agentApi } from './agent-api.js';
+import { withPortAdvice } from './port-advice.js';
 
 /** Flags of the programs that carry service traffic. */
 export const meshFlags: readonly FlagSpec[] = [
@@ -76,7 +77,7 @@ export async function runUntilSignal(
   const drainMs = drainTimeOf(flags);
   const tryToLeave = (): Promise<void> =>
     leave().catch((error: unknown) => logger.warn('the registration stays', { error }));
-  const serving = serveMetrics(flags.text('metrics'), metrics);
+  const serving = withPortAdvice(serveMetrics(flags.text('metrics'), metrics), () => '-metrics');
   const server = await serving.catch(async (error: unknown) => {
     // Stop the listeners before the command fails: open ports would keep the process running.
     part.stop();

@@ -12,6 +12,7 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
+import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
 import { proxyFlags, wishOf } from './proxy-flags.js';
 
 /** A silent agent must not keep the proxy from ending. */
@@ -28,6 +29,7 @@ export const connectProxy: CliCommand = {
     refuseMore(context.positionals, 0);
     const wish = wishOf(context);
     const world = meshWorldOf(context);
+    await context.client.checkToken();
     if (context.flags.text('pprof-addr') !== undefined) {
       context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
     }
@@ -45,7 +47,7 @@ async function runPlan(
   registerId: string | undefined,
 ): Promise<number> {
   const proxy = new SidecarProxy(world, plan.service, await ownDatacenterOf(world));
-  await proxy.start(plan);
+  await withPortAdvice(proxy.start(plan), (error) => proxyFlagOf(plan, error));
   try {
     const opened = withPort(plan, proxy.inboundPort);
     const leave =
@@ -86,7 +88,11 @@ async function runRegistered(context: CommandContext, world: World, id: string):
   let plan = missing as ProxyPlan | string;
   const apply = (): void => {
     if (proxy === undefined) return;
-    const applied = typeof plan === 'string' ? Promise.reject(new Error(plan)) : proxy.apply(plan);
+    const next = plan;
+    const applied =
+      typeof next === 'string'
+        ? Promise.reject(new Error(next))
+        : withPortAdvice(proxy.apply(next), (error) => proxySettingOf(next, error));
     applied.catch((error: unknown) => {
       world.logger.error('the changed registration could not be applied', { error });
     });
@@ -104,7 +110,7 @@ async function runRegistered(context: CommandContext, world: World, id: string):
     const first = plan;
     if (typeof first === 'string') throw new AgentError('INVALID_USAGE', first);
     const started = new SidecarProxy(world, first.service, datacenter);
-    await started.start(first);
+    await withPortAdvice(started.start(first), (error) => proxySettingOf(first, error));
     proxy = started;
     if (plan !== first) apply();
     context.say(describe(first));
