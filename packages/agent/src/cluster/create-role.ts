@@ -6,7 +6,7 @@ import { serverFacts } from './server-port.js';
 import { measureWrite } from './write-metrics.js';
 
 /** The functions of a server that the request path uses. */
-export function createRole(parts: ServerParts, halves: readonly ServerHalf[]): ServerRole {
+export function createServerRole(parts: ServerParts, halves: readonly ServerHalf[]): ServerRole {
   const { context, consensus, group, holder } = parts;
   const answers = uniqueMap(
     halves.flatMap((half) => half.answers ?? []),

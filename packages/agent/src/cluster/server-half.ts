@@ -6,7 +6,7 @@ import type { DataDirectory } from '../config/data-directory.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import type { RequestGateway } from '../request/gateway.js';
 import type { RequestPath } from '../request/request-path.js';
-import type { GlobalOutcome, ServerRole } from '../request/server-role.js';
+import type { GlobalWriteReceipt, ServerRole } from '../request/server-role.js';
 import type { StateHolder } from '../store/state-holder.js';
 import type { Consensus } from './consensus.js';
 import type { PoolMember } from './gossip/pool-member.js';
@@ -96,7 +96,7 @@ export interface ServerHalf {
    */
   strangerObjection?(shown: readonly Uint8Array[]): string | undefined;
   /** Lets the primary datacenter write data that all datacenters share. */
-  write?(operations: readonly WriteOperation[], token?: string): Promise<GlobalOutcome>;
+  write?(operations: readonly WriteOperation[], token?: string): Promise<GlobalWriteReceipt>;
   /** Applies the limits on global data to a write that does not go through `write`. */
   readonly withinBounds?: ServerRole['withinBounds'];
 }

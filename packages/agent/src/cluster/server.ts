@@ -10,7 +10,7 @@ import { writtenFormat } from '../store/log-format.js';
 import { LOG_FORMAT } from '../version.js';
 import { allDone } from './all-done.js';
 import { Consensus } from './consensus.js';
-import { createRole } from './create-role.js';
+import { createServerRole } from './create-role.js';
 import { serversToFlood } from './flood-rule.js';
 import {
   entryObjection,
@@ -117,7 +117,7 @@ export class Server {
         [...this.#halves.values()].some((half) => half.isProbationWanted === true),
     });
     for (const create of options.halves) this.use(create);
-    this.role = createRole(this.#parts, [...this.#halves.values()]);
+    this.role = createServerRole(this.#parts, [...this.#halves.values()]);
   }
 
   #createParts(): ServerParts {

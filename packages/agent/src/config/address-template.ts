@@ -9,7 +9,7 @@ import {
 import type { ConfigHost } from './config-host.js';
 
 /** The result of a template, or the reason why it has none. */
-export type FilledTemplate = { readonly text: string } | { readonly problem: string };
+export type FilledAddress = { readonly text: string } | { readonly problem: string };
 
 const ACTION = /\{\{-?([\s\S]*?)-?\}\}/g;
 
@@ -28,7 +28,7 @@ interface Stage {
  *
  * Source: github.com/hashicorp/go-sockaddr/template, without variables and conditions.
  */
-export function fillAddressTemplate(text: string, host: ConfigHost): FilledTemplate {
+export function fillAddressTemplate(text: string, host: ConfigHost): FilledAddress {
   if (!text.includes('{{')) return { text };
   try {
     const filled = text.replace(ACTION, (_, action: string) => evaluate(action, host)).trim();

@@ -9,7 +9,7 @@ export interface ConfiguredService extends Partial<ServiceFields> {
   readonly tags?: readonly string[];
   readonly address?: string;
   readonly port?: number;
-  readonly taggedAddresses?: Readonly<Record<string, ServiceAddress>>;
+  readonly taggedAddresses?: Readonly<Record<string, ConfiguredServiceAddress>>;
   readonly meta?: Readonly<Record<string, string>>;
   readonly weights?: { readonly passing?: number; readonly warning?: number };
   /** ACL token for this registration. */
@@ -50,7 +50,7 @@ export interface ConfiguredConnect {
 export type ProxyDocument = Readonly<Record<string, unknown>>;
 
 /** An address of a service under a name such as `wan`. */
-export interface ServiceAddress {
+export interface ConfiguredServiceAddress {
   readonly address: string;
   readonly port?: number;
 }

@@ -5,7 +5,7 @@ import { eachField, fieldsOf, type PlainField } from '../config/plain-fields.js'
 import { type ServiceFields, serviceFields } from '../config/service-fields.js';
 import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
-import type { Origin } from './records.js';
+import type { RegistrationOrigin } from './records.js';
 
 /** The version of the file format. Files of a later version are not changed. */
 const FORMAT_VERSION = 1;
@@ -31,7 +31,7 @@ export interface PersistedCheck {
    * The source of the check. For a check from a configuration file, only the stored TTL state is
    * used.
    */
-  readonly origin: Origin;
+  readonly origin: RegistrationOrigin;
   readonly token: string;
   readonly ttlState?: PersistedTtlState;
 }

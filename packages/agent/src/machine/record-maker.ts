@@ -6,8 +6,8 @@ import {
   type CheckRecord,
   checkRecordOf,
   namedServiceChecks,
-  type Origin,
   type RecordContext,
+  type RegistrationOrigin,
   type ServiceRecord,
 } from './records.js';
 import {
@@ -41,7 +41,10 @@ export class RecordMaker {
    * Makes the records of a service and its checks. @returns a text with the reason if the service
    * is refused.
    */
-  ofService(registration: ServiceRegistration, origin: Origin): ServiceRecords | string {
+  ofService(
+    registration: ServiceRegistration,
+    origin: RegistrationOrigin,
+  ): ServiceRecords | string {
     const limits = this.#limits(origin);
     const service = completeService(registration.service);
     const { token } = registration;
@@ -58,18 +61,22 @@ export class RecordMaker {
   }
 
   /** Makes the record of a check. @returns a text with the reason if the check is refused. */
-  ofCheck(given: CheckRegistration, token: string, origin: Origin): CheckRecord | string {
+  ofCheck(
+    given: CheckRegistration,
+    token: string,
+    origin: RegistrationOrigin,
+  ): CheckRecord | string {
     const id = given.id ?? '';
     const check = withOneProbe({ ...given, id: id === '' ? (given.name ?? '') : id });
     const problem = loneCheckProblem(check, this.#limits(origin));
     return problem ?? checkRecordOf(check, this.context(token, origin));
   }
 
-  context(token: string, origin: Origin): RecordContext {
+  context(token: string, origin: RegistrationOrigin): RecordContext {
     return { nodeName: this.#settings.nodeName, token, origin };
   }
 
-  #limits(origin: Origin): RegistrationLimits {
+  #limits(origin: RegistrationOrigin): RegistrationLimits {
     const { enableScriptChecks, enableLocalScriptChecks } = this.#settings;
     const isLocal = origin === 'file';
     return { mayRunScripts: enableScriptChecks || (isLocal && enableLocalScriptChecks) };

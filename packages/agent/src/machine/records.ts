@@ -12,7 +12,7 @@ import {
  * The source of a definition: the API or a configuration file. Only definitions from the API are
  * stored on disk.
  */
-export type Origin = 'api' | 'file';
+export type RegistrationOrigin = 'api' | 'file';
 
 /** A service of this machine. Records are never changed, only replaced. */
 export interface ServiceRecord {
@@ -22,7 +22,7 @@ export interface ServiceRecord {
    * token.
    */
   readonly token: string;
-  readonly origin: Origin;
+  readonly origin: RegistrationOrigin;
 }
 
 /** A check of this machine with its present status. Records are never changed, only replaced. */
@@ -33,14 +33,14 @@ export interface CheckRecord {
   readonly registration: CheckRegistration;
   readonly check: CheckDefinition;
   readonly token: string;
-  readonly origin: Origin;
+  readonly origin: RegistrationOrigin;
 }
 
 /** Data that a check's record needs in addition to its definition. */
 export interface RecordContext {
   readonly nodeName: string;
   readonly token: string;
-  readonly origin: Origin;
+  readonly origin: RegistrationOrigin;
 }
 
 /**

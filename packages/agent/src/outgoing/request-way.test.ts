@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type RequestListener } from 'node:h
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import { MockNetwork } from '../../test/support/mock-network.js';
-import { findWay, type WayOptions } from './request-way.js';
+import { findWay, type OutgoingWayOptions } from './request-way.js';
 
 const network = new MockNetwork();
 let authority: Authority;
@@ -18,7 +18,7 @@ afterEach(() => network.close());
 const echo: RequestListener = ({ method, url, headers }, response) =>
   void response.end(`${method} ${url} ${headers.host}`);
 
-async function get(url: string, env: WayOptions['env'], path?: string): Promise<string> {
+async function get(url: string, env: OutgoingWayOptions['env'], path?: string): Promise<string> {
   const tls = { ca: authority.pem };
   const way = await findWay(new URL(url), { env, tls, proxyTls: () => tls });
   const request = way.begin(path === undefined ? {} : { path });

@@ -8,7 +8,7 @@ import type { ProxyEnvironment } from './proxy-rule.js';
 const TUNNEL_TIMEOUT_MS = 30_000;
 
 /** Settings that decide how to connect to a URL's host. */
-export interface WayOptions {
+export interface OutgoingWayOptions {
   readonly env: ProxyEnvironment;
   /** TLS options for the connection to the host. */
   readonly tls: ConnectionOptions;
@@ -22,7 +22,7 @@ export interface WayOptions {
  * Options for Node's HTTP request, besides the URL. With `socketPath`, the request goes to a Unix
  * socket.
  */
-export type CallOptions = Pick<
+export type OutgoingCallOptions = Pick<
   RequestOptions,
   'method' | 'headers' | 'path' | 'signal' | 'socketPath'
 >;
@@ -31,7 +31,7 @@ export type CallOptions = Pick<
 export interface RequestWay {
   /** Host and port of the proxy that the request is sent to; undefined: the request goes to the host itself. */
   readonly proxy: string | undefined;
-  begin(options: CallOptions): ClientRequest;
+  begin(options: OutgoingCallOptions): ClientRequest;
 }
 
 /**
@@ -42,7 +42,7 @@ export interface RequestWay {
  * The TLS library is loaded by the first request that needs it, so that commands which only call an
  * agent on this machine start sooner.
  */
-export async function findWay(url: URL, options: WayOptions): Promise<RequestWay> {
+export async function findWay(url: URL, options: OutgoingWayOptions): Promise<RequestWay> {
   const target = urlToHttpOptions(url) as RequestOptions;
   const { env } = options;
   // Load the rules for proxies only if there is one, because they need a library.
@@ -92,7 +92,7 @@ export async function findWay(url: URL, options: WayOptions): Promise<RequestWay
 
 type Send = (call: RequestOptions) => ClientRequest;
 
-async function senderTo(proxy: URL, { proxyTls }: WayOptions): Promise<Send> {
+async function senderTo(proxy: URL, { proxyTls }: OutgoingWayOptions): Promise<Send> {
   const { hostname, port } = urlToHttpOptions(proxy) as RequestOptions;
   const address = { hostname, port, agent: false as const };
   if (proxy.protocol === 'http:') return (call) => requestHttp({ ...address, ...call });

@@ -1,5 +1,5 @@
 import { caRoots } from '../features/authority/endpoints.js';
-import type { ClientCertificate } from '../features/authority/messages.js';
+import type { SignedClientCertificate } from '../features/authority/messages.js';
 import { clientCertificateCodec } from '../features/authority/messages.js';
 import type { ReadAnswer, RequestGateway } from '../request/gateway.js';
 import { isMalformed } from '../store/codec.js';
@@ -13,7 +13,7 @@ const ROOTS_FILE = 'service-roots';
  */
 export class KeptRoots {
   readonly #store: CertificateStore;
-  #kept: Pick<ClientCertificate, 'roots' | 'index'> | undefined;
+  #kept: Pick<SignedClientCertificate, 'roots' | 'index'> | undefined;
 
   constructor(store: CertificateStore) {
     this.#store = store;
@@ -26,7 +26,7 @@ export class KeptRoots {
     if (kept !== undefined && !isMalformed(kept)) this.#kept = kept;
   }
 
-  async keep({ roots, index }: ClientCertificate): Promise<void> {
+  async keep({ roots, index }: SignedClientCertificate): Promise<void> {
     this.#kept = { roots, index };
     const bytes = clientCertificateCodec.encode({ certificatePem: '', roots, index });
     await this.#store.writeBytes(bytes, ROOTS_FILE);
@@ -58,7 +58,7 @@ export class KeptRoots {
 function answerOf({
   roots,
   index,
-}: Pick<ClientCertificate, 'roots' | 'index'>): ReadAnswer<ClientCertificate['roots']> {
+}: Pick<SignedClientCertificate, 'roots' | 'index'>): ReadAnswer<SignedClientCertificate['roots']> {
   const age = { lastContactMs: 0, isLeaderKnown: false, consistency: 'stale' } as const;
   return { value: roots, index: Math.max(1, index), ...age };
 }

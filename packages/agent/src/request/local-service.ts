@@ -15,7 +15,7 @@ import { answerChanges } from './kept/changes-endpoint.js';
 import { type ReadWatch, readWatched } from './kept/watched-read.js';
 import { readLocally, type StateRead, type WaitingWorld } from './local-read.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
-import type { GlobalOutcome, ServerRole } from './server-role.js';
+import type { GlobalWriteReceipt, ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
 import type { Tracer } from './tracer.js';
 
@@ -128,7 +128,8 @@ export class LocalService {
         minIndex,
         waitMs,
         signal,
-        // The token may have ended while the caller waited.
+        // Check the rights again: the token may have expired or been deleted while the caller
+        // waited.
         onWake: () => {
           may = this.#judge(call);
         },
@@ -180,7 +181,7 @@ export class LocalService {
     endpoint: WriteEndpoint<unknown, unknown>,
     { request, options }: Call,
     command: Uint8Array,
-  ): Promise<Omit<GlobalOutcome, 'isDone'> & { readonly answer: unknown }> {
+  ): Promise<Omit<GlobalWriteReceipt, 'isDone'> & { readonly answer: unknown }> {
     const before = this.#role.state;
     const global = endpoint.global?.(request, before);
     if (isFailure(global)) return { answer: global, isHeld: true };

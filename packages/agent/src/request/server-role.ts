@@ -6,7 +6,7 @@ import type { WaitableWatchSet } from '../store/watch-set.js';
 import type { ServerFacts } from './endpoint.js';
 
 /** The result of a write to global data. */
-export interface GlobalOutcome {
+export interface GlobalWriteReceipt {
   /** Whether the write's conditions held. */
   readonly isDone: boolean;
   /** Whether this datacenter holds the write, too; false: it will soon. */
@@ -46,7 +46,7 @@ export interface ServerRole {
    * Asks the federation's primary to write global data. The primary judges the caller by the token.
    * Rejects with a RequestError.
    */
-  writeGlobally?(operations: readonly WriteOperation[], token: string): Promise<GlobalOutcome>;
+  writeGlobally?(operations: readonly WriteOperation[], token: string): Promise<GlobalWriteReceipt>;
   /**
    * Runs `commit` if the limits on global data allow these operations. Rejects with a RequestError
    * otherwise.

@@ -205,7 +205,7 @@ const globalData: readonly MetricDescription[] = [
   ]),
 ];
 
-/** Of `connect proxy` and `gateway`. */
+/** The metrics of the commands `connect proxy` and `gateway`. */
 const serviceTraffic: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['connect.open', 'Open connections of callers.', 'service'],

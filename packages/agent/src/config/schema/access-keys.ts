@@ -114,12 +114,11 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
   }),
 });
 
-export const configEntries: ValueKind<Fragment<ConfigEntrySettings>> = section<ConfigEntrySettings>(
-  {
+export const configEntriesSection: ValueKind<Fragment<ConfigEntrySettings>> =
+  section<ConfigEntrySettings>({
     bootstrap: [
       'bootstrap',
       blocks(exactMap()),
       'Entries that a new leader writes if none of their kind and name exist.',
     ],
-  },
-);
+  });

@@ -8,7 +8,14 @@ import {
   serverFields,
 } from '../agent-settings.js';
 import type { AgentSettings } from '../settings.js';
-import { acl, audit, autoEncrypt, configEntries, connect, defaultPolicy } from './access-keys.js';
+import {
+  acl,
+  audit,
+  autoEncrypt,
+  configEntriesSection,
+  connect,
+  defaultPolicy,
+} from './access-keys.js';
 import { checks, meta, services } from './definition-keys.js';
 import { foreignKeys, olderKeys } from './foreign-keys.js';
 import type { KeyList } from './key-list.js';
@@ -84,7 +91,7 @@ const servers: KeyTable<AgentSettings> = {
   connect: ['connect', connect, 'Certificates and intentions of services.'],
   config_entries: [
     'configEntries',
-    configEntries,
+    configEntriesSection,
     'Configuration that applies to the whole datacenter.',
   ],
   default_intention_policy: [

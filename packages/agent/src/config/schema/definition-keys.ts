@@ -4,7 +4,7 @@ import type {
   ConfiguredFailover,
   ConfiguredPort,
   ConfiguredService,
-  ServiceAddress,
+  ConfiguredServiceAddress,
 } from '../definitions.js';
 import { serviceFields } from '../service-fields.js';
 import { check } from './check-keys.js';
@@ -27,8 +27,8 @@ import {
 
 export { checks } from './check-keys.js';
 
-const taggedAddress: ValueKind<ServiceAddress> = refined(
-  section<ServiceAddress>({
+const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
+  section<ConfiguredServiceAddress>({
     address: ['address', text(), 'An address under this name.'],
     port: ['port', whole(0, 65_535), 'And its port.'],
   }),

@@ -8,13 +8,13 @@ import type { WatchSet } from '../../store/watch-set.js';
 import {
   type AuthorityChange,
   authorityChangeCodec,
-  type ClientCertificate,
   type ClientSigningRequest,
   clientCertificateCodec,
   clientSigningRequestCodec,
   type Roots,
   rootsCodec,
   type SignedCertificate,
+  type SignedClientCertificate,
   type SigningRequest,
   signedCertificateCodec,
   signingRequestCodec,
@@ -131,7 +131,7 @@ export const agentCertify: ServerEndpoint<SigningRequest, string> = {
  * Issues the certificate with which servers accept a client agent's calls (`auto_encrypt`). The
  * agent has no certificate yet when it sends this request.
  */
-export const autoEncryptSign: ServerEndpoint<ClientSigningRequest, ClientCertificate> = {
+export const autoEncryptSign: ServerEndpoint<ClientSigningRequest, SignedClientCertificate> = {
   name: 'AutoEncrypt.Sign',
   kind: 'server',
   rule: demandAll(({ name }) => [{ resource: 'node', name, access: 'write' }]),

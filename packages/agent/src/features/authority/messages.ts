@@ -51,7 +51,7 @@ export const clientSigningRequestCodec: Codec<ClientSigningRequest> = messageCod
 });
 
 /** The answer to a {@link ClientSigningRequest}. */
-export interface ClientCertificate {
+export interface SignedClientCertificate {
   /** The certificate, followed by the intermediates between it and its root. */
   readonly certificatePem: string;
   /** The roots that services on the agent's machine trust. */
@@ -60,8 +60,8 @@ export interface ClientCertificate {
   readonly index: number;
 }
 
-/** Codec of {@link ClientCertificate}. */
-export const clientCertificateCodec: Codec<ClientCertificate> = messageCodec({
+/** Codec of {@link SignedClientCertificate}. */
+export const clientCertificateCodec: Codec<SignedClientCertificate> = messageCodec({
   certificatePem: text(1),
   roots: nested(2, rootsCodec),
   index: count(3),

@@ -22,7 +22,7 @@ export interface SettingsChange extends AutopilotSettings {
 
 const THE_ONLY_KEY = tableKey('settings');
 /** The log format of the release that added this command. It stays 2 when newer formats follow. */
-const LOG_FORMAT = 2;
+const SETTINGS_COMMAND_FORMAT = 2;
 
 const settingsFields: Fields<AutopilotSettings> = {
   cleanupDeadServers: flag(1),
@@ -55,7 +55,7 @@ export const configureAutopilot: Command<'autopilot-configure', SettingsChange, 
   defineCommand({
     type: 'autopilot-configure',
     number: 21,
-    format: () => LOG_FORMAT,
+    format: () => SETTINGS_COMMAND_FORMAT,
     body: messageCodec({ ...settingsFields, isConditional: flag(6), expectedIndex: count(7) }),
     reduce(transaction, { isConditional, expectedIndex, ...settings }) {
       const stored = transaction.table(autopilotTable);

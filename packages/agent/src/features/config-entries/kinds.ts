@@ -1,7 +1,7 @@
 import type { AclDemand } from '../../request/access-rule.js';
 import * as gateways from './fields/gateways.js';
 import * as services from './fields/services.js';
-import type { Fields } from './fields/shape.js';
+import type { ObjectShape } from './fields/shape.js';
 
 interface EntryRights {
   readonly read: (name: string) => readonly AclDemand[];
@@ -11,7 +11,7 @@ interface EntryRights {
 /** A kind of config entry. */
 export interface EntryKind extends EntryRights {
   /** The fields of an entry besides kind and name. */
-  readonly fields: Fields;
+  readonly fields: ObjectShape;
   /** The only valid name of an entry; absent: any name is valid. */
   readonly onlyName?: string;
 }

@@ -1,5 +1,5 @@
 import { type CommandFailure, commandFailure } from '../../store/command-failure.js';
-import { canonical, FREE, fieldsOf, objectionTo, withoutBlocks } from './fields/shape.js';
+import { canonical, FREE, fieldsOf, objectionToValue, withoutBlocks } from './fields/shape.js';
 import { intentionsProblem, withoutKnownSources } from './intentions-problem.js';
 import { kindNamed } from './kinds.js';
 import { resolverProblem } from './resolver-problem.js';
@@ -74,7 +74,7 @@ export function entryProblem(
       ? content
       : withoutKnownSources(content, canonicalContent(kind, present.content));
   const objection =
-    objectionTo(fields, checked) ??
+    objectionToValue(fields, checked) ??
     (kind === 'service-intentions' ? intentionsProblem(checked) : undefined) ??
     (kind === 'service-resolver' ? resolverProblem(name, checked) : undefined);
   return objection === undefined ? undefined : commandFailure('INVALID', objection);

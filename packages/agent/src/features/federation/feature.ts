@@ -14,8 +14,8 @@ import {
 import { federationRoutes } from './routes.js';
 import { federationServer } from './server/federation-server.js';
 import {
+  federationRoleTable,
   knownWriteTable,
-  roleTable,
   setAsideTable,
   stagedTable,
   unreadTable,
@@ -24,7 +24,14 @@ import {
 
 /** Data that is the same in every datacenter, and the choice of the datacenter that writes it. */
 export const federation: Feature = defineFeature({
-  tables: [roleTable, versionTable, setAsideTable, knownWriteTable, unreadTable, stagedTable],
+  tables: [
+    federationRoleTable,
+    versionTable,
+    setAsideTable,
+    knownWriteTable,
+    unreadTable,
+    stagedTable,
+  ],
   commands: [federationCommand, forgetSetAsideCommand, dateSetAsideCommand],
   endpoints: [
     federationAct,

@@ -15,8 +15,8 @@ import type { Table } from '../../store/table.js';
 import type { GlobalKind } from './global-kind.js';
 import { type DigestedRecord, digestRecord, keptDigest } from './item-digests.js';
 import {
+  federationRoleTable,
   type ItemVersion,
-  roleTable,
   type StagedItem,
   stagedTable,
   type UnreadItem,
@@ -152,7 +152,10 @@ export class GlobalItems implements ItemReader {
 
   #unversioned(key: ByteString, kind: number, value: unknown): ItemVersion {
     const { modifyIndex = 0 } = value as { readonly modifyIndex?: number };
-    const version = versionWithout(this.#reader.get(roleTable, '') ?? emptyRoleState, modifyIndex);
+    const version = versionWithout(
+      this.#reader.get(federationRoleTable, '') ?? emptyRoleState,
+      modifyIndex,
+    );
     return { key, kind, ...version, isDeleted: false, atIndex: modifyIndex };
   }
 }

@@ -10,7 +10,7 @@ import { GlobalItems, stateReader } from './global-items.js';
 import { globalKinds } from './kinds.js';
 import { kindOf } from './replace-items.js';
 import { withoutStaged } from './staged-items.js';
-import { isFederated, roleTable } from './table.js';
+import { federationRoleTable, isFederated } from './table.js';
 
 /**
  * The writes to send to the primary for a change to global data. The change is tried on this
@@ -55,7 +55,7 @@ export function writtenEverywhere<Input, Value>(
   const attempt = (transaction: StateTransaction, input: Input): Value | CommandFailure => {
     // The trial must not fail only because the datacenter belongs to a federation, so remove its
     // membership from the transaction first.
-    transaction.table(roleTable).delete('');
+    transaction.table(federationRoleTable).delete('');
     return reduce(transaction, input);
   };
   return {

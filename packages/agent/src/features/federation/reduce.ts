@@ -18,7 +18,13 @@ import {
   objectionTo,
   replaceItem,
 } from './replace-items.js';
-import { currentRole, knownWriteTable, roleTable, setAsideTable, versionTable } from './table.js';
+import {
+  currentRole,
+  federationRoleTable,
+  knownWriteTable,
+  setAsideTable,
+  versionTable,
+} from './table.js';
 
 /**
  * The maximum number of items that a log entry may name, since all servers are busy while they
@@ -86,7 +92,7 @@ export function reduceFederation(
   for (const item of companions) replaceItem(transaction, rules, { key: item.key, item });
   keepRest(transaction, { setAside, writeId: outcome.writeId });
   if (outcome.state !== before) {
-    transaction.table(roleTable).put(outcome.state);
+    transaction.table(federationRoleTable).put(outcome.state);
     const isFollowing = outcome.state.record !== undefined && !isPrimary(outcome.state, datacenter);
     if (isFollowing) for (const kind of kinds) kind.follow?.(transaction);
   }

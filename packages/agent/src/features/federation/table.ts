@@ -11,7 +11,7 @@ const ONLY = '';
 const INDEX_DIGITS = 16;
 
 /** This datacenter's role in its federation; empty while it belongs to none. */
-export const roleTable: Table<RoleState> = defineTable({
+export const federationRoleTable: Table<RoleState> = defineTable({
   name: 'federation',
   number: 17,
   record: roleCodec,
@@ -195,7 +195,7 @@ export function versionWithout({ origin }: RoleState, modifyIndex: number): Vers
 
 /** This datacenter's role. */
 export function roleOf(state: State): RoleState {
-  return treeOf(state, roleTable).get(ONLY) ?? emptyRoleState;
+  return treeOf(state, federationRoleTable).get(ONLY) ?? emptyRoleState;
 }
 
 /** The primary, if it is another datacenter than this one. */
@@ -217,7 +217,7 @@ export function heldIndexOf(state: State): number {
 
 /** This datacenter's role, within a transaction. */
 export function currentRole(transaction: StateTransaction): RoleState {
-  return transaction.table(roleTable).get(ONLY) ?? emptyRoleState;
+  return transaction.table(federationRoleTable).get(ONLY) ?? emptyRoleState;
 }
 
 /** Whether global data belongs to a federation, and not to this datacenter alone. */

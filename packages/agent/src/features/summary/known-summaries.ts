@@ -1,7 +1,7 @@
 import { START, type SummaryEntry, type SummaryPage, type SummaryPlace } from './messages.js';
 
 /** A datacenter that has not answered for this long is left out of all answers. */
-export const SILENCE_MS = 4000;
+export const SUMMARY_TIMEOUT_MS = 4000;
 /**
  * How long a datacenter may answer with an older log index than before. For a short time this only
  * means that the answering server lags. After this time, assume that the datacenter has lost the
@@ -101,7 +101,7 @@ export class KnownSummaries {
   }
 
   #heard(nowMs: number): readonly (readonly [string, Known])[] {
-    return [...this.#known].filter(([, { heardAtMs }]) => nowMs - heardAtMs < SILENCE_MS);
+    return [...this.#known].filter(([, { heardAtMs }]) => nowMs - heardAtMs < SUMMARY_TIMEOUT_MS);
   }
 
   #look(datacenters: readonly string[]): readonly SummaryEffect[] {

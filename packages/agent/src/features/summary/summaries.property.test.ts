@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { KnownSummaries, SILENCE_MS, type SummaryEffect } from './known-summaries.js';
+import { KnownSummaries, SUMMARY_TIMEOUT_MS, type SummaryEffect } from './known-summaries.js';
 import { START, type SummaryPage } from './messages.js';
 import { SummaryLog } from './summary-log.js';
 
@@ -102,9 +102,14 @@ function knowing(datacenter: string): KnownSummaries {
 
 test('a datacenter that does not answer for 4 s leaves all answers, and comes back with its next one', () => {
   const known = knowing('x');
-  expect(known.find('web', SILENCE_MS - 1)).toMatchObject([{ datacenter: 'x', ageMs: 3999 }]);
-  expect(known.find('web', SILENCE_MS)).toEqual([]);
-  expect([known.lost('web', SILENCE_MS - 1), known.lost('web', SILENCE_MS)]).toEqual([[], ['x']]);
+  expect(known.find('web', SUMMARY_TIMEOUT_MS - 1)).toMatchObject([
+    { datacenter: 'x', ageMs: 3999 },
+  ]);
+  expect(known.find('web', SUMMARY_TIMEOUT_MS)).toEqual([]);
+  expect([
+    known.lost('web', SUMMARY_TIMEOUT_MS - 1),
+    known.lost('web', SUMMARY_TIMEOUT_MS),
+  ]).toEqual([[], ['x']]);
   const [asked] = known.step({ type: 'look', datacenters: ['x'] }, 9000);
   expect(asked).toEqual({ type: 'ask', datacenter: 'x', clusterId: 'c', after: page.upTo });
   const nothingNew = { ...page, isFirst: false, entries: [] };

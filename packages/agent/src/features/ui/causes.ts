@@ -4,7 +4,7 @@ import type { WatchSet } from '../../store/watch-set.js';
 import type { CheckStatus, HealthCheck } from '../catalog/model.js';
 import { checkTable, serviceTable } from '../catalog/table.js';
 import { CERTIFICATE_CHECK_ID, lateLinesOf } from './expiring-certificates.js';
-import type { Cause } from './messages.js';
+import type { CriticalCause } from './messages.js';
 import { outputOf } from './short-instances.js';
 
 /** The longest list of names in a cause. */
@@ -16,7 +16,7 @@ const CAUSE_COUNT_MAX = 100;
  * The reasons for all critical checks, then for those with a warning. If a node fails, its services
  * are part of that reason and not reasons of their own.
  */
-export function causesOf(state: State, watch: WatchSet): QueryAnswer<readonly Cause[]> {
+export function causesOf(state: State, watch: WatchSet): QueryAnswer<readonly CriticalCause[]> {
   const critical = checksIn(state, 'critical', watch);
   const ofNodes = critical.filter(({ serviceId }) => serviceId === '');
   const failedNodes = new Set(ofNodes.map(({ node }) => tableKey(node)));
@@ -35,11 +35,11 @@ function checksIn(state: State, status: CheckStatus, watch: WatchSet): readonly 
   return Array.from(entries, ({ value }) => value);
 }
 
-function byInstances(left: Cause, right: Cause): number {
+function byInstances(left: CriticalCause, right: CriticalCause): number {
   return right.instanceCount - left.instanceCount;
 }
 
-function causeOnNode(state: State, check: HealthCheck): Cause {
+function causeOnNode(state: State, check: HealthCheck): CriticalCause {
   const services = new Set<string>();
   let instanceCount = 0;
   for (const { value } of treeOf(state, serviceTable).entries(tableKey(check.node))) {
@@ -59,7 +59,7 @@ function causeOnNode(state: State, check: HealthCheck): Cause {
  * Groups checks into one cause for each service and check name. Node checks are grouped by their
  * name alone.
  */
-function sharedCauses(checks: readonly HealthCheck[]): Cause[] {
+function sharedCauses(checks: readonly HealthCheck[]): CriticalCause[] {
   const groups = new Map<string, HealthCheck[]>();
   for (const check of checks) {
     // Nodes share a warning about certificates only if these expire at the same time.
@@ -79,7 +79,9 @@ function sharedCauses(checks: readonly HealthCheck[]): Cause[] {
   });
 }
 
-function summaryOf(check: HealthCheck): Pick<Cause, 'status' | 'checkId' | 'checkName' | 'output'> {
+function summaryOf(
+  check: HealthCheck,
+): Pick<CriticalCause, 'status' | 'checkId' | 'checkName' | 'output'> {
   return {
     status: check.status,
     checkId: check.checkId,

@@ -9,9 +9,9 @@ import { kindNamed } from '../config-entries/kinds.js';
 import { causesOf } from './causes.js';
 import { countServices } from './counted-services.js';
 import {
-  type Cause,
   type Change,
   type CountedService,
+  type CriticalCause,
   causesCodec,
   changesCodec,
   countedServicesCodec,
@@ -49,7 +49,7 @@ export const uiInstances: ReadEndpoint<
 };
 
 /** The reasons why checks are critical. */
-export const uiCauses: ReadEndpoint<NoRequest, readonly Cause[]> = {
+export const uiCauses: ReadEndpoint<NoRequest, readonly CriticalCause[]> = {
   name: 'Ui.Causes',
   kind: 'read',
   rule: {
@@ -66,7 +66,7 @@ export const uiCauses: ReadEndpoint<NoRequest, readonly Cause[]> = {
 };
 
 /** The cause with only those nodes and services that the caller may see; none without any node. */
-function visibleCause(cause: Cause, may: AclVerdict): readonly Cause[] {
+function visibleCause(cause: CriticalCause, may: AclVerdict): readonly CriticalCause[] {
   const maySee = (resource: 'node' | 'service') => (name: string) =>
     may({ resource, name, access: 'read' });
   if (cause.service !== '' && !maySee('service')(cause.service)) return [];

@@ -1,4 +1,4 @@
-import type { Cause } from './messages.js';
+import type { CriticalCause } from './messages.js';
 
 /** The check by which every agent reports the certificates that it uses. */
 export const CERTIFICATE_CHECK_ID = 'konsul-certificates';
@@ -21,7 +21,11 @@ export function lateLinesOf(output: string): string {
 }
 
 /** The certificates that a cause warns of; none if it is about another check. */
-export function certificatesOf({ checkId, output, nodes }: Cause): readonly ExpiringCertificate[] {
+export function certificatesOf({
+  checkId,
+  output,
+  nodes,
+}: CriticalCause): readonly ExpiringCertificate[] {
   if (checkId !== CERTIFICATE_CHECK_ID) return [];
   return [...output.matchAll(LATE_LINE)]
     .map(([, name = '', expires = '']) => ({ name, expires, nodes }))

@@ -23,7 +23,7 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
  * One reason why something is critical or has a warning: a check of a node, which affects
  * everything on this node, or a check that fails for instances of one service.
  */
-export interface Cause {
+export interface CriticalCause {
   /** `critical` or `warning`. */
   readonly status: string;
   /** The service whose own checks fail; empty: the check tests a node. */
@@ -40,9 +40,9 @@ export interface Cause {
   readonly instanceCount: number;
 }
 
-/** Codec of a list of {@link Cause}. */
-export const causesCodec: Codec<readonly Cause[]> = listCodec(
-  messageCodec<Cause>({
+/** Codec of a list of {@link CriticalCause}. */
+export const causesCodec: Codec<readonly CriticalCause[]> = listCodec(
+  messageCodec<CriticalCause>({
     service: text(1),
     checkId: text(2),
     checkName: text(3),

@@ -5,7 +5,7 @@ import type { ReachedDatacenter } from '../reach/messages.js';
 import { reachedDatacenterView } from '../reach/views.js';
 import type { ExpiringCertificate } from './expiring-certificates.js';
 import type { FoundKey } from './key-search.js';
-import type { Cause, Change, CountedService, ShortInstance } from './messages.js';
+import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
 import type { NodeDetail, ShortNode } from './nodes.js';
 import type { Opinion } from './opinions.js';
 import { sinceOf, suspectBefore } from './recent-changes.js';
@@ -127,7 +127,7 @@ export function suspectView(changes: readonly Change[], failedAtMs: number): Vie
 }
 
 /** A reason why checks are critical, with its beginning according to the recent changes. */
-export function causeView(cause: Cause, changes: readonly Change[]): View {
+export function causeView(cause: CriticalCause, changes: readonly Change[]): View {
   const sinceMs = sinceOf(changes, cause);
   // A change of data cannot stop a machine, so only failures of services have a suspect.
   const hasSuspect = sinceMs !== undefined && cause.service !== '';

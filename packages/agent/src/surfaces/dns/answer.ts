@@ -10,7 +10,7 @@ export interface AnswerSections {
 }
 
 /** The parts of a query that its answer depends on. */
-export interface AnswerContext {
+export interface DnsAnswerContext {
   /** The name in the query, in its original letter case. */
   readonly name: string;
   /** The requested record type. */
@@ -36,11 +36,11 @@ const SRV_PRIORITY = 1;
 export const ADDRESS_COUNT_MAX = 4096;
 export const SRV_COUNT_MAX = 1024;
 
-const isAsked = (context: AnswerContext, type: DnsRecord['type']): boolean =>
+const isAsked = (context: DnsAnswerContext, type: DnsRecord['type']): boolean =>
   context.type === type || context.type === 'ANY';
 
 /** The answer for a node's name. */
-export function nodeAnswer(node: DnsNode, context: AnswerContext): AnswerSections {
+export function nodeAnswer(node: DnsNode, context: DnsAnswerContext): AnswerSections {
   const { name, ttlSeconds } = context;
   const addresses = addressRecords(node.address, { name, ttlSeconds }).filter((record) =>
     record.type === 'CNAME' ? context.type !== 'TXT' : isAsked(context, record.type),
@@ -57,7 +57,7 @@ export function nodeAnswer(node: DnsNode, context: AnswerContext): AnswerSection
  */
 export function serviceAnswer(
   instances: Iterable<DnsInstance>,
-  context: AnswerContext,
+  context: DnsAnswerContext,
 ): AnswerSections {
   return context.type === 'SRV'
     ? srvAnswer(instances, context)
@@ -66,7 +66,7 @@ export function serviceAnswer(
 
 function serviceAddresses(
   instances: Iterable<DnsInstance>,
-  context: AnswerContext,
+  context: DnsAnswerContext,
 ): AnswerSections {
   const { name, type, ttlSeconds, aRecordLimit } = context;
   const countMax = Math.min(aRecordLimit || Number.POSITIVE_INFINITY, ADDRESS_COUNT_MAX + 1);
@@ -94,7 +94,7 @@ function serviceAddresses(
 }
 
 /** SRV records and the addresses of their targets. Source: RFC 2782. */
-function srvAnswer(instances: Iterable<DnsInstance>, context: AnswerContext): AnswerSections {
+function srvAnswer(instances: Iterable<DnsInstance>, context: DnsAnswerContext): AnswerSections {
   const { name, ttlSeconds } = context;
   const answers: DnsRecord[] = [];
   const additionals = new Map<string, DnsRecord>();
@@ -137,7 +137,7 @@ function srvTarget(instance: DnsInstance, domain: string): string {
 }
 
 /** The answer for a reverse name: the name of the node or service with that address. */
-export function pointerAnswer(pointer: DnsPointer, context: AnswerContext): AnswerSections {
+export function pointerAnswer(pointer: DnsPointer, context: DnsAnswerContext): AnswerSections {
   const { name, ttlSeconds, domain } = context;
   const target = `${pointer.name}.${pointer.kind}.${pointer.datacenter}.${domain}`;
   const isPointer = isAsked(context, 'PTR');
@@ -148,7 +148,7 @@ export function pointerAnswer(pointer: DnsPointer, context: AnswerContext): Answ
 }
 
 /** The answer for an `addr` name, which contains an address itself. */
-export function literalAnswer(address: string, context: AnswerContext): AnswerSections {
+export function literalAnswer(address: string, context: DnsAnswerContext): AnswerSections {
   const { name, ttlSeconds } = context;
   const records = addressRecords(address, { name, ttlSeconds });
   return { answers: records.filter((record) => isAsked(context, record.type)), additionals: [] };
@@ -157,7 +157,7 @@ export function literalAnswer(address: string, context: AnswerContext): AnswerSe
 /** NS records of servers and their addresses. */
 export function nameServers(
   servers: readonly DnsNode[],
-  context: Pick<AnswerContext, 'domain' | 'ttlSeconds'>,
+  context: Pick<DnsAnswerContext, 'domain' | 'ttlSeconds'>,
 ): AnswerSections {
   const { domain, ttlSeconds } = context;
   // Leave out nodes whose names contain characters that host names may not have.

@@ -1,8 +1,8 @@
 import { type Clock, type Rng, shuffle } from '@konsul/runtime';
 import type { DnsSettings } from '../../config/network-settings.js';
 import {
-  type AnswerContext,
   type AnswerSections,
+  type DnsAnswerContext,
   literalAnswer,
   nameServers,
   nodeAnswer,
@@ -191,7 +191,7 @@ export class DnsResolver {
     return !this.#options.settings.onlyPassing || instance.status === 'passing';
   }
 
-  #context(request: Request, ttlMs: number): AnswerContext {
+  #context(request: Request, ttlMs: number): DnsAnswerContext {
     const { settings } = this.#options;
     return {
       name: request.query.name,

@@ -113,7 +113,8 @@ export class Dispatcher {
     if (blockEndpoints.some((prefix) => decoded.startsWith(prefix))) {
       return text(403, 'Endpoint is blocked by agent configuration');
     }
-    // The web interface may have any path, but none of the API's.
+    // Only API routes are called here. The web interface's route may match any path, but must not
+    // answer for paths of the API.
     if (found?.route.path.startsWith('/v1/') !== true) return text(404, NOT_AN_ENDPOINT);
     return await this.#call(found, incoming);
   }

@@ -7,7 +7,7 @@ import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../config/agent-config.js';
 import type { RequestGateway } from '../../../request/gateway.js';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { CommandResult } from '../../../store/command-result.js';
 import { entryOf } from '../../../store/command-set.js';
@@ -53,7 +53,7 @@ export interface AuthorityOptions {
   /** Proposes an entry to the datacenter's own log. */
   readonly propose: (entry: Uint8Array) => Promise<CommandResult>;
   /** Writes data that all datacenters of a federation share. Absent: there is no federation. */
-  readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalOutcome>;
+  readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;

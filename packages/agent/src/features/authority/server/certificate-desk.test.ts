@@ -6,7 +6,7 @@ import type { AgentConfig } from '../../../config/agent-config.js';
 import { requestEnvelopeCodec } from '../../../request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../../request/forwarder.js';
 import { autoEncryptSign, caSign } from '../endpoints.js';
-import { objectionTo, openCertificateDesk } from './certificate-desk.js';
+import { objectionToStranger, openCertificateDesk } from './certificate-desk.js';
 
 const own = { datacenter: 'dc1' };
 
@@ -20,13 +20,15 @@ function asked(endpoint: string, datacenter = ''): Uint8Array {
 
 test('a caller without a certificate may ask this datacenter for one, and for nothing else', () => {
   const body = asked(autoEncryptSign.name);
-  expect(objectionTo(REQUEST_METHOD, body, own)).toBeUndefined();
-  expect(objectionTo(REQUEST_METHOD, asked(autoEncryptSign.name, 'dc1'), own)).toBeUndefined();
+  expect(objectionToStranger(REQUEST_METHOD, body, own)).toBeUndefined();
+  expect(
+    objectionToStranger(REQUEST_METHOD, asked(autoEncryptSign.name, 'dc1'), own),
+  ).toBeUndefined();
   const refused = [
-    objectionTo('konsul.other', body, own),
-    objectionTo(REQUEST_METHOD, asked(caSign.name), own),
-    objectionTo(REQUEST_METHOD, asked(autoEncryptSign.name, 'dc2'), own),
-    objectionTo(REQUEST_METHOD, Uint8Array.of(255), own),
+    objectionToStranger('konsul.other', body, own),
+    objectionToStranger(REQUEST_METHOD, asked(caSign.name), own),
+    objectionToStranger(REQUEST_METHOD, asked(autoEncryptSign.name, 'dc2'), own),
+    objectionToStranger(REQUEST_METHOD, Uint8Array.of(255), own),
   ];
   for (const objection of refused) expect(objection).toContain('nothing but a certificate');
 });

@@ -49,7 +49,7 @@ function serveOnce(
   const answer: RpcHandler = async (caller, body) => {
     // Close the connection once this call is answered, so that it accepts no second call.
     clock.defer(close);
-    const objection = objectionTo(caller.method, body, config);
+    const objection = objectionToStranger(caller.method, body, config);
     if (objection !== undefined) throw toMethodError(new RequestError('DENIED', objection));
     try {
       return answerEnvelopeCodec.encode(await requests.answerEnvelope(body, caller));
@@ -89,7 +89,7 @@ class AnyMethod extends Map<string, RpcHandler> {
 }
 
 /** Why a request from an agent without a certificate is refused; undefined: it is allowed. */
-export function objectionTo(
+export function objectionToStranger(
   method: string,
   body: Uint8Array,
   { datacenter }: Pick<AgentConfig, 'datacenter'>,

@@ -8,7 +8,7 @@ import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../../request/enve
 import { REQUEST_METHOD } from '../../../request/forwarder.js';
 import { isMalformed } from '../../../store/codec.js';
 import { autoEncryptSign } from '../endpoints.js';
-import type { ClientCertificate } from '../messages.js';
+import type { SignedClientCertificate } from '../messages.js';
 import { CERTIFICATE_PROTOCOL } from './certificate-desk.js';
 
 const PATIENCE_MS = 15_000;
@@ -29,7 +29,7 @@ export async function fetchCertificate(
   { config, clock, rng, logger, metrics, nodeId }: PoolContext,
   { requestPem, signal }: { readonly requestPem: string; readonly signal: AbortSignal },
   servers: readonly RouterServer[],
-): Promise<ClientCertificate> {
+): Promise<SignedClientCertificate> {
   const { datacenter, nodeName } = config;
   const pool = createConnectionPool({
     identity: { datacenter, nodeName, nodeId },
@@ -69,7 +69,7 @@ export async function fetchCertificate(
   }
 }
 
-function certificateOf(bytes: Uint8Array): ClientCertificate {
+function certificateOf(bytes: Uint8Array): SignedClientCertificate {
   const answer = answerEnvelopeCodec.decode(bytes);
   const certificate = isMalformed(answer) ? answer : autoEncryptSign.response.decode(answer.body);
   if (isMalformed(certificate)) throw new Error(`malformed answer: ${certificate.reason}`);

@@ -7,9 +7,9 @@ import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { rootsOf } from '../endpoints.js';
 import type {
-  ClientCertificate,
   ClientSigningRequest,
   SignedCertificate,
+  SignedClientCertificate,
   SigningRequest,
 } from '../messages.js';
 import { authoritySettings } from '../settings.js';
@@ -55,7 +55,7 @@ export class SigningDesk {
   }
 
   /** Issues the certificate of a client agent, which needs it before it can send any other request. */
-  async signClient(request: ClientSigningRequest): Promise<ClientCertificate> {
+  async signClient(request: ClientSigningRequest): Promise<SignedClientCertificate> {
     const { autoEncrypt, domain } = this.#options.config;
     if (!autoEncrypt.isIssuing) {
       throw new RequestError('INVALID', 'auto_encrypt.allow_tls is not true on this server');

@@ -1,6 +1,6 @@
-import { type Fields, FREE, fieldsOf, type Shape } from './shape.js';
+import { FREE, fieldsOf, type ObjectShape, type Shape } from './shape.js';
 import {
-  entryOf,
+  entryShape,
   headerChanges,
   jwtRequirement,
   LIMITS,
@@ -20,7 +20,7 @@ const status = fieldsOf('', {
   }),
 });
 
-export const ingressGateway: Fields = entryOf('', {
+export const ingressGateway: ObjectShape = entryShape('', {
   Defaults: upstreamLimits,
   'Listeners[]': fieldsOf('Port Protocol', {
     'Services[]': fieldsOf(`Hosts Name Namespace Partition ${LIMITS}`, {
@@ -35,7 +35,7 @@ export const ingressGateway: Fields = entryOf('', {
   TLS: gatewayTls,
 });
 
-export const terminatingGateway: Fields = entryOf('', {
+export const terminatingGateway: ObjectShape = entryShape('', {
   CredentialInjection: fieldsOf('MessageTimeout UDSPath'),
   'Services[]': fieldsOf('CAFile CertFile DisableAutoHostRewrite KeyFile Name Namespace SNI', {
     Credential: fieldsOf('BindingID Mode'),
@@ -44,7 +44,7 @@ export const terminatingGateway: Fields = entryOf('', {
 
 const listenerPolicy = fieldsOf('', { JWT: jwtRequirement });
 
-export const apiGateway: Fields = entryOf('', {
+export const apiGateway: ObjectShape = entryShape('', {
   Defaults: upstreamLimits,
   ExtAuthz: fieldsOf('Enabled'),
   'Listeners[]': fieldsOf('Hostname MaxRequestHeadersKB Name Port Protocol', {
@@ -60,14 +60,14 @@ export const apiGateway: Fields = entryOf('', {
 });
 
 /** An entry that only Consul's servers write, never people. */
-export const boundApiGateway: Fields = entryOf('', {
+export const boundApiGateway: ObjectShape = entryShape('', {
   'Listeners[]': fieldsOf('Name', { 'Certificates[]': reference, 'Routes[]': reference }),
   Services: FREE,
 });
 
 const routedService: Readonly<Record<string, Shape>> = { Limits: upstreamLimits, TLS: serviceTls };
 
-export const tcpRoute: Fields = entryOf('', {
+export const tcpRoute: ObjectShape = entryShape('', {
   'Parents[]': reference,
   'Services[]': fieldsOf('Name Namespace Partition', routedService),
   Status: status,
@@ -90,7 +90,7 @@ const filters = fieldsOf('', {
 });
 const responseFilters = fieldsOf('', { 'Headers[]': headerChanges });
 
-export const httpRoute: Fields = entryOf('Hostnames', {
+export const httpRoute: ObjectShape = entryShape('Hostnames', {
   'Parents[]': reference,
   'Rules[]': fieldsOf('', {
     Filters: filters,
@@ -109,9 +109,9 @@ export const httpRoute: Fields = entryOf('Hostnames', {
   Status: status,
 });
 
-export const certificate: Fields = entryOf('Certificate PrivateKey');
+export const certificate: ObjectShape = entryShape('Certificate PrivateKey');
 
-export const jwtProvider: Fields = entryOf('Audiences ClockSkewSeconds Issuer', {
+export const jwtProvider: ObjectShape = entryShape('Audiences ClockSkewSeconds Issuer', {
   CacheConfig: fieldsOf('Size'),
   Forwarding: fieldsOf('HeaderName PadForwardPayloadHeader'),
   JSONWebKeySet: fieldsOf('', {

@@ -1,8 +1,8 @@
 import { jsonNamesOf } from '../../../config/plain-fields.js';
 import { intentionFields } from '../intention-fields.js';
-import { type Fields, FREE, fieldsOf, namedOnes, type Shape } from './shape.js';
+import { FREE, fieldsOf, namedOnes, type ObjectShape, type Shape } from './shape.js';
 import {
-  entryOf,
+  entryShape,
   headerChanges,
   jwtRequirement,
   passiveHealthCheck,
@@ -36,7 +36,7 @@ const upstream = fieldsOf(
   { Limits: upstreamLimits, MeshGateway: meshGateway, PassiveHealthCheck: passiveHealthCheck },
 );
 
-export const serviceDefaults: Fields = entryOf(
+export const serviceDefaults: ObjectShape = entryShape(
   [
     'BalanceInboundConnections ExternalSNI LocalConnectTimeoutMs LocalRequestTimeoutMs',
     'MaxInboundConnections MaxRequestHeadersKB Mode MutualTLSMode Protocol',
@@ -53,7 +53,7 @@ export const serviceDefaults: Fields = entryOf(
   },
 );
 
-export const proxyDefaults: Fields = entryOf('Mode MutualTLSMode Protocol', {
+export const proxyDefaults: ObjectShape = entryShape('Mode MutualTLSMode Protocol', {
   ...ofProxies,
   AccessLogs: fieldsOf('DisableListenerLogs Enabled JSONFormat Path TextFormat Type'),
   Config: FREE,
@@ -61,7 +61,7 @@ export const proxyDefaults: Fields = entryOf('Mode MutualTLSMode Protocol', {
   PrioritizeByLocality: prioritizeByLocality,
 });
 
-export const serviceRouter: Fields = entryOf('', {
+export const serviceRouter: ObjectShape = entryShape('', {
   'Routes[]': fieldsOf('', {
     Destination: fieldsOf(
       [
@@ -79,7 +79,7 @@ export const serviceRouter: Fields = entryOf('', {
   }),
 });
 
-export const serviceSplitter: Fields = entryOf('', {
+export const serviceSplitter: ObjectShape = entryShape('', {
   'Splits[]': fieldsOf('Namespace Partition Service ServiceSubset Weight', {
     RequestHeaders: headerChanges,
     ResponseHeaders: headerChanges,
@@ -88,34 +88,37 @@ export const serviceSplitter: Fields = entryOf('', {
 
 const TARGET = 'Datacenter Namespace Partition Peer Service ServiceSubset';
 
-export const serviceResolver: Fields = entryOf('ConnectTimeout DefaultSubset RequestTimeout', {
-  Failover: namedOnes(
-    fieldsOf('Datacenters Namespace SamenessGroup Service ServiceSubset', {
-      Policy: failoverPolicy,
-      'Targets[]': fieldsOf(TARGET),
+export const serviceResolver: ObjectShape = entryShape(
+  'ConnectTimeout DefaultSubset RequestTimeout',
+  {
+    Failover: namedOnes(
+      fieldsOf('Datacenters Namespace SamenessGroup Service ServiceSubset', {
+        Policy: failoverPolicy,
+        'Targets[]': fieldsOf(TARGET),
+      }),
+    ),
+    LoadBalancer: fieldsOf('Policy', {
+      'HashPolicies[]': fieldsOf('Field FieldValue SourceIP Terminal', {
+        CookieConfig: fieldsOf('Path Session TTL'),
+      }),
+      LeastRequestConfig: fieldsOf('ChoiceCount'),
+      RingHashConfig: fieldsOf('MaximumRingSize MinimumRingSize'),
     }),
-  ),
-  LoadBalancer: fieldsOf('Policy', {
-    'HashPolicies[]': fieldsOf('Field FieldValue SourceIP Terminal', {
-      CookieConfig: fieldsOf('Path Session TTL'),
-    }),
-    LeastRequestConfig: fieldsOf('ChoiceCount'),
-    RingHashConfig: fieldsOf('MaximumRingSize MinimumRingSize'),
-  }),
-  PrioritizeByLocality: prioritizeByLocality,
-  Redirect: fieldsOf(`${TARGET} SamenessGroup`),
-  Subsets: namedOnes(fieldsOf('Filter OnlyPassing')),
-});
+    PrioritizeByLocality: prioritizeByLocality,
+    Redirect: fieldsOf(`${TARGET} SamenessGroup`),
+    Subsets: namedOnes(fieldsOf('Filter OnlyPassing')),
+  },
+);
 
 /** A rule of an intention that allows or denies single HTTP requests. */
-export const intentionPermission: Fields = fieldsOf('Action', {
+export const intentionPermission: ObjectShape = fieldsOf('Action', {
   HTTP: fieldsOf(`${PATHS} Methods`, {
     'Header[]': fieldsOf('Contains Exact IgnoreCase Invert Name Prefix Present Regex Suffix'),
   }),
   JWT: jwtRequirement,
 });
 
-export const serviceIntentions: Fields = entryOf('', {
+export const serviceIntentions: ObjectShape = entryShape('', {
   JWT: jwtRequirement,
   'Sources[]': fieldsOf(
     [
@@ -127,7 +130,7 @@ export const serviceIntentions: Fields = entryOf('', {
   ),
 });
 
-export const exportedServices: Fields = entryOf('', {
+export const exportedServices: ObjectShape = entryShape('', {
   'Services[]': fieldsOf('Name Namespace', {
     'Consumers[]': fieldsOf('Partition Peer=PeerName SamenessGroup'),
   }),
@@ -135,7 +138,7 @@ export const exportedServices: Fields = entryOf('', {
 
 const tlsDirection = fieldsOf('CipherSuites ECDHCurves TLSMaxVersion TLSMinVersion');
 
-export const mesh: Fields = entryOf('AllowEnablingPermissiveMutualTLS ValidateClusters', {
+export const mesh: ObjectShape = entryShape('AllowEnablingPermissiveMutualTLS ValidateClusters', {
   HTTP: fieldsOf('SanitizeXForwardedClientCert', {
     Incoming: fieldsOf('', {
       RequestNormalization: fieldsOf(

@@ -8,10 +8,10 @@ export type Shape =
   | { readonly type: 'free' }
   /** An object with free keys, whose values all have one shape. */
   | { readonly type: 'named'; readonly each: Shape }
-  | Fields;
+  | ObjectShape;
 
 /** An object with these fields and no others. */
-export interface Fields {
+export interface ObjectShape {
   readonly type: 'fields';
   /** The fields by name, in the spelling of {@link plain}. */
   readonly known: ReadonlyMap<string, Field>;
@@ -36,7 +36,10 @@ export const FREE: Shape = { type: 'free' };
  * shows the first.
  * @param others fields with objects inside. `Sources[]` is a list of such objects.
  */
-export function fieldsOf(values: string, others: Readonly<Record<string, Shape>> = {}): Fields {
+export function fieldsOf(
+  values: string,
+  others: Readonly<Record<string, Shape>> = {},
+): ObjectShape {
   const plainOnes = values.split(' ').filter((name) => name !== '');
   const all = [...plainOnes.map((name) => [name, VALUE] as const), ...Object.entries(others)];
   const known = all.flatMap(([names, shape]) => {
@@ -114,10 +117,10 @@ function onlyBlock(value: unknown): unknown {
  * @param where the place of the value in the entry, for example `Sources[0].Permissions[1]`; empty
  * for the whole entry.
  */
-export function objectionTo(shape: Shape, value: unknown, where = ''): string | undefined {
+export function objectionToValue(shape: Shape, value: unknown, where = ''): string | undefined {
   if (value === null || value === undefined || shape.type === 'free') return undefined;
   if (Array.isArray(value)) {
-    return first(value.entries(), ([at, one]) => objectionTo(shape, one, `${where}[${at}]`));
+    return first(value.entries(), ([at, one]) => objectionToValue(shape, one, `${where}[${at}]`));
   }
   if (shape.type === 'value') {
     return isObject(value) ? `${where} must be a plain value, and is an object` : undefined;
@@ -126,9 +129,9 @@ export function objectionTo(shape: Shape, value: unknown, where = ''): string | 
   const prefix = where === '' ? '' : `${where}.`;
   return first(Object.entries(value), ([key, inner]) => {
     const inside = `${prefix}${key}`;
-    if (shape.type === 'named') return objectionTo(shape.each, inner, inside);
+    if (shape.type === 'named') return objectionToValue(shape.each, inner, inside);
     const field = shape.known.get(plain(key));
-    if (field !== undefined) return objectionTo(field.shape, inner, inside);
+    if (field !== undefined) return objectionToValue(field.shape, inner, inside);
     const names = new Set([...shape.known.values()].map(({ name }) => name));
     const list = [...names].sort().join(', ');
     return `invalid config key ${JSON.stringify(inside)}; there are ${list}`;

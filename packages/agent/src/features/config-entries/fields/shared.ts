@@ -1,7 +1,10 @@
-import { type Fields, FREE, fieldsOf, type Shape } from './shape.js';
+import { FREE, fieldsOf, type ObjectShape, type Shape } from './shape.js';
 
 /** Describes a kind of config entry: the fields that all kinds share, and its own. */
-export function entryOf(values: string, others: Readonly<Record<string, Shape>> = {}): Fields {
+export function entryShape(
+  values: string,
+  others: Readonly<Record<string, Shape>> = {},
+): ObjectShape {
   return fieldsOf(`Namespace Partition ${values}`, { Meta: FREE, ...others });
 }
 

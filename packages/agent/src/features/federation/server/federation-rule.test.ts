@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type FederationView, federationStep, hindranceOf, LISTEN_MS } from './federation-rule.js';
+import { type FederationFacts, federationStep, hindranceOf, LISTEN_MS } from './federation-rule.js';
 
-const view: FederationView = {
+const view: FederationFacts = {
   configured: 'dc1',
   own: 'dc2',
   primary: undefined,

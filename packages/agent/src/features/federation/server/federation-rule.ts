@@ -1,5 +1,5 @@
 /** The data by which a leader decides what to do about the configured primary datacenter. */
-export interface FederationView {
+export interface FederationFacts {
   /** The datacenter that `primary_datacenter` in the configuration names; undefined: none. */
   readonly configured: string | undefined;
   readonly own: string;
@@ -53,7 +53,7 @@ export const LISTEN_MS = 10_000;
  * The next step towards the federation that the configuration names. A datacenter that already
  * belongs to a federation stays there.
  */
-export function federationStep(view: FederationView): FederationStep {
+export function federationStep(view: FederationFacts): FederationStep {
   const { configured, own, primary, listedBy, seen, ownItemCount, leadingMs } = view;
   if (primary !== undefined) {
     const isNamed = configured === undefined || configured === primary;
@@ -90,7 +90,7 @@ export function hindranceOf(
     own,
     primary,
     seen,
-  }: Pick<FederationView, 'configured' | 'own' | 'primary' | 'seen'>,
+  }: Pick<FederationFacts, 'configured' | 'own' | 'primary' | 'seen'>,
   refusal: string | undefined,
 ): string | undefined {
   if (primary !== undefined || configured === undefined || configured === own) return undefined;
@@ -115,7 +115,7 @@ export function wayBack({
   listedBy,
   ownItemCount,
   isJoinExplicit,
-}: Pick<FederationView, 'listedBy' | 'ownItemCount' | 'isJoinExplicit'>): string | undefined {
+}: Pick<FederationFacts, 'listedBy' | 'ownItemCount' | 'isJoinExplicit'>): string | undefined {
   if (listedBy === undefined) return undefined;
   if (isJoinExplicit) {
     return `${listedBy} calls this datacenter a member of its federation: if it is one, "datacenter federate -primary=${listedBy}" takes it back`;

@@ -15,7 +15,7 @@ import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import type { RequestGateway } from '../../../request/gateway.js';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import type { StateHolder } from '../../../store/state-holder.js';
 import type { AclReplication } from '../../acl/endpoints.js';
 import { federationCall, isGuest } from '../endpoints.js';
@@ -309,7 +309,10 @@ export class Federation {
    * Sends a write to the primary and waits until this datacenter holds the written data. If the
    * primary is another datacenter, it checks the caller's rights by the token.
    */
-  async write(operations: readonly WriteOperation[], token: string = ''): Promise<GlobalOutcome> {
+  async write(
+    operations: readonly WriteOperation[],
+    token: string = '',
+  ): Promise<GlobalWriteReceipt> {
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
     return await this.#writer.write(operations, token);
   }

@@ -3,7 +3,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import type { GlobalWriteResult } from '../messages.js';
 import { type GlobalWriteRequest, GlobalWriter } from './global-writer.js';
 
@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 
 /** Starts a write, and advances the clock until the write has an outcome. */
-async function write(): Promise<GlobalOutcome> {
+async function write(): Promise<GlobalWriteReceipt> {
   const writer = new GlobalWriter({
     store: {
       get state() {

@@ -9,7 +9,7 @@ import {
 import { isRpcError } from '@konsul/rpc';
 import type { Clock, Rng } from '@konsul/runtime';
 import { RequestError, type RequestErrorCode } from '../../../request/request-error.js';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import type { GlobalWriteResult } from '../messages.js';
 import type { FederationStore } from './federation-store.js';
 import { refusalText } from './refusal-texts.js';
@@ -57,7 +57,10 @@ export class GlobalWriter {
   /**
    * Writes global data. Rejects with a RequestError that says whether the write may have happened.
    */
-  async write(operations: readonly WriteOperation[], token: string = ''): Promise<GlobalOutcome> {
+  async write(
+    operations: readonly WriteOperation[],
+    token: string = '',
+  ): Promise<GlobalWriteReceipt> {
     const { clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
     const untilMs = clock.nowMs() + holdTimeoutMs;
@@ -91,7 +94,7 @@ export class GlobalWriter {
     }
   }
 
-  async #whenHeld({ isDone, version, rolloutId }: Done): Promise<GlobalOutcome> {
+  async #whenHeld({ isDone, version, rolloutId }: Done): Promise<GlobalWriteReceipt> {
     const isHeld =
       version === undefined || (await this.#options.whenHeld(version, HELD_TIMEOUT_MS));
     return { isDone, isHeld, ...(rolloutId === undefined ? {} : { rolloutId }) };

@@ -1,7 +1,7 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import type { Consensus } from '../../../cluster/consensus.js';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { Command } from '../../../store/command.js';
 import { entryOf } from '../../../store/command-set.js';
@@ -13,7 +13,7 @@ export interface GlobalLog {
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly holder: { readonly state: State };
   /** Lets the primary write. Rejects with a RequestError. */
-  readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalOutcome>;
+  readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { WriteOperation } from '@konsul/replicator';
-import type { GlobalOutcome } from '../../../request/server-role.js';
+import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import type { State } from '../../../store/state.js';
 import { planWriteBack, type WriteBackFate, type WriteBackRequest } from '../write-back.js';
 
@@ -8,7 +8,7 @@ const WRITE_BYTES_MAX = 262_144;
 
 export interface WriteBackHost {
   readonly state: () => State;
-  readonly write: (operations: readonly WriteOperation[]) => Promise<GlobalOutcome>;
+  readonly write: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
 }
 
 /**

@@ -2,7 +2,7 @@ import { isPrimary, type WriteOperation } from '@konsul/replicator';
 import { type Cancel, createOccasionalLog, type OccasionalLog } from '@konsul/runtime';
 import { stateReader } from '../../federation/global-items.js';
 import type { Author } from '../../federation/server/write-gate.js';
-import { roleOf, roleTable } from '../../federation/table.js';
+import { federationRoleTable, roleOf } from '../../federation/table.js';
 import { activeRollouts } from '../claims.js';
 import { decisionOperations, pruneOperations, rivalOf } from '../records.js';
 import { rolloutTable } from '../table.js';
@@ -34,7 +34,8 @@ export class WaveDriver {
     this.#stopWatching = holder.onChanged((touched) => {
       // Every global write changes the role, so look only if its run has changed.
       const isConcerned = ({ table }: { readonly table: string }): boolean =>
-        table === rolloutTable.name || (table === roleTable.name && this.#openRun() !== this.#run);
+        table === rolloutTable.name ||
+        (table === federationRoleTable.name && this.#openRun() !== this.#run);
       if (touched?.some(isConcerned) ?? true) this.#alarm.soon();
     });
     this.#alarm.soon();

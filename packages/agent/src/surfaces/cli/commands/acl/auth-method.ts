@@ -5,9 +5,9 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
 import {
   type AccessObjects,
+  type ApiFields,
   defined,
   deleteCommand,
-  type Fields,
   listCommand,
   pathOf,
   readCommand,
@@ -46,7 +46,7 @@ async function dataOf({ flags, host }: CommandContext, name: string): Promise<st
 }
 
 /** The fields of an auth method that flags set. @throws AgentError `INVALID_USAGE` */
-async function contentOf(context: CommandContext, before: Fields): Promise<Fields> {
+async function contentOf(context: CommandContext, before: ApiFields): Promise<ApiFields> {
   const { flags } = context;
   const kubernetes = defined({
     Host: flags.text('kubernetes-host'),

@@ -5,9 +5,9 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { fullId, kinds } from './lookup.js';
 import {
   type AccessObjects,
+  type ApiFields,
   defined,
   deleteCommand,
-  type Fields,
   listCommand,
   pathOf,
   readCommand,
@@ -40,7 +40,7 @@ const content: readonly FlagSpec[] = valueFlags({
   'bind-vars': 'Variable of a template: name=VALUE, which may hold variables, too.',
 });
 
-function contentOf({ flags }: CommandContext): Fields {
+function contentOf({ flags }: CommandContext): ApiFields {
   const variables = flags.text('bind-vars');
   const [, value] = /^name=(.*)$/is.exec(variables ?? '') ?? [];
   if (variables !== undefined && value === undefined) {

@@ -23,10 +23,10 @@ export interface AccessObjects {
 }
 
 /** Fields of an object, under the names of the API. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type ApiFields = Readonly<Record<string, unknown>>;
 
 /** Removes the fields that no flag has set. */
-export function defined(fields: Fields): Fields {
+export function defined(fields: ApiFields): ApiFields {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 

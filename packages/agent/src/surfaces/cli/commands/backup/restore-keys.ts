@@ -14,7 +14,7 @@ import { isConfirmed } from '../../confirm.js';
 import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
-import { type KvPair, kvPath, readPair } from '../kv/pair.js';
+import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
 
 /** Restores the keys below a prefix from a backup. Keys that were created since then stay. */
 export async function restoreKeys(
@@ -50,7 +50,7 @@ export async function restoreKeys(
   return missed.length === 0 ? 0 : 1;
 }
 
-type SavedPair = Pick<KvPair, 'key' | 'value' | 'flags'>;
+type SavedPair = Pick<ApiKvPair, 'key' | 'value' | 'flags'>;
 
 function savedKeys(state: Uint8Array, prefix: string): readonly SavedPair[] {
   const reader = new SnapshotReader(stateSchema);
@@ -71,7 +71,7 @@ function savedKeys(state: Uint8Array, prefix: string): readonly SavedPair[] {
  * after the comparison is not lost.
  */
 function changesTo(
-  present: ReadonlyMap<string, KvPair>,
+  present: ReadonlyMap<string, ApiKvPair>,
   saved: readonly SavedPair[],
 ): readonly KeyWrite[] {
   return saved.flatMap((pair) => {

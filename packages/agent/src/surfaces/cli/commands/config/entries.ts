@@ -4,7 +4,7 @@ import { kindNamed } from '../../../../features/config-entries/kinds.js';
 import { attempt, refuseMore, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { readEntry } from './entry-text.js';
+import { readEntryFile } from './entry-text.js';
 
 const kindFlag = valueFlags({ kind: 'Kind of the entry, such as service-defaults.' });
 const nameFlag = valueFlags({ name: 'Name of the entry.' });
@@ -68,7 +68,7 @@ export const configWrite: CliCommand = {
         'Must provide exactly one positional argument to specify the config entry to write',
       );
     }
-    const entry = await readEntry(path, host);
+    const entry = await readEntryFile(path, host);
     const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
     const call = client.send({ method: 'PUT', path: 'config', query, body: JSON.stringify(entry) });
     const { body, headers } = await attempt('Error writing config entry', call);
@@ -126,7 +126,7 @@ async function entryToDelete({
   if (flags.text('kind') !== undefined || flags.text('name') !== undefined) {
     throw new AgentError('INVALID_USAGE', '-filename takes the place of -kind and -name');
   }
-  const entry = await readEntry(path, host);
+  const entry = await readEntryFile(path, host);
   const kind = entry['Kind'] ?? entry['kind'];
   if (typeof kind !== 'string') throw new AgentError('INVALID_USAGE', `${path}: must have Kind`);
   // An entry of a kind with only one valid name need not contain the name.

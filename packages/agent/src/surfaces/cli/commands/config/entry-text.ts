@@ -8,7 +8,7 @@ import { readText } from '../../given-data.js';
  *
  * @throws AgentError `INVALID_CONFIG` or `INVALID_USAGE`.
  */
-export async function readEntry(
+export async function readEntryFile(
   path: string,
   host: CliHost,
 ): Promise<Readonly<Record<string, unknown>>> {

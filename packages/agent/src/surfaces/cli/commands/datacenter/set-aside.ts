@@ -6,7 +6,7 @@ import { isConfirmed } from '../../confirm.js';
 import type { JsonView } from '../../json-view.js';
 import { itemName } from './item-name.js';
 import { changeFlags } from './standing.js';
-import { type Fates, newestOf, planWriteBack, SET_ASIDE_PATH, writeBack } from './write-back.js';
+import { type Fates, newestOf, previewWriteBack, SET_ASIDE_PATH, writeBack } from './write-back.js';
 
 const COLUMNS = ['Index', 'Key', 'Value', 'Reason', 'Set aside'];
 /** How many characters of a value the table shows. */
@@ -96,7 +96,7 @@ async function writeItemsBack(
 ): Promise<number> {
   const { flags, say } = context;
   const newest = newestOf(items);
-  const planned = await planWriteBack(context, newest);
+  const planned = await previewWriteBack(context, newest);
   const plan = [
     `Written again as they were when they were set aside: ${countAndKeys(planned.written)}.`,
     ...(planned.same.length > 0 ? [`As they were already: ${planned.same.length}.`] : []),
@@ -121,7 +121,7 @@ async function writeItemsBack(
 
 async function forget(context: CommandContext, items: readonly JsonView[]): Promise<number> {
   const { client, flags } = context;
-  const fates: Fates = await planWriteBack(context, newestOf(items));
+  const fates: Fates = await previewWriteBack(context, newestOf(items));
   const lost = [...fates.written, ...fates.changed];
   const isForTools = flags.text('format') === 'json';
   if (!isForTools) show(context, items);

@@ -21,7 +21,10 @@ export function newestOf(items: readonly JsonView[]): readonly JsonView[] {
 }
 
 /** Predicts the result of {@link writeBack}. Changes nothing. */
-export function planWriteBack(context: CommandContext, items: readonly JsonView[]): Promise<Fates> {
+export function previewWriteBack(
+  context: CommandContext,
+  items: readonly JsonView[],
+): Promise<Fates> {
   return ask(context, items, { plan: true });
 }
 

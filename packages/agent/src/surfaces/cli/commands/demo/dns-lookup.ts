@@ -4,7 +4,7 @@ import { formatTable } from '@konsul/runtime/command-line';
 import { type Answer, type DecodedPacket, decode, encode } from 'dns-packet';
 
 /** A query to a name server. */
-export interface DnsLookup {
+export interface DemoDnsQuery {
   readonly address: string;
   readonly port: number;
   readonly name: string;
@@ -27,7 +27,7 @@ const EXTENSION: Answer = {
 
 /** Sends one query by UDP. Rejects if there is no answer within two seconds. */
 export function lookUp(
-  { address, port, name, type }: DnsLookup,
+  { address, port, name, type }: DemoDnsQuery,
   clock: Clock,
 ): Promise<DecodedPacket> {
   const socket = createSocket('udp4');

@@ -3,7 +3,7 @@ import { formatTable } from '@konsul/runtime/command-line';
 import { formatSeconds, type Screen } from './screen.js';
 
 /** The state of a starting process. */
-export interface Progress {
+export interface StartProgress {
   readonly label: string;
   readonly address: string;
   readonly pid: number;
@@ -19,7 +19,7 @@ export class ProgressBoard {
   readonly #screen: Screen;
   readonly #clock: Clock;
   readonly #startedAtMs: number;
-  readonly #rows = new Map<string, Progress & { readonly sinceMs: number }>();
+  readonly #rows = new Map<string, StartProgress & { readonly sinceMs: number }>();
   #drawnCount = 0;
 
   constructor(screen: Screen, clock: Clock) {
@@ -28,7 +28,7 @@ export class ProgressBoard {
     this.#startedAtMs = clock.nowMs();
   }
 
-  update(progress: Progress): void {
+  update(progress: StartProgress): void {
     if (this.#rows.get(progress.label)?.state === progress.state) return;
     const sinceMs = this.#clock.nowMs() - this.#startedAtMs;
     this.#rows.set(progress.label, { ...progress, sinceMs });

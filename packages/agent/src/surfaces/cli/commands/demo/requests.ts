@@ -1,6 +1,6 @@
 import type { DecodedPacket } from 'dns-packet';
 import { formatAnswer, lookUp } from './dns-lookup.js';
-import type { Agent, DemoStage } from './stage.js';
+import type { CommandTarget, DemoStage } from './stage.js';
 
 const RESOLVED_WITHIN_MS = 5000;
 
@@ -9,7 +9,7 @@ const RESOLVED_WITHIN_MS = 5000;
  */
 export async function send(
   stage: DemoStage,
-  agent: Agent,
+  agent: CommandTarget,
   { method = 'PUT', path, body }: { method?: string; path: string; body?: string },
 ): Promise<void> {
   const node = stage.nodeOf(agent);
@@ -41,7 +41,7 @@ export function portsOf({ answers }: Packet): readonly number[] {
  */
 export async function dig(
   stage: DemoStage,
-  agent: Agent,
+  agent: CommandTarget,
   {
     name,
     type,

@@ -7,7 +7,7 @@ import type { DemoNode } from './topology.js';
 import { waitUntil } from './wait-until.js';
 
 /** The result of a command line. */
-export interface CommandResult {
+export interface CommandLineResult {
   readonly exitCode: number;
   /** The whole output (normal and error output), without the last line end. */
   readonly text: string;
@@ -34,7 +34,7 @@ const POLL_INTERVAL_MS = 100;
 const HTTP_TIMEOUT_MS = 5000;
 
 /** An agent that runs a command: by its name, or the usual one of a datacenter. */
-export type Agent = DemoNode | string;
+export type CommandTarget = DemoNode | string;
 
 /** The functions that the demo's steps use. All their waits are limited. */
 export class DemoStage {
@@ -57,19 +57,19 @@ export class DemoStage {
   /**
    * The given agent; for a datacenter's name, the agent that receives the demo's commands for it.
    */
-  nodeOf(agent: Agent): DemoNode {
+  nodeOf(agent: CommandTarget): DemoNode {
     return typeof agent === 'string' ? this.cluster.agentOf(agent) : agent;
   }
 
   /** Runs a command with an agent, and shows the command and its output. */
-  async konsul(agent: Agent, ...argv: string[]): Promise<CommandResult> {
+  async konsul(agent: CommandTarget, ...argv: string[]): Promise<CommandLineResult> {
     const result = await this.ask(this.nodeOf(agent), ...argv);
     this.show(agent, `konsul ${argv.join(' ')}`, result.text);
     return result;
   }
 
   /** Runs a command with one agent, and shows nothing. */
-  async ask(node: DemoNode, ...argv: string[]): Promise<CommandResult> {
+  async ask(node: DemoNode, ...argv: string[]): Promise<CommandLineResult> {
     this.signal.throwIfAborted();
     let text = '';
     const collect = (chunk: string | Uint8Array): void => {
@@ -85,7 +85,7 @@ export class DemoStage {
   }
 
   /** Shows a command and its output, with the datacenter or the agent on which it was typed. */
-  show(agent: Agent, command: string, output: string): void {
+  show(agent: CommandTarget, command: string, output: string): void {
     const { colors } = this.screen;
     const place = typeof agent === 'string' ? agent : agent.name;
     this.screen.line(`${colors.cyan(`(${place}) $`)} ${command}`);

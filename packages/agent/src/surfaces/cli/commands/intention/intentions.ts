@@ -10,7 +10,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import type { ApiCall, ApiClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { readEntry } from '../config/entry-text.js';
+import { readEntryFile } from '../config/entry-text.js';
 
 const EXACT = 'connect/intentions/exact';
 
@@ -123,7 +123,7 @@ async function readWanted({
   if (positionals.length === 0) throw new AgentError('INVALID_USAGE', '-file needs a FILE');
   const wanted: WantedIntention[] = [];
   for (const path of positionals) {
-    const { SourceName, DestinationName, ...body } = await readEntry(path, host);
+    const { SourceName, DestinationName, ...body } = await readEntryFile(path, host);
     if (typeof SourceName !== 'string' || typeof DestinationName !== 'string') {
       const detail = `${path}: must have SourceName and DestinationName`;
       throw new AgentError('INVALID_USAGE', detail);

@@ -5,7 +5,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { type ApiClient, readJson, unexpected } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { globalKey, type KvPair, kvPath, readKey, readPair, requireKey } from './pair.js';
+import { type ApiKvPair, globalKey, kvPath, readKey, readPair, requireKey } from './pair.js';
 
 const WORDS = 'Error querying Konsul agent';
 const DETAIL_GAP_WIDTH = 6;
@@ -102,7 +102,7 @@ async function listPairs({ client, flags, say }: CommandContext, prefix: string)
   return 0;
 }
 
-function detailed(pair: KvPair, isBase64: boolean): string {
+function detailed(pair: ApiKvPair, isBase64: boolean): string {
   const rows = [
     ['CreateIndex', pair.createIndex],
     ['Flags', pair.flags],

@@ -5,7 +5,7 @@ import type { ApiAnswer } from '../../http-client.js';
 import type { JsonView } from '../../json-view.js';
 
 /** One entry of the store. */
-export interface KvPair {
+export interface ApiKvPair {
   readonly key: string;
   readonly value: Buffer;
   /** The flags, a 64-bit number as text, because JavaScript's numbers would round it. */
@@ -18,7 +18,7 @@ export interface KvPair {
 }
 
 /** Reads an entry of an API answer. */
-export function readPair(entry: JsonView): KvPair {
+export function readPair(entry: JsonView): ApiKvPair {
   return {
     key: entry.field('Key').text(),
     value: Buffer.from(entry.field('Value').text(), 'base64'),

@@ -1,6 +1,6 @@
 import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { type KvPair, kvPath, readPair } from '../kv/pair.js';
+import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
 import { type LockWorld, WRITE_TIMEOUT_MS } from './lock-session.js';
 
 const WAIT_MS = 30_000;
@@ -12,7 +12,7 @@ const WAIT_TIMEOUT_MS: number = WAIT_MS + WAIT_MS / 16 + WRITE_TIMEOUT_MS;
 
 /** The state of keys at one time. */
 export interface KeysSeen {
-  readonly pairs: readonly KvPair[];
+  readonly pairs: readonly ApiKvPair[];
   /** The index after which to wait for the next change. */
   readonly index: string;
 }

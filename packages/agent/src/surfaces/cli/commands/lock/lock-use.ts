@@ -1,5 +1,5 @@
 import { AgentError } from '../../../../errors.js';
-import type { KvPair } from '../kv/pair.js';
+import type { ApiKvPair } from '../kv/pair.js';
 
 /** The flags of keys that are used as locks. Source: the conventions of Consul's clients. */
 export const SINGLE_FLAGS = 0x2ddccbc058a50c18n;
@@ -10,7 +10,7 @@ export const SHARED_FLAGS = 0xe0f69a2baa414de0n;
  *
  * @param limit - the number of simultaneous holders of the requested lock.
  */
-export function refuseOtherUse({ key, flags }: KvPair, limit: number): void {
+export function refuseOtherUse({ key, flags }: ApiKvPair, limit: number): void {
   const isShared = limit > 1;
   if (flags === String(isShared ? SHARED_FLAGS : SINGLE_FLAGS)) return;
   const name = JSON.stringify(key);

@@ -1,6 +1,6 @@
 import { AgentError } from '../../../../errors.js';
 import { JsonView } from '../../json-view.js';
-import type { KvPair } from '../kv/pair.js';
+import type { ApiKvPair } from '../kv/pair.js';
 
 /** The sessions that hold a semaphore, and how many may do so. */
 export interface SemaphoreRecord {
@@ -9,7 +9,7 @@ export interface SemaphoreRecord {
 }
 
 /** Reads the record in the key that all commands share. */
-export function readRecord(pair: KvPair | undefined, limit: number): SemaphoreRecord {
+export function readRecord(pair: ApiKvPair | undefined, limit: number): SemaphoreRecord {
   if (pair === undefined || pair.value.length === 0) return { limit, holders: [] };
   const record = new JsonView(JSON.parse(pair.value.toString()));
   const stored = record.field('Limit').number() ?? 0;

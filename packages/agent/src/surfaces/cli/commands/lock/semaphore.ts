@@ -1,5 +1,5 @@
 import { AgentError } from '../../../../errors.js';
-import type { KvPair } from '../kv/pair.js';
+import type { ApiKvPair } from '../kv/pair.js';
 import type { Lock } from './lock-session.js';
 import { refuseOtherUse, SHARED_FLAGS } from './lock-use.js';
 import type { MutexOptions } from './mutex.js';
@@ -15,7 +15,7 @@ export function createSemaphore(options: MutexOptions, limit: number): Lock {
   const prefix = key.slice(0, key.lastIndexOf('/') + 1);
   const flags = String(SHARED_FLAGS);
   const ownKey = prefix + session.id;
-  const sharedOf = (pairs: readonly KvPair[]): KvPair | undefined => {
+  const sharedOf = (pairs: readonly ApiKvPair[]): ApiKvPair | undefined => {
     const shared = pairs.find((pair) => pair.key === key);
     if (shared !== undefined) refuseOtherUse(shared, limit);
     return shared;

@@ -1,4 +1,4 @@
-import type { KvPair } from '../kv/pair.js';
+import type { ApiKvPair } from '../kv/pair.js';
 import type { LockKeys } from './lock-keys.js';
 import type { LockWorld } from './lock-session.js';
 
@@ -15,7 +15,7 @@ export async function watchKeys(
     retryCountMax,
   }: { readonly keys: LockKeys; readonly world: LockWorld; readonly retryCountMax: number },
   { key, isTree }: { readonly key: string; readonly isTree: boolean },
-  holds: (pairs: readonly KvPair[]) => boolean,
+  holds: (pairs: readonly ApiKvPair[]) => boolean,
 ): Promise<void> {
   let index: string | undefined;
   let failureCount = 0;

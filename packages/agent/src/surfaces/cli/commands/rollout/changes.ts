@@ -6,7 +6,7 @@ import type { CommandContext } from '../../command.js';
 import { readData, refuseReplaced, textOf } from '../../given-data.js';
 import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { readEntry } from '../config/entry-text.js';
+import { readEntryFile } from '../config/entry-text.js';
 import { isGlobalKey } from '../kv/pair.js';
 
 type Change = Readonly<Record<string, unknown>>;
@@ -30,7 +30,7 @@ export async function changesOf(context: CommandContext): Promise<readonly Chang
     .map((prefix) => ({ Key: prefix, Delete: true, Recurse: true }));
   for (const word of positionals) changes.push(await changeOf(word, context));
   for (const path of flags.list('config'))
-    changes.push({ ConfigEntry: await readEntry(path, host) });
+    changes.push({ ConfigEntry: await readEntryFile(path, host) });
   for (const word of flags.list('delete-config')) {
     const [kind, name] = split(word, '/');
     changes.push({ ConfigEntry: { Kind: kind, Name: name }, Delete: true });

@@ -1,5 +1,8 @@
 import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
-import type { ConfiguredService, ServiceAddress } from '../../../../config/definitions.js';
+import type {
+  ConfiguredService,
+  ConfiguredServiceAddress,
+} from '../../../../config/definitions.js';
 import { fieldsOf } from '../../../../config/plain-fields.js';
 import { serviceFields } from '../../../../config/service-fields.js';
 import { AgentError } from '../../../../errors.js';
@@ -92,7 +95,7 @@ function pairOf(text: string, flag: string): readonly [string, string] {
 }
 
 /** Reads `ADDRESS`, `ADDRESS:PORT` or `[ADDRESS]:PORT`. */
-function addressOf(text: string): ServiceAddress {
+function addressOf(text: string): ConfiguredServiceAddress {
   const parts = /^(?:\[(?<inBrackets>[^\]]+)\]|(?<plain>[^:]+)):(?<port>\d{1,5})$/.exec(
     text,
   )?.groups;

@@ -1,6 +1,6 @@
 import type { DemoModel } from '../demo-model.js';
 import { httpAddressOf } from '../places.js';
-import type { CommandResult, DemoStage } from '../stage.js';
+import type { CommandLineResult, DemoStage } from '../stage.js';
 import { parseTable } from '../table-text.js';
 import { type DemoNode, datacenter } from '../topology.js';
 
@@ -97,10 +97,10 @@ export const hub: DemoModel = {
 };
 
 /** Reads a key of another datacenter, and shows that. */
-function read(stage: DemoStage, from: string, to: string, key: string): Promise<CommandResult> {
+function read(stage: DemoStage, from: string, to: string, key: string): Promise<CommandLineResult> {
   return stage.konsul(from, 'kv', 'get', `-datacenter=${to}`, key);
 }
 
-function isRefused({ exitCode, text }: CommandResult): boolean {
+function isRefused({ exitCode, text }: CommandLineResult): boolean {
   return exitCode === 1 && text.includes('No path to datacenter');
 }

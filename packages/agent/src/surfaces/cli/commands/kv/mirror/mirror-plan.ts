@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { HiddenParts } from '../../../hidden-parts.js';
-import type { KvPair } from '../pair.js';
+import type { ApiKvPair } from '../pair.js';
 
 /** Keys without the copied prefix, with their values. */
-export type KeyTree = ReadonlyMap<string, Pick<KvPair, 'value' | 'flags' | 'modifyIndex'>>;
+export type KeyTree = ReadonlyMap<string, Pick<ApiKvPair, 'value' | 'flags' | 'modifyIndex'>>;
 
 /** For each key that the mirror has written, a hash of the value that it wrote. */
 export type WrittenMarks = ReadonlyMap<string, string>;
@@ -83,6 +83,6 @@ export function planMirror(source: KeyTree, target: KeyTree, written: WrittenMar
 }
 
 /** A hash of a value and its flags. */
-export function markOf({ value, flags }: Pick<KvPair, 'value' | 'flags'>): string {
+export function markOf({ value, flags }: Pick<ApiKvPair, 'value' | 'flags'>): string {
   return createHash('sha256').update(`${flags}\n`).update(value).digest('base64').slice(0, 16);
 }
