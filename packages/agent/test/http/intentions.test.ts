@@ -292,7 +292,13 @@ test.each([
   expect((await writeSources({ Name: 'web', Permissions })).body).toContain(reason);
 });
 
-test('a source matches in any letter case', async () => {
+test('an intention that allows a source does not allow it in another letter case', async () => {
+  await say('*', 'db', 'deny');
+  await say('web', 'db', 'allow');
+  expect([await isAllowed('web', 'db'), await isAllowed('WEB', 'db')]).toEqual([true, false]);
+});
+
+test('a denied source matches in any letter case', async () => {
   await say('Web', 'db', 'deny');
   expect([await isAllowed('web', 'db'), await isAllowed('WEB', 'DB')]).toEqual([false, false]);
   const ClientCertURI = 'spiffe://11111111-2222.consul/ns/default/dc/dc1/svc/web';

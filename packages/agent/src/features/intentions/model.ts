@@ -90,14 +90,18 @@ function strictnessOf({ action, permissions }: Intention): number {
 
 /**
  * Whether an intention applies to a service as its source or destination, by name or by the
- * wildcard. Letter case does not count.
+ * wildcard. Letter case does not count, except in the source of an intention that can allow
+ * something: ACL rules do tell `WEB` from `web`, so a token that may not act as `web` can still get
+ * a certificate for `WEB`.
  */
 export function concerns(
   intention: Intention,
   end: 'source' | 'destination',
   name: string,
 ): boolean {
-  return intention[end] === WILDCARD || foldCase(intention[end]) === foldCase(name);
+  if (intention[end] === WILDCARD || intention[end] === name) return true;
+  const ignoresCase = end === 'destination' || intention.action === 'deny';
+  return ignoresCase && foldCase(intention[end]) === foldCase(name);
 }
 
 /** The parts of an intention that its creator chooses. */
