@@ -89,7 +89,7 @@ async function untilDone(
 test(
   'every step of the demo succeeds, and nothing is left behind',
   async () => {
-    const text = await untilDone([], { steps: 16, agents: 8 });
+    const text = await untilDone([], { steps: 17, agents: 8 });
     expect(text).toContain('(dc1) $ konsul kv put -datacenter=dc2 hello world\nSuccess!');
     expect(text).toMatch(/No write succeeded for \d+\.\d\d s/);
     expect(text).toMatch(/\d+ writes acknowledged, 0 of them lost/);
