@@ -130,7 +130,7 @@ export class Site {
   }
 
   loseLeader(): void {
-    this.#leader?.half?.stop?.();
+    void this.#leader?.half?.stop?.();
     this.#leader?.federation.stop();
     this.#leader = undefined;
     this.leadingSinceMs = undefined;
