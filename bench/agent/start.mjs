@@ -16,7 +16,7 @@ const NODES_PER_TRANSACTION = 3;
 const WRITER_COUNT = 4;
 const POLL_INTERVAL_MS = 20;
 const WAIT_MS_MAX = 120_000;
-const [node, program] = ownAgentCommand().split(' ');
+const [node = '', program = ''] = ownAgentCommand().split(' ');
 
 /** A single server with a disk. It uses five ports from `port` on. */
 class LoneServer {
@@ -136,7 +136,8 @@ export function measureCommand({ runCount = 30, port = 27_800 } = {}) {
   return withDirectory((directory) =>
     withServer(directory, port, async (server) => {
       await server.writable();
-      const [own, bare] = [[], []];
+      const own = [];
+      const bare = [];
       for (let run = 0; run < runCount; run += 1) {
         own.push(await time([program, 'kv', 'get', `-http-addr=${HOST}:${port}`, 'greeting']));
         bare.push(await time(['-e', '0']));

@@ -34,7 +34,7 @@ const options = readOptions({
   ...{ runs: 5, secs: 0.8, connections: 50, cases: ALL_CASES, port: 24_700, profile: '' },
 });
 const haproxy = /version (\S+)/.exec(String(spawnSync('haproxy', ['-v']).stdout))?.[1];
-const load = haproxy && goModulePeer('traffic-load');
+const load = (haproxy && goModulePeer('traffic-load')) || '';
 if (!load || options.cases.some((name) => !ALL_CASES.includes(name))) {
   console.error(
     load ? `--cases takes ${ALL_CASES}` : 'this bench needs the programs haproxy and go',

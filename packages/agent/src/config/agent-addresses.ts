@@ -6,7 +6,7 @@ type Places = Pick<AgentConfig, 'advertiseAddress' | 'advertiseAddressWan' | 'li
 
 const EVERYWHERE: readonly string[] = ['0.0.0.0', '::'];
 
-/** The addresses that the configuration gives this agent, for members and for callers of HTTPS. */
+/** The configured addresses at which other members and HTTPS clients reach this agent. */
 export function configuredAddresses({
   advertiseAddress,
   advertiseAddressWan,

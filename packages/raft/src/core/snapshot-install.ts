@@ -37,8 +37,8 @@ export function abandonIncoming(state: RaftState): void {
 }
 
 /**
- * Replaces a log that does not contain a received snapshot. Metadata, log and hard state change in
- * one durable step; the state machine follows.
+ * Discards a log that lacks the last entry of a received snapshot. Metadata, log and hard state
+ * change in one durable step; the state machine is restored afterwards.
  *
  * Source: dissertation, section 5.1.
  */

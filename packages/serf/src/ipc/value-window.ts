@@ -6,8 +6,8 @@ const INITIAL_BYTES = 1024;
 const KEPT_BYTES_MAX = 64 * 1024;
 
 /**
- * The sizes for the first bytes 0xc0 to 0xdf: width of the length field, further
- * bytes, nested values per count.
+ * The layout of MessagePack values whose type byte is 0xc0 to 0xdf. Each entry has the width of the
+ * length field, the number of fixed extra bytes, and the nested values for each counted element.
  */
 const EXTENTS: readonly (readonly [number, number, number] | undefined)[] = [
   ...[[0, 0, 0] as const, undefined, [0, 0, 0] as const, [0, 0, 0] as const],

@@ -18,7 +18,7 @@ export interface ChangesRequest {
 
 /** The reports of a session that the agent has not confirmed yet. */
 export interface Changes {
-  /** False: this server does not track the session, so none of its answers may be used. */
+  /** False: this server does not know the subscriber's session, so the agent must drop its kept answers. */
   readonly isTracked: boolean;
   /** How many reports the session has had, these included. */
   readonly reportCount: number;

@@ -16,7 +16,7 @@ export interface QueryRequest {
   readonly wantsAck?: boolean;
   /** Whether the members should send a response in addition to an ack. Default true. */
   readonly wantsResponse?: boolean;
-  /** A member that is asked but will not reply. */
+  /** A member that is known not to reply, so the query does not wait for it. */
   readonly silentName?: string;
   readonly relayFactor?: number;
   readonly timeoutMs?: number;
