@@ -71,7 +71,7 @@ export function pageOf(results) {
   const parts = [
     '# Speed of the agent',
     wrapped(
-      '`npm run bench -- agent` measures the agent beside its peers, and writes this page. It takes about four minutes. The option `--rows` takes names of rows, such as `dns,watches`; the other rows keep their figures. [Reads and their consistency](guides/reads.md) explains how the agent answers.',
+      '`npm run bench -- agent` measures the agent beside its peers, and writes this page. It takes about five minutes. The option `--rows` takes names of rows, such as `dns,watches`; the other rows keep their figures. [Reads and their consistency](guides/reads.md) explains how the agent answers.',
     ),
     figuresTable(results),
     '## Missed targets',

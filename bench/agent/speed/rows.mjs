@@ -28,7 +28,7 @@ export const ROWS = {
     measure: measureToken,
     method: 'The same with access control that denies by default, and a token with one policy.',
     missedBecause:
-      'The token adds no work to a kept answer, since its rights are watched like the data. The cost is that of the writes and of the reads after them, as in the row without a token.',
+      'The profile has no single peak. Sending takes 30 % and the JavaScript of Node 27 %. The code of the agent takes a third: finding the kept answer, the writes, and making changed answers anew. No function that checks rights is among its largest parts.',
   },
   client: {
     title: 'read at a client agent',
@@ -37,7 +37,7 @@ export const ROWS = {
     method:
       'Three servers and a client agent. Both sides count the CPU time of all four agents. Writes go through the agent that is read.',
     missedBecause:
-      'A client agent sends the same kept bytes as the leader, so it can at best be equal. It pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent.',
+      'A client agent sends the same kept bytes as the leader, so it can at best be equal. It pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent. The profile of the client agent has no peak but sending, at a sixth.',
   },
   etcd: {
     title: 'key-value store',
