@@ -14,7 +14,7 @@ import type { ServerParts } from './server-half.js';
 const RECONCILE_INTERVAL_MS = 60_000;
 
 export interface RaftMembersOptions
-  extends Pick<ServerParts, 'lanMembers' | 'isBelieved' | 'clusterId'> {
+  extends Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved' | 'clusterId'> {
   readonly context: Pick<PoolContext, 'clock' | 'rng' | 'logger'> & {
     readonly config: Pick<PoolContext['config'], 'datacenter'>;
   };
@@ -66,7 +66,9 @@ export class RaftMembers {
 
   async #level(): Promise<void> {
     const failures: unknown[] = [];
-    for (const member of withoutFormerNames(this.#options.lanMembers())) {
+    const present = this.#options.lanMembers();
+    const pruned = this.#options.pruned.missingFrom(present);
+    for (const member of withoutFormerNames([...present, ...pruned])) {
       if (!this.#work.isLeading) return;
       try {
         await this.#levelServer(member);

@@ -11,6 +11,7 @@ import type { StateHolder } from '../store/state-holder.js';
 import type { Consensus } from './consensus.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PoolContext } from './gossip/pools.js';
+import type { PrunedMembers } from './gossip/pruned-members.js';
 import type { RaftGroup } from './raft-group.js';
 
 /** The parts of a server that its features use. */
@@ -34,6 +35,8 @@ export interface ServerParts {
   readonly widePools: () => readonly Serf[];
   /** Members of the LAN pool and of all segments, without duplicates. */
   readonly lanMembers: () => readonly PoolMember[];
+  /** The members that an operator has just pruned. `lanMembers` does not list them. */
+  readonly pruned: Pick<PrunedMembers, 'missingFrom'>;
   /**
    * Whether to trust a member's claim to be a server. False for a living member that has not proven
    * its identity.

@@ -138,6 +138,7 @@ export class Server {
       segments: this.segments,
       widePools: () => this.#widePools(),
       lanMembers: () => this.#pools.lanMembers(),
+      pruned: this.#pools.pruned,
       isBelieved: (member) => isGone(member) || isCredible(member),
       clusterId: () => this.#cluster.id,
       objectionToFormat: (format) => formatObjection(format, this.#logReaders),

@@ -12,6 +12,7 @@ import {
   routeThrough,
   WAN_AREA_ID,
 } from './pools.js';
+import { PrunedMembers } from './pruned-members.js';
 
 /** The gossip pools in which a server is always a member: LAN, WAN and segments. */
 export class ServerPools {
@@ -19,6 +20,8 @@ export class ServerPools {
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
+  /** The members that an operator has just pruned from the LAN pool or from a segment. */
+  readonly pruned: PrunedMembers;
   readonly #context: PoolContext;
 
   /** @param clusterId the id of this server's cluster; undefined until the server belongs to one. */
@@ -33,6 +36,10 @@ export class ServerPools {
         createSegmentPool(context, segment, clusterId),
       ]),
     );
+    this.pruned = new PrunedMembers(context.clock);
+    for (const pool of [this.lan, ...this.segments.values()]) {
+      pool.on('member-reap', (members) => this.pruned.forgotten(members));
+    }
   }
 
   get all(): readonly Serf[] {

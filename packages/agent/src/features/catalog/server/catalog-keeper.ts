@@ -1,5 +1,6 @@
 import { Pace } from '@konsul/runtime';
 import { withoutFormerNames } from '../../../cluster/gossip/former-names.js';
+import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 import { LeaderWork } from '../../../cluster/leader-work.js';
 import type { ServerParts } from '../../../cluster/server-half.js';
 import { tableKey } from '../../../store/byte-string.js';
@@ -24,7 +25,7 @@ const RECONCILE_INTERVAL_MS = 60_000;
 const MEETING_TIME_MS = 60_000;
 
 /** The parts of a server that the keeper uses. */
-export type CatalogKeeperParts = Pick<ServerParts, 'lanMembers' | 'isBelieved'> & {
+export type CatalogKeeperParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
     ServerParts['context'],
     'clock' | 'rng' | 'logger' | 'metrics' | 'turns'
@@ -79,11 +80,12 @@ export class CatalogKeeper {
 
   async #reconcile(): Promise<void> {
     if (!this.#work.isLeading) return;
-    const { context, holder, lanMembers, isBelieved } = this.#parts;
+    const { context, holder, lanMembers, pruned, isBelieved } = this.#parts;
     const { clock, turns, logger, metrics, config } = context;
     const { nodeName, datacenter } = config;
     const startedAtMs = clock.nowMs();
-    const members = withoutFormerNames(lanMembers());
+    const present = lanMembers();
+    const members = withoutFormerNames(present);
     const commands: CatalogCommand[] = [];
     const pace = new Pace({ nowMs: () => clock.nowMs(), next: () => turns.next() });
     for (const member of members) {
@@ -98,7 +100,11 @@ export class CatalogKeeper {
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
     }
     const hasMetAll = clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
-    for (const node of hasMetAll ? reapedNodes(gossipNodes(holder.state), members, nodeName) : []) {
+    // Until then, only a pruned member is known to be gone.
+    const nodes = hasMetAll
+      ? gossipNodes(holder.state)
+      : nodesOf(holder.state, pruned.missingFrom(present));
+    for (const node of reapedNodes(nodes, members, nodeName)) {
       await pace.spend();
       if (node === undefined) continue;
       logger.info('member reaped', { node });
@@ -161,4 +167,15 @@ export function* gossipNodes(
       },
     };
   }
+}
+
+/** The nodes of some members, in the form that {@link gossipNodes} returns. */
+function nodesOf(
+  state: State,
+  members: readonly PoolMember[],
+): readonly { readonly node: string; readonly hasSerfCheck: boolean }[] {
+  return members.map(({ name }) => ({
+    node: name,
+    hasSerfCheck: catalogViewOf(state, name)?.serfStatus !== undefined,
+  }));
 }

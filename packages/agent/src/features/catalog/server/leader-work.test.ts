@@ -4,6 +4,7 @@ import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { clientMember, serverMember } from '../../../../test/support/pool-members.js';
 import type { PoolMember, PoolMemberStatus } from '../../../cluster/gossip/pool-member.js';
+import { PrunedMembers } from '../../../cluster/gossip/pruned-members.js';
 import { RaftMembers, type RaftMembersOptions } from '../../../cluster/raft-members.js';
 import { Turns } from '../../../request/turns.js';
 import type { CommandResult } from '../../../store/command-result.js';
@@ -70,6 +71,7 @@ let clock: VirtualClock;
 let turns: Turns;
 let consensus: FakeConsensus;
 let members: PoolMember[];
+let pruned: PrunedMembers;
 let duties: Record<'begin' | 'end' | 'stop' | 'memberChanged', () => void>;
 
 beforeEach(() => {
@@ -77,6 +79,7 @@ beforeEach(() => {
   turns = new Turns();
   consensus = new FakeConsensus();
   members = [server(LEADER, '10.0.0.1')];
+  pruned = new PrunedMembers(clock);
   const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
   const context = {
     ...{ config, turns, clock, rng: seededRng(1) },
@@ -88,6 +91,7 @@ beforeEach(() => {
     holder: consensus.holder,
     clusterId: () => 'ours',
     lanMembers: () => members,
+    pruned,
     isBelieved: ({ name }: PoolMember) => name !== 'impostor',
   };
   const raft = consensus.raft as unknown as RaftMembersOptions['raft'];
@@ -257,6 +261,44 @@ describe('a leader', () => {
     clock.advanceBy(60_000);
     await settled();
     expect(nodesInCatalog()).toEqual([LEADER]);
+  });
+
+  test('removes a pruned member at once, also in its first minute', async () => {
+    members.push(server('b', '10.0.0.2'), clientMember('c'), clientMember('not-met'));
+    duties.begin();
+    await settled();
+    members.splice(1);
+    pruned.forgotten([
+      server('b', '10.0.0.2', { status: 'left' }),
+      clientMember('c', { status: 'left' }),
+    ]);
+    duties.memberChanged();
+    await settled();
+    expect(nodesInCatalog()).toEqual([LEADER, 'not-met']);
+    expect(consensus.removed).toEqual(['id-b']);
+  });
+
+  test.each(['b', 'renamed'])('keeps a pruned server that came back as %s', async (name) => {
+    members.push(server('b', '10.0.0.2'));
+    duties.begin();
+    await settled();
+    pruned.forgotten([server('b', '10.0.0.2', { status: 'left' })]);
+    members[1] = { ...server('b', '10.0.0.2'), name };
+    duties.memberChanged();
+    await settled();
+    expect(nodesInCatalog()).toEqual([LEADER, name].sort());
+    expect(consensus.removed).toEqual([]);
+  });
+
+  test('keeps a server in the Raft group that gossip forgot because it failed long ago', async () => {
+    members.push(server('b', '10.0.0.2'));
+    duties.begin();
+    await settled();
+    members.pop();
+    pruned.forgotten([server('b', '10.0.0.2', { status: 'failed' })]);
+    duties.memberChanged();
+    await settled();
+    expect(consensus.removed).toEqual([]);
   });
 
   test('removes tombstones once they are old enough', async () => {
