@@ -30,8 +30,8 @@ export async function startProcessAgent(
   const tellPhase = createServiceManager({ env: process.env, logger });
   const answers = new ReloadAnswers(tellPhase ?? (() => undefined));
   const { onPhase } = answers;
-  // Catch unexpected errors from the beginning: checks from before a restart already run while
-  // everything else starts.
+  // Install the handler for unexpected errors before the agent starts: health checks saved before a
+  // restart already run during the startup.
   const guard = guardProcess({ source: process, logger, clock: systemClock });
   try {
     return guarded(await startAgent(config, { logger, loadConfig, onPhase }), guard, answers);

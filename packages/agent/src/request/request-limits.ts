@@ -13,7 +13,10 @@ export interface RequestRates {
 export interface RequestLimitOptions {
   /** Read for every request, since a reload may change the limits. */
   readonly limits: () => RequestRates;
-  /** Whether this server leads, so that writes can go to no other server. */
+  /**
+   * Whether this server is the leader. If it is, the error for a refused write does not suggest
+   * another server.
+   */
   readonly isLeader: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -30,11 +33,12 @@ const BURST_FACTOR = 10;
 const EXEMPT = /^(Status|Operator)\./;
 
 /**
- * Limits all requests that reach this server, including those that other servers pass on.
+ * Limits the rate of all requests that reach this server, including those that other servers
+ * forward.
  *
- * @returns a function that takes one request from the allowance. If none is left, it throws
- * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only counts
- * `rpc.rate_limit.exceeded`.
+ * @returns a function that counts one request against the limit. Above the limit, it throws
+ * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only increments
+ * the metric `rpc.rate_limit.exceeded`.
  */
 export function createRequestLimits(options: RequestLimitOptions): (endpoint: Endpoint) => void {
   const { limits, isLeader, clock, logger, metrics } = options;

@@ -96,7 +96,7 @@ class FakePool {
 }
 
 let clock: VirtualClock;
-/** The number of timers that the router needs by itself. */
+/** The number of timers that are pending before any request is made. They belong to the router. */
 let timerCount: number;
 let pool: FakePool;
 let role: FakeRole;
@@ -258,8 +258,8 @@ describe('on the leader', () => {
     await path.write(kvApply, put('k', 'v2'));
     for (let before = answerCount; answerCount < waiting.length; before = answerCount) {
       await new Promise((resolve) => setImmediate(resolve));
-      // Allow two batches: between two checks lie the end of one turn of the event loop and the
-      // whole next turn.
+      // Allow two batches of answers: between two checks, the event loop finishes one turn and runs
+      // the whole next turn.
       expect(answerCount - before).toBeLessThanOrEqual(2 * CROWD_PER_TURN);
     }
     expect(new Set(await Promise.all(waiting))).toEqual(new Set([2]));

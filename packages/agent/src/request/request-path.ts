@@ -37,14 +37,20 @@ export interface RequestPathOptions extends Omit<ForwarderOptions, 'turns'> {
   readonly authorizer?: Authorizer;
   /** The scheduler that shares the event loop among all long-running work of the agent. */
   readonly turns?: Turns;
-  /** Largest weight of a part of a long list. Default 64 KiB. */
+  /**
+   * Maximum weight (approximate size in bytes) of one part when a long list is sent in parts.
+   * Default 64 KiB.
+   */
   readonly partWeightMax?: number;
   /**
    * Counts one request against this server's rate limit. Throws a RequestError to refuse the
    * request.
    */
   readonly limit?: (endpoint: Endpoint) => void;
-  /** Takes one request from the allowance of a client agent. False: the request is refused. */
+  /**
+   * Counts one request against the rate limit of a client agent. Returns false to refuse the
+   * request.
+   */
   readonly admit?: () => boolean;
   /** Largest number of requests that may wait for a change at the same time. Default 131072. */
   readonly waitingCountMax?: number;
@@ -58,11 +64,12 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter.
- * 3. A stale read, on a server that has ever heard a leader: answered here.
+ * 3. A stale read, on a server that has heard from a leader at least once: answered here.
  * 4. Everything else: answered by the leader, which may be this server.
  * 5. A few questions about the servers themselves: answered here if there is no leader.
  *
- * A caller that wants to give the answer to a read again gets its basis; see `kept/answer-basis.ts`.
+ * A caller that caches the answer to a read also gets its basis, an object that tells whether the
+ * answer is still valid; see `kept/answer-basis.ts`.
  */
 export class RequestPath implements RequestGateway {
   readonly #options: RequestPathOptions;
@@ -190,7 +197,10 @@ export class RequestPath implements RequestGateway {
     return { answer: await (traced ?? this.#route(call)), use: call.longAnswerUse };
   }
 
-  /** @throws RequestError if the call is for another datacenter, and must not pass here. */
+  /**
+   * @throws RequestError if the call is for another datacenter and this datacenter must not relay
+   * it.
+   */
   #judgeRelay(envelope: RequestEnvelope): void {
     const { datacenter: own, relays } = this.#options;
     const mayRelay = (from: string, to: string): boolean => relays?.mayRelay(from, to) === true;
@@ -208,11 +218,13 @@ export class RequestPath implements RequestGateway {
   }
 
   #route(call: Call): Promise<Answer> {
-    // A shared watch stands for requests that were counted already.
+    // Do not count a shared watch against the rate limit: it waits on behalf of requests that were
+    // already counted.
     const isSharedWatch = call.endpoint.name === answerChanges.name && call.options.minIndex > 0;
     if (!isSharedWatch) this.#admit(call);
     const answer = this.#sendAdmitted(call);
-    // Also count a write that failed: it may have happened.
+    // After a write, later stale reads must ask a server again. This includes a write that failed,
+    // because it may still have been applied.
     return isRepeatable(call.endpoint) ? answer : answer.finally(this.#remoteReads.noteWrite);
   }
 
@@ -250,7 +262,8 @@ export class RequestPath implements RequestGateway {
     }
     if (mayAnswerHere(call, role)) return local.answer(call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
-    // The subscriber of a stale read asks this server for changes, so the leader must not track it.
+    // Remove the subscriber from a stale read before forwarding it. The subscriber asks this server
+    // whether its cached answer has changed, so the leader must not track that answer.
     const isStale = call.options.consistency === 'stale' && call.options.subscriber !== undefined;
     const passed = isStale ? call.with({ subscriber: '' }) : call;
     return this.#forwarder.toLeader(passed, {
@@ -260,7 +273,10 @@ export class RequestPath implements RequestGateway {
     });
   }
 
-  /** Whether another agent answers a read, and can track its answer for this one. */
+  /**
+   * Whether this read is forwarded to another agent, which can then track changes of the answer on
+   * behalf of this agent.
+   */
   #isTrackedElsewhere({ options }: Call): boolean {
     const { role } = this.#options;
     return role === undefined || (!role.isReadyLeader && options.consistency === 'default');
@@ -273,7 +289,10 @@ export class RequestPath implements RequestGateway {
     return new LocalBasis(watch, { role, clock, mayAnswer, admit: this.#admitter(asked) });
   }
 
-  /** Takes only two fields of the call, so that a kept answer does not hold on to its first request. */
+  /**
+   * Returns a function that counts the call against the rate limit. It captures only two fields of
+   * the call, so that a cached answer does not keep the original request in memory.
+   */
   #admitter({ endpoint, options }: Asked): () => void {
     const asked = { endpoint, options };
     return () => this.#admit(asked);
@@ -290,7 +309,10 @@ export class RequestPath implements RequestGateway {
     return { ...((await answer.value()) as Changes), lastContactMs, isLeaderKnown };
   }
 
-  /** Asks the leader once, then answers here. A server may not know yet that its leader is gone. */
+  /**
+   * Asks the leader once, and falls back to a local answer if that fails: this server may not have
+   * noticed yet that its leader is gone.
+   */
   async #byLeaderOr(
     local: LocalService,
     call: Call,
@@ -305,7 +327,7 @@ function tellRoute({ metadata }: Answer, { onRoute }: RequestOptions): void {
   if (metadata.route !== undefined) onRoute?.(metadata.route);
 }
 
-/** Whether a server may answer by itself if the leader cannot be asked. */
+/** Whether a server may answer this call locally if the leader cannot be asked. */
 function standsInForLeader({ endpoint, options }: Call): boolean {
   const isMeant = endpoint.kind === 'server' && endpoint.standsIn === 'no-leader';
   return isMeant && options.consistency !== 'consistent';

@@ -2,9 +2,9 @@ import type { Clock } from '@konsul/runtime';
 import { cancelled } from './local-read.js';
 
 /**
- * Remembers events that justify an early retry, such as a new leader, while a call is busy with an
- * attempt, and wakes a call that waits for its next attempt. It only listens from `listen` to
- * `stop`, since most calls need no second attempt.
+ * Wakes a call that waits for its next attempt when an event justifies an early retry, such as a
+ * new leader. An event that occurs during an attempt is remembered. The class only listens between
+ * `listen` and `stop`, since most calls need no second attempt.
  */
 export class RetryNews {
   readonly #onChanged: (listener: () => void) => () => void;

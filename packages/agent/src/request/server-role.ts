@@ -9,7 +9,10 @@ import type { ServerFacts } from './endpoint.js';
 export interface GlobalWriteReceipt {
   /** Whether the write's conditions held. */
   readonly isDone: boolean;
-  /** Whether this datacenter holds the write, too; false: it will soon. */
+  /**
+   * Whether the write has already been replicated to this datacenter. If false, it will arrive
+   * soon.
+   */
   readonly isHeld: boolean;
   /** The id of the rollout that the write was turned into; absent: it took effect at once. */
   readonly rolloutId?: string;
@@ -20,7 +23,8 @@ export interface ServerRole {
   /** Whether this server leads, and has applied everything that earlier leaders committed. */
   readonly isReadyLeader: boolean;
   /**
-   * The address where the leader takes calls; undefined if none is known, or if this server leads.
+   * The leader's address for calls; undefined if no leader is known, or if this server is the
+   * leader.
    */
   readonly leaderEndpoint: NetworkEndpoint | undefined;
   /** Whether this server leads or knows the leader. */
@@ -30,7 +34,10 @@ export interface ServerRole {
   readonly state: State;
   /** The log index at which a snapshot last replaced the state; absent: it never happened. */
   readonly restoredIndex?: number;
-  /** Facts for commands; absent: none are known. */
+  /**
+   * Facts about this server that commands may depend on, such as its TLS settings. Absent if none
+   * are known.
+   */
   readonly facts?: ServerFacts;
   /**
    * Calls back when the leader changes, or becomes ready.
@@ -38,13 +45,15 @@ export interface ServerRole {
    */
   onLeaderChanged(listener: () => void): () => void;
   createWatchSet(): WaitableWatchSet;
-  /** Puts a command through the log. Rejects with a RequestError. */
+  /**
+   * Proposes a command to the Raft log, and resolves with its result. Rejects with a RequestError.
+   */
   propose(command: Uint8Array): Promise<CommandResult>;
   /** Called with the duration of a write that was carried out here. */
   onWritten?(endpoint: string, durationMs: number): void;
   /**
-   * Asks the federation's primary to write global data. The primary judges the caller by the token.
-   * Rejects with a RequestError.
+   * Asks the federation's primary to write global data. The primary checks the caller's rights with
+   * the token. Rejects with a RequestError.
    */
   writeGlobally?(operations: readonly WriteOperation[], token: string): Promise<GlobalWriteReceipt>;
   /**
@@ -61,8 +70,8 @@ export interface ServerRole {
   /** Confirms with a quorum that this server still leads. Rejects with a RequestError. */
   verifyLeadership(): Promise<void>;
   /**
-   * Answers an endpoint outside the replicated state. `token` is the caller's. `neighbour` is the
-   * other datacenter that the request comes from, if any.
+   * Handles a request to an endpoint that is not answered from the replicated state. `token` is the
+   * caller's ACL token. `neighbour` is the other datacenter that the request comes from, if any.
    */
   serve(name: string, request: unknown, token: string, neighbour?: string): Promise<unknown>;
 }

@@ -4,28 +4,28 @@ import type { AnswerMetadata } from './envelope.js';
 import { isList, ListParts, ownLongList } from './long-answer.js';
 import type { Turns } from './turns.js';
 
-/** Decides how long answers are cut. */
+/** Options for splitting a long answer into parts. */
 export interface PartOptions {
   readonly turns: Turns;
-  /** Largest weight of a part. */
+  /** Maximum weight (approximate size in bytes) of one part. */
   readonly partWeightMax: number;
 }
 
-/** The result of an endpoint, before anything is left out for the caller. */
+/** The result of an endpoint, before the items that the caller may not see are removed. */
 export interface Found {
   readonly value: unknown;
   /**
-   * Gives the same value again, since a list may only be readable once. Absent if nothing is ever
-   * left out of it.
+   * Produces the value a second time, because a list may be an iterator that can only be read once.
+   * Absent if access control never removes anything from the value.
    */
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
 }
 
 /**
- * The answer with only those parts that the caller may see. Lists that are too large for this turn
- * of the event loop are sent in parts. The header that reports hidden items is sent first, so the
- * whole list is searched for such items beforehand.
+ * Builds the answer, with only those items that the caller may see. A list that is too large for
+ * one turn of the event loop is sent in parts. The header that reports hidden items precedes the
+ * first part, so the whole list is searched for hidden items beforehand.
  */
 export async function showAnswer(
   call: Call,
@@ -34,8 +34,8 @@ export async function showAnswer(
 ): Promise<Answer> {
   const { endpoint } = call;
   const show = (part: unknown): Visible<unknown> => endpoint.rule.show(part, may);
-  // Ignore the caller's `?filter=` here. If only hidden items that match it counted, a caller could
-  // find out their contents by trying filters.
+  // Report hidden items without regard to the caller's `?filter=`. If only hidden items that match
+  // the filter were reported, a caller could find out their contents by trying filters.
   const isTold = ({ isTrimmed }: Visible<unknown>): boolean => isTrimmed && isNamed(may);
   const marked = (isTrimmed: boolean): AnswerMetadata =>
     isTrimmed ? { ...metadata, isTrimmed } : metadata;

@@ -1,13 +1,15 @@
 import type { Peer } from '@konsul/rpc';
 
-/** A request of the HTTP API, as far as a trace may show it: without keys, names and tokens. */
+/**
+ * The parts of an HTTP API request that may appear in a trace. Keys, names and tokens are left out.
+ */
 export interface TracedHttpRequest {
   readonly method: string;
   /** The route's pattern, such as `/v1/kv/*`. */
   readonly route: string;
   /** The caller's header `traceparent`; empty: none. */
   readonly traceparent: string;
-  /** The status of the response that the caller gets for an error. */
+  /** Returns the HTTP status that the caller gets for an error. */
   readonly statusOf: (error: unknown) => number;
 }
 
@@ -22,8 +24,8 @@ export interface TracedHop {
 }
 
 /**
- * Records the way of a request through the agents as spans. Each method runs `work` once and returns
- * its result. An agent that sends no traces has no tracer.
+ * Records the path of a request through the agents as spans. Each method runs `work` once and
+ * returns its result. An agent that sends no traces has no tracer.
  */
 export interface Tracer {
   /** Records an HTTP request. Traces begin only here, so the agent's background work makes none. */

@@ -1,7 +1,7 @@
 /**
- * Shares the event loop among all long work. Each caller gets a turn of its own, so that timers and
- * sockets are served between any two parts of such work. If each long answer only paused by itself,
- * many of them together would still delay heartbeats.
+ * Shares the event loop among all long-running work. Each caller gets its own turn of the event
+ * loop, so that timers and sockets are served between any two parts of such work. If each long
+ * answer yielded independently, many answers could run in the same turn and still delay heartbeats.
  */
 export class Turns {
   #waiting: (() => void)[] = [];

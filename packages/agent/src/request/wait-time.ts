@@ -14,7 +14,10 @@ export function jitteredWaitMs(askedMs: number | undefined, rng: Rng): number {
   return waitMs + randomBetween(rng, 0, waitMs / JITTER_DIVISOR);
 }
 
-/** The longest time that a read with this wait may take on the answering side. */
+/**
+ * The longest time that the answering server may hold a blocking read with this requested wait
+ * time, including the jitter.
+ */
 export function longestWaitMs(askedMs: number | undefined): number {
   const waitMs =
     askedMs === undefined || askedMs <= 0 ? DEFAULT_WAIT_MS : Math.min(askedMs, WAIT_MS_MAX);

@@ -7,8 +7,8 @@ import { RequestError } from './request-error.js';
 export const WAITING_COUNT_MAX = 131_072;
 
 /**
- * Limits the requests that wait, apart from all others: a waiting request keeps no other from being
- * answered.
+ * Limits the number of requests that wait for a change. This limit is separate from that on other
+ * requests, so waiting requests never prevent others from being answered.
  */
 export class WaitingRoom {
   readonly #countMax: number;
@@ -18,7 +18,12 @@ export class WaitingRoom {
     this.#countMax = countMax;
   }
 
-  /** @throws RequestError RATE_LIMITED if no more requests may wait. The others go on waiting. */
+  /**
+   * Runs `wait`, and counts the request as waiting meanwhile.
+   *
+   * @throws RequestError RATE_LIMITED if the limit is reached. Requests that already wait are not
+   * affected.
+   */
   async during<Result>(wait: () => Promise<Result>): Promise<Result> {
     if (this.#count >= this.#countMax) {
       throw new RequestError('RATE_LIMITED', waitingRefusal(this.#countMax));
@@ -32,7 +37,7 @@ export class WaitingRoom {
   }
 }
 
-/** The refusal for a request that may not wait. */
+/** The error text for a request that is refused because too many requests are waiting. */
 export function waitingRefusal(countMax: number): string {
   const advice = 'ask without an index, or ask another agent';
   return `${countMax} blocking queries are open at this agent, and it takes no more: ${advice}`;

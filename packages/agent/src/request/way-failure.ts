@@ -6,8 +6,8 @@
  * - `not-connected`: no connection to the server could be opened.
  * - `refused`: the server refuses connections of this agent, for example because of its certificate.
  * - `relay-refuses`: the datacenter does not pass on this call. Its area does not allow it, or the
- *   call has been there before.
- * - `relay-without-way`: the datacenter would pass the call on, but has no way itself.
+ *   call has already passed through it.
+ * - `relay-without-way`: the datacenter would pass the call on, but has no route itself.
  * - `lost`: the connection ended after the call was sent. The call may have run.
  */
 export type WayFailureType =
@@ -26,7 +26,7 @@ export interface WayFailure {
   readonly datacenter: string;
   /** The server there, by its name in the gossip pool; absent: the failure concerns all servers. */
   readonly server?: string;
-  /** Since when, in milliseconds since 1970; absent: since this call. */
+  /** When the failure began, in milliseconds since 1970. Absent if it began with this call. */
   readonly sinceMs?: number;
   /** The cause in words. */
   readonly reason: string;

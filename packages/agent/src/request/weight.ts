@@ -20,7 +20,7 @@ export function weightOf(value: unknown, weightMax: number = Number.POSITIVE_INF
   if (value instanceof Uint8Array) return VALUE_WEIGHT + value.length;
   let weight = VALUE_WEIGHT;
   const members = value as Readonly<Record<string, unknown>>;
-  // This also works for arrays, where the names are positions.
+  // This loop also works for arrays, whose property names are their indexes.
   for (const name in members) {
     if (weight > weightMax) break;
     weight += weightOf(members[name], weightMax - weight);

@@ -8,11 +8,15 @@
 export type ByteString = string;
 
 /**
- * Finds characters other than printable ASCII. Only texts with such characters need a conversion.
+ * Matches any character other than printable ASCII. Only texts with such characters need a
+ * conversion.
  */
 const notPlain = /[^ -~]/;
 const upperCase = /[A-Z]/;
-/** Finds the characters that differ in a table key: upper case, and all beyond ASCII. */
+/**
+ * Matches the characters that must be converted for a table key: upper-case letters, and all
+ * non-ASCII characters.
+ */
 const needsChange = /[A-Z\x80-\uffff]/;
 
 /** The UTF-8 form of a text. A lone surrogate becomes U+FFFD. */
@@ -36,7 +40,7 @@ function encodePoint(point: number): ByteString {
   return String.fromCharCode(0xf0 | (point >> 18), third, second, last);
 }
 
-/** The text that a byte string spells in UTF-8. Each invalid byte becomes U+FFFD. */
+/** Decodes a byte string as UTF-8. Each invalid byte becomes U+FFFD. */
 export function fromByteString(bytes: ByteString): string {
   if (!notPlain.test(bytes)) return bytes;
   let text = '';
@@ -65,10 +69,7 @@ function decodePoint(bytes: ByteString, at: number): readonly [point: number, le
   return isTooLong || isSurrogate || point > 0x10ffff ? [0xfffd, 1] : [point, length];
 }
 
-/**
- * Whether each character stands for one byte. Texts that are no byte strings may contain larger
- * characters.
- */
+/** Whether every character of the text is in the range of one byte (0 to 255). */
 export function isByteString(text: string): boolean {
   for (let at = 0; at < text.length; at += 1) if (text.charCodeAt(at) > 0xff) return false;
   return true;
@@ -93,10 +94,10 @@ export function bytesOf(text: ByteString): Uint8Array {
 }
 
 /**
- * Turns A to Z into lower case, and leaves all other characters alone.
+ * Converts A to Z to lower case. All other characters stay unchanged.
  *
- * @remarks Servers may run on different engines, whose Unicode tables differ; ASCII is the same
- * everywhere.
+ * @remarks Servers may run on different JavaScript engines, whose Unicode tables differ; ASCII is
+ * the same everywhere.
  */
 export function foldCase(text: string): string {
   return upperCase.test(text)
@@ -105,12 +106,12 @@ export function foldCase(text: string): string {
 }
 
 /**
- * Makes a table key of names whose letter case does not matter. Each part ends in NUL, which no
- * name may contain. So the key of the first parts is a prefix of exactly those keys that begin with
- * these parts.
+ * Builds a case-insensitive table key from names. Each name is followed by NUL, which no name may
+ * contain. A key built from only the first names is therefore a prefix of exactly those keys that
+ * begin with the same names.
  */
 export function tableKey(...names: readonly string[]): ByteString {
-  // Join the parts instead of adding them, which would leave a chain of pieces in memory.
+  // Use `join` instead of `+`: concatenation would leave the string in memory as a chain of pieces.
   const key = [...names, ''].join('\0');
   return needsChange.test(key) ? toByteString(foldCase(key)) : key;
 }

@@ -14,8 +14,8 @@ export interface Codec<T> {
 }
 
 /**
- * Distinguishes {@link Malformed} from a decoded value. No message has a field `type` with that
- * text.
+ * Distinguishes {@link Malformed} from a decoded value. This is safe because no message uses the
+ * same value in a field `type`.
  */
 export function isMalformed(value: unknown): value is Malformed {
   return (
@@ -23,7 +23,7 @@ export function isMalformed(value: unknown): value is Malformed {
   );
 }
 
-/** Makes a codec of two functions that may throw. */
+/** Builds a codec from an encoding and a decoding function, which may throw. */
 export function codecOf<T>(pair: {
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;

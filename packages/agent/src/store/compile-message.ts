@@ -14,8 +14,8 @@ export interface NamedField {
  * Makes the function that writes a message, from a table of fields in the order of their numbers.
  *
  * @remarks The function is compiled from source text, so that the JavaScript engine can optimise it
- * for each kind of message. A loop over the table takes twice the time. It is only used if Node
- * must not compile text (`--disallow-code-generation-from-strings`).
+ * for each kind of message. The fallback is a loop over the table, which takes twice as long. That
+ * loop is only used if Node forbids compiling text (`--disallow-code-generation-from-strings`).
  */
 export function compileWriter<Message>(fields: readonly NamedField[]): Write<Message> {
   const lines = fields.map(({ name, field }, at) => {
@@ -108,7 +108,7 @@ export function readByTable<Message>(fields: readonly NamedField[]): Read<Messag
   };
 }
 
-/** Compiles a function from text; undefined if Node must not compile text. */
+/** Compiles a function from source text. Returns undefined if Node forbids that. */
 function run<Result>(source: string, fields: readonly NamedField[]): Result | undefined {
   try {
     return new Function('fields', source)(fields) as Result;

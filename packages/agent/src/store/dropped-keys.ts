@@ -3,9 +3,9 @@ import { entriesOf, findEntry, findPrefix, RadixNode } from './radix-node.js';
 import type { DroppedKeys } from './watch-set.js';
 
 /**
- * Describes the keys that are about to be deleted below a prefix, which must have some. This costs
- * no more than finding one key: it keeps the nodes of the tree, which are only searched if a
- * request waits for one of the keys.
+ * Describes the keys below a prefix that are about to be deleted. At least one such key must exist.
+ * This costs no more than finding one key: the result only references the subtree, which is
+ * searched later if a request waits for one of the keys.
  */
 export function droppedKeys<Value>(root: RadixNode<Value>, prefix: ByteString): DroppedKeys {
   let node = root;

@@ -3,14 +3,14 @@ import { type State, treeOf } from './state.js';
 import type { StateTransaction } from './state-transaction.js';
 import { defineTable, type Table } from './table.js';
 
-/** The newest format among the log entries that have made a state. */
+/** The newest log format among all entries that were applied to a state. */
 export interface WrittenFormat {
   readonly format: number;
 }
 
 /**
- * The newest log format. The table is empty as long as servers of the first release can read
- * everything.
+ * Stores the newest log format that was applied to the state. The table is empty as long as servers
+ * of the first release can read the whole state.
  */
 export const formatTable: Table<WrittenFormat> = defineTable({
   name: 'formats',
@@ -27,7 +27,7 @@ export function noteFormat(transaction: StateTransaction, format: number): void 
   if (format > (formats.get('')?.format ?? 1)) formats.put({ format });
 }
 
-/** Like {@link writtenFormat}, within a transaction. */
+/** Like {@link writtenFormat}, but reads within a transaction. */
 export function writtenFormatIn(transaction: StateTransaction): number {
   return transaction.table(formatTable).get('')?.format ?? 1;
 }

@@ -10,20 +10,18 @@ export interface Field<Value> {
   /** The field's number in the message. Never use a number again. */
   readonly number: number;
   readonly wireType: 0 | 1 | 2 | 5;
-  /** The value if the field is missing in a message. */
+  /** The value that is used if the field is missing from a message. */
   readonly absent: Value;
-  /** If the field is missing, the decoded message does not have this key. */
+  /** If true, the decoded message has no property for this field when the field is missing. */
   readonly isOptional?: true;
   /** Set if reading and writing the field are a single call of this method. */
   readonly plain?: PlainMethod;
   /**
-   * A second field that contains another part of the same value. Reading it adds that part to the
-   * value. `write` of the first field writes both.
+   * A second protobuf field that holds another part of the same value. Reading the second field
+   * adds that part to the value. The first field's `write` writes both fields.
    */
   readonly second?: Field<Value>;
-  /**
-   * Writes the field with its tag. Writes nothing for the value that stands for a missing field.
-   */
+  /** Writes the field with its tag. Writes nothing if the value is the default (`absent`). */
   write(writer: Writer, value: Value): void;
   /** Reads the field. @param before The value so far, for fields that occur more than once. */
   read(reader: Reader, before: Value): Value;
@@ -49,7 +47,8 @@ export function count(number: number): Field<number> {
 }
 
 /**
- * A whole number below 2^32, always in four bytes. This is short for numbers that are mostly large.
+ * A whole number below 2^32, always in four bytes. For numbers that are usually large, this is
+ * shorter than a varint.
  */
 export function fixed(number: number): Field<number> {
   return plain(number, { wireType: 5, absent: 0, method: 'fixed32' });
@@ -116,7 +115,10 @@ export function bytes(number: number): Field<Uint8Array> {
   return { ...passingBytes(number), read: (reader) => new Uint8Array(reader.bytes()) };
 }
 
-/** Bytes that are used at once, read without a copy. */
+/**
+ * A bytes field that is read without a copy. Use it for bytes that are processed at once and not
+ * stored.
+ */
 export function passingBytes(number: number): Field<Uint8Array> {
   return {
     number,
@@ -142,7 +144,10 @@ export function byteString(number: number): Field<ByteString> {
   };
 }
 
-/** The value of another codec. If it is missing, it is decoded from zero bytes. */
+/**
+ * A field that holds a value encoded by another codec. If the field is missing, the codec decodes
+ * an empty byte array.
+ */
 export function nested<Value>(number: number, codec: Codec<Value>): Field<Value> {
   return {
     number,
@@ -166,7 +171,7 @@ export function maybeNested<Value>(number: number, codec: Codec<Value>): Field<V
   };
 }
 
-/** Any number of values of another codec. */
+/** A repeated field whose values are encoded by another codec. */
 export function many<Value>(number: number, codec: Codec<Value>): Field<readonly Value[]> {
   const { write, read } = partOf(number, codec);
   return {
@@ -193,7 +198,7 @@ export function texts(number: number): Field<readonly string[]> {
   };
 }
 
-/** Any number of numbers, packed into one field. */
+/** A list of numbers, packed into one field. */
 export function decimals(number: number): Field<readonly number[]> {
   return {
     number,
@@ -216,8 +221,8 @@ export function decimals(number: number): Field<readonly number[]> {
 }
 
 /**
- * Makes a field optional. The decoded message lacks its key if the value is the one for a missing
- * field: false for `flag`, an empty text for `text`, an empty list for lists.
+ * Makes a field optional. The decoded message has no property for the field if it has its default
+ * value: false for `flag`, an empty text for `text`, an empty list for lists.
  */
 export function maybe<Value>(field: Field<Value>): Field<Value | undefined> {
   const { number, wireType } = field;
@@ -260,7 +265,10 @@ export function demand<Value>(decoded: Value | Malformed): Value {
   return decoded;
 }
 
-/** Functions that write the value of another codec with a tag, and read it after the tag. */
+/**
+ * Returns two functions for a nested value: one writes the tag and the value, the other reads the
+ * value that follows the tag.
+ */
 export function partOf<Value>(
   number: number,
   codec: Codec<Value> | NestableCodec<Value>,
@@ -287,8 +295,8 @@ export function partOf<Value>(
 }
 
 /**
- * Adds an item to the list of this message. Creating a new list for each item would take quadratic
- * time.
+ * Appends an item to a repeated field of the message being decoded. The list is changed in place,
+ * because a new list for each item would take quadratic time.
  */
 function appended<Value>(before: readonly Value[], value: Value): readonly Value[] {
   if (before.length === 0) return [value];

@@ -6,7 +6,7 @@ const NAME_TAG = tagOf(1, 2);
 const VALUE_TAG = tagOf(2, 2);
 
 /**
- * Texts by name, in the order of the message.
+ * A field that maps names to texts. The entries keep the order that they have in the message.
  *
  * @throws RangeError for the name `__proto__`, which has a special meaning in objects.
  */
@@ -14,7 +14,7 @@ export function textMap(number: number): Field<Readonly<Record<string, string>>>
   return mapOf(number, textEntry);
 }
 
-/** Values of another codec by name. See {@link textMap}. */
+/** A field that maps names to values encoded by another codec. See {@link textMap}. */
 export function messageMap<Value>(
   number: number,
   codec: Codec<Value>,
@@ -24,8 +24,8 @@ export function messageMap<Value>(
 }
 
 /**
- * Texts by names that users choose. They are written in sorted order, so that the same texts always
- * give the same bytes. Any name is allowed, even `__proto__`.
+ * A field that maps user-chosen names to texts. The entries are written in sorted order, so that
+ * equal maps always give the same bytes. Any name is allowed, even `__proto__`.
  */
 export function textsByName(number: number): Field<Readonly<Record<string, string>>> {
   return {

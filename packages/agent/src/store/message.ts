@@ -6,7 +6,9 @@ import { type Field, many, maybeNested, type NestableCodec } from './message-fie
 export * from './message-fields.js';
 export * from './message-maps.js';
 
-/** The fields of a message by name. The compiler demands all of them. */
+/**
+ * The field definitions of a message, by property name. The type requires one for every property.
+ */
 export type Fields<Message> = { readonly [Name in keyof Message]-?: Field<Message[Name]> };
 
 /**

@@ -8,7 +8,10 @@ export interface RadixEntry<Value> {
   readonly value: Value;
 }
 
-/** The children of every leaf. Most nodes are leaves, and an array for each would waste memory. */
+/**
+ * The empty array of children that all leaves share. Most nodes are leaves, and an array for each
+ * would waste memory.
+ */
 export const NO_CHILDREN: readonly never[] = [];
 
 /**
@@ -17,7 +20,7 @@ export const NO_CHILDREN: readonly never[] = [];
  */
 export class RadixNode<Value> {
   owner: object | undefined;
-  /** The bytes between the parent's part of the key and this node; empty only at the root. */
+  /** The key bytes on the edge from the parent to this node; empty only at the root. */
   edge: ByteString;
   /** The first byte of the edge. A search reads it here, without loading the string. */
   first: number;
@@ -64,7 +67,7 @@ export class RadixNode<Value> {
     this.entryCount = count;
   }
 
-  /** Replaces the edge by another one, which may begin with another byte. */
+  /** Replaces the edge. The new edge may begin with a different byte. */
   setEdge(edge: ByteString): void {
     this.edge = edge;
     this.first = edge.charCodeAt(0);
@@ -75,7 +78,10 @@ export class RadixNode<Value> {
     (this.children as RadixNode<Value>[])[position] = child;
   }
 
-  /** Adds a child. The array is replaced, because one that grows reserves room for 17 children. */
+  /**
+   * Adds a child. The array is replaced by a new one, because the JavaScript engine reserves space
+   * for 17 children when an array grows in place.
+   */
   insertChild(position: number, child: RadixNode<Value>): void {
     const before = this.children;
     const children = new Array<RadixNode<Value>>(before.length + 1);
@@ -92,7 +98,10 @@ export class RadixNode<Value> {
     return at < 0 ? undefined : this.children[at];
   }
 
-  /** The position of the child whose edge begins with `code`, or `-1 - p` if it belongs at p. */
+  /**
+   * The position of the child whose edge begins with `code`. If there is none, returns `-1 - p`,
+   * where p is the position at which it would be inserted.
+   */
   childPosition(code: number): number {
     const children = this.children;
     let low = 0;
@@ -184,8 +193,8 @@ export function* entriesFrom<Value>(
     const child = node.children[position] as RadixNode<Value>;
     const wanted = from.slice(depth, depth + child.edge.length);
     if (child.edge !== wanted) {
-      // The edge differs from the bound, so all keys of this child are on one side of it. Compare
-      // the edge to find out which.
+      // The edge differs from `from`, so the keys of this child are either all above or all below
+      // `from`. Comparing the edge shows which.
       if (child.edge > wanted) stack.push(child);
       break;
     }
@@ -195,7 +204,10 @@ export function* entriesFrom<Value>(
   yield* drain(stack);
 }
 
-/** Yields the entries of several subtrees, beginning with the last one, and empties the list. */
+/**
+ * Yields the entries of all subtrees on the stack, beginning with the last subtree. Empties the
+ * stack.
+ */
 function* drain<Value>(stack: RadixNode<Value>[]): Generator<RadixEntry<Value>> {
   for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     const children = node.children;

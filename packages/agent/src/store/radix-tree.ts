@@ -20,7 +20,7 @@ import type { DroppedKeys, WatchSet } from './watch-set.js';
  * III, path compression) with path copying (Driscoll et al., 1989).
  */
 export class RadixTree<Value> {
-  /** The name of the table that the tree belongs to, by which watches refer to it. */
+  /** The name of the table that the tree belongs to. Watches refer to the tree by this name. */
   readonly name: string;
   /** The number of keys. */
   readonly size: number;
@@ -107,7 +107,8 @@ export interface RadixCommit<Value> {
   /** Every key that was written or deleted individually. A key may occur twice. */
   readonly keys: readonly ByteString[];
   /**
-   * Keys that were deleted by prefix. Describing them takes the same time for any number of keys.
+   * The keys that were deleted by prefix. They are not listed one by one, so recording them takes
+   * constant time.
    */
   readonly dropped: readonly DroppedKeys[];
 }
@@ -168,7 +169,8 @@ export class RadixTransaction<Value> {
     let depth = 0;
     while (depth < key.length) {
       if (index > node.newestIndex) node.newestIndex = index;
-      // Count the key as new. If it is not, a second walk takes that back.
+      // Assume that the key is new. If it already exists, a second walk down the tree undoes the
+      // increment.
       node.entryCount += 1;
       const position = node.childPosition(key.charCodeAt(depth));
       if (position < 0) {
@@ -248,7 +250,10 @@ export class RadixTransaction<Value> {
     return copy;
   }
 
-  /** Makes all nodes from the root to the end of `prefix` changeable. A node must end there. */
+  /**
+   * Makes all nodes from the root to the end of `prefix` changeable by this transaction. `prefix`
+   * must end exactly at a node.
+   */
   #ownPath(prefix: ByteString): RadixNode<Value>[] {
     let node = this.#ownRoot();
     const path = [node];
@@ -298,8 +303,8 @@ export class RadixTransaction<Value> {
 }
 
 /**
- * How many bytes `edge` has in common with `key`, from position `depth` of the key. The first byte
- * must be equal.
+ * The length of the common prefix of `edge` and the part of `key` that starts at `depth`. Their
+ * first bytes must be equal.
  */
 function sharedLength(edge: ByteString, key: ByteString, depth: number): number {
   const length = Math.min(edge.length, key.length - depth);

@@ -1,11 +1,10 @@
-/** Takes the place of an item that was examined but does not belong to a {@link Sifted} list. */
+/** A placeholder for an item that was examined and filtered out of a {@link Sifted} list. */
 export const passedOver: unique symbol = Symbol('passed over');
 
 /**
- * A list whose items are looked up while it is read; it can be read only once. Every step yields a
- * value: an item, or {@link passedOver} if the examined item does not belong to the list. So the
- * reader can pause after any number of steps to let other work run, even if no item matches for a
- * long time.
+ * A lazily filtered list, which can be read only once. Every examined item yields a value: the item
+ * itself, or {@link passedOver} if it was filtered out. The reader can therefore pause after any
+ * number of steps to let other work run, even if no item matches for a long time.
  */
 export type Sifted<Item> = Iterable<Item | typeof passedOver>;
 
@@ -17,7 +16,7 @@ export function* sift<Given, Item>(
   for (const item of given) yield item === passedOver ? passedOver : pick(item);
 }
 
-/** Keeps the items that pass the test; without a test, all. */
+/** Keeps the items that pass the test. Without a test, keeps all items. */
 export function keep<Item>(
   given: Sifted<Item>,
   isWanted: ((item: Item) => boolean) | undefined,

@@ -10,7 +10,9 @@ export const TRAILER_NUMBER = 15;
 /** The first record of a snapshot. */
 export interface SnapshotHeader {
   readonly formatVersion: number;
-  /** The log index of the last change to each table, in the order in which they are written. */
+  /**
+   * The log index of the last change to each table, in the order in which the tables are written.
+   */
   readonly tableIndexes: Readonly<Record<string, number>>;
 }
 

@@ -36,8 +36,8 @@ export interface SnapshotReaderOptions {
   /** Maximum length of a record. Default 16 MiB. */
   readonly recordBytesMax?: number;
   /**
-   * The present index of the log to which the state will belong. Higher indexes in the snapshot
-   * come from another log, and are lowered to this one. Default: no limit.
+   * The current index of the Raft log that the restored state will belong to. Higher indexes in the
+   * snapshot come from another log, and are lowered to this value. Default: no limit.
    */
   readonly indexMax?: number;
 }
@@ -98,7 +98,10 @@ export class SnapshotReader {
     return this.#failure;
   }
 
-  /** Reads all complete records at the beginning. @returns their size. */
+  /**
+   * Reads all complete records at the start of `bytes`.
+   * @returns the number of bytes that were read.
+   */
   #takeFrames(bytes: Uint8Array): number {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     let at = 0;

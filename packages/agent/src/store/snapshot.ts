@@ -8,7 +8,7 @@ import type { StateSchema } from './state-schema.js';
 /** The only snapshot format that this release writes and reads. */
 export const snapshotFormatVersion = 1;
 
-/** The lowest number of a table that is newer than the first release. */
+/** The lowest number for tables that were added after the first release. */
 const FIRST_NEW_NUMBER = 16;
 
 const CHUNK_BYTES = 65_536;
@@ -23,8 +23,8 @@ export interface EncodeSnapshotOptions {
 }
 
 /**
- * Encodes a state in parts. Each record is a message after its length, which takes four
- * little-endian bytes. The state is immutable, so the caller may wait for any time between two
+ * Encodes a state in parts. Each record consists of its length, in four little-endian bytes,
+ * followed by a message. The state is immutable, so the caller may pause for any time between two
  * parts.
  */
 export function* encodeSnapshot(

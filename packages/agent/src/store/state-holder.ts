@@ -11,8 +11,8 @@ export type Reducer = (state: State, bytes: Uint8Array, raftIndex: number) => Ap
 export type ChangeListener = (touched: readonly TouchedKeys[] | undefined) => void;
 
 /**
- * Holds the current state of a server. The states themselves are immutable; only here is one
- * replaced by the next.
+ * Holds the current state of a server. States are immutable; this class is the only place where the
+ * current one is replaced by the next.
  */
 export class StateHolder {
   readonly #reducer: Reducer;
@@ -70,8 +70,8 @@ export class StateHolder {
   }
 
   /**
-   * Installs the next state, which a log entry has made from the current one, and wakes the waiting
-   * requests as {@link apply} does.
+   * Installs the state that resulted from applying a log entry to the current state. Wakes the
+   * waiting requests as {@link apply} does.
    */
   advance({ state, result, touched }: AppliedCommand, raftIndex: number): CommandResult {
     this.#state = state;

@@ -38,12 +38,15 @@ export class StateTransaction implements OpenTrees {
     return change;
   }
 
-  /** Only {@link TableChange} calls this. */
+  /**
+   * Returns a tree for reading, with this transaction's changes. Only {@link TableChange} calls
+   * this.
+   */
   current<Value>(tree: string): RadixTransaction<Value> | RadixTree<Value> {
     return (this.#open.get(tree) as RadixTransaction<Value> | undefined) ?? this.#treeOf(tree);
   }
 
-  /** Only {@link TableChange} calls this. */
+  /** Returns a tree for writing. Only {@link TableChange} calls this. */
   open<Value>(tree: string): RadixTransaction<Value> {
     const open = this.#open.get(tree);
     if (open !== undefined) return open as RadixTransaction<Value>;
@@ -52,22 +55,26 @@ export class StateTransaction implements OpenTrees {
     return begun;
   }
 
-  /** Only {@link TableChange} calls this. */
+  /**
+   * Marks a table as changed, so that the commit updates its index. Only {@link TableChange} calls
+   * this.
+   */
   touch(table: string): void {
     this.#bumped.add(table);
   }
 
   /**
-   * Schedules long work whose results nothing else in this transaction reads. It runs before the
-   * commit, in steps between which other work can run: see {@link rest}.
+   * Defers long-running work until just before the commit. Nothing else in this transaction may
+   * depend on its results. It runs in steps, so that other work can run in between: see {@link
+   * rest}.
    *
-   * @param work executes one step for each value that is read from it.
+   * @param work an iterable that executes one step each time that it is advanced.
    */
   later(work: Iterable<unknown>): void {
     this.#putOff.push(work);
   }
 
-  /** Executes the scheduled work, one step for each value. */
+  /** Executes the work that {@link later} has deferred, and yields after each step. */
   *rest(): Generator<undefined> {
     for (let work = this.#putOff.shift(); work !== undefined; work = this.#putOff.shift()) {
       for (const _ of work) yield;

@@ -7,8 +7,8 @@ import { furtherName, type Table } from './table.js';
  */
 export interface State {
   /**
-   * The trees of all tables, one for the table's key and one for each further key. Empty trees are
-   * missing.
+   * The radix trees of all tables. Each table has one tree for its primary key and one for each
+   * further (secondary) key. Empty trees are left out.
    */
   readonly trees: Readonly<Record<string, RadixTree<unknown>>>;
   /** The log index of the last change to each table. Tables that never changed are missing. */
@@ -27,7 +27,10 @@ export function emptyState(): State {
   return { trees: {}, tableIndexes: {} };
 }
 
-/** The tree with the values of a table by its key, or by one of its further keys. */
+/**
+ * Returns the tree that holds a table's values by primary key, or by one of its further (secondary)
+ * keys.
+ */
 export function treeOf<Value, Further extends string>(
   { trees }: Pick<State, 'trees'>,
   table: Table<Value, Further>,

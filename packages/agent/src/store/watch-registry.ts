@@ -85,7 +85,7 @@ class TableWaiters {
 export interface WatchRegistryOptions {
   /**
    * Maximum number of keys and prefixes in one watch set. A larger set watches whole tables
-   * instead. This may wake its request without need, but never misses a change. Default 8192.
+   * instead, which may wake its request unnecessarily, but never misses a change. Default 8192.
    */
   readonly watchCountMax?: number;
 }

@@ -39,7 +39,7 @@ export interface TouchedKeys {
   readonly dropped?: readonly DroppedKeys[];
 }
 
-/** Keys that were deleted together by a prefix, without a list of them. */
+/** Describes the keys that were deleted together by prefix, without listing them. */
 export interface DroppedKeys {
   readonly size: number;
   keys(): Iterable<ByteString>;
@@ -50,7 +50,7 @@ export interface DroppedKeys {
 
 /** The parts of the registry that {@link CollectedWatches} uses. */
 export interface CollectedWatchesOptions {
-  /** The number of the state's version that the query is about to read. */
+  /** The version number of the state that the query is about to read. */
   readonly version: number;
   /** Maximum number of keys and prefixes. If there are more, whole tables are watched. */
   readonly watchCountMax: number;

@@ -26,7 +26,10 @@ export interface AgentLogger extends Logger {
    */
   named(name: string): AgentLogger;
   readonly buffer: LogBuffer;
-  /** Whether anybody would read a line of this level. Ask before making a line that costs time. */
+  /**
+   * Whether any output or listener wants lines of this level. Call it before building an expensive
+   * line.
+   */
   wants?(level: LogLevel): boolean;
   /** Changes the least severe level that is written, for all parts. */
   setLevel?(level: LogLevel): void;

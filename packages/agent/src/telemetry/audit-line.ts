@@ -28,7 +28,10 @@ const TEXT_LENGTH_MAX = 4096;
  * show the secret either.
  */
 const SECRET_IN_PATH = /^(\/v1\/acl\/(?:clone|destroy|info)\/).+/;
-/** A query to a cloud provider may hold its keys. The route refuses it, but the request is logged. */
+/**
+ * Matches a join path with a cloud provider query, which may contain credentials. The route refuses
+ * such a request, but the request is still logged.
+ */
 const JOIN_QUERY_IN_PATH = /^(\/v1\/agent\/join\/).*(?:=|%3d).*/i;
 
 /** A request's path without secrets, for logs. */
@@ -37,8 +40,8 @@ export function pathWithoutSecret(path: string): string {
 }
 
 /**
- * A request's query without secrets, for logs. It is written again from the decoded names, because
- * a name can be encoded in many ways.
+ * A request's query without secrets, for logs. It is rebuilt from the decoded parameters, because
+ * the name `token` can be encoded in many ways.
  */
 export function queryWithoutSecret(query: URLSearchParams): string {
   const shown = [...query].filter(([name]) => name.toLowerCase() !== 'token');

@@ -3,7 +3,7 @@ export interface MetricDescription {
   /** The name without the configured prefix. */
   readonly name: string;
   readonly kind: 'counter' | 'gauge' | 'sample';
-  /** The unit of the value; empty: it is a number of things, which `meaning` names. */
+  /** The unit of the value. Empty if the value is a count; `meaning` then says what is counted. */
   readonly unit: '' | 'bytes' | 'ms' | 's';
   readonly labels: readonly string[];
   readonly meaning: string;

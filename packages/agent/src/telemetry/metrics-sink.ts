@@ -7,7 +7,10 @@ export interface MetricsSinkOptions {
   readonly clock: Clock;
   /** The first part of every name. Default `consul`; empty: none. */
   readonly prefix?: string;
-  /** The second part of the names of gauges, for example the host's name, as in go-metrics. */
+  /**
+   * A second name part for gauges, after the prefix. As in go-metrics, this is typically the host's
+   * name.
+   */
   readonly hostname?: string;
   /** Length of one interval. Default 10 s. */
   readonly intervalMs?: number;
@@ -35,7 +38,7 @@ export interface SeriesSummary {
   readonly min: number;
   readonly max: number;
   readonly mean: number;
-  /** The standard deviation of the observations as a sample; 0 if there are fewer than two. */
+  /** The sample standard deviation of the observations; 0 if there are fewer than two. */
   readonly stddev: number;
   /** The sum, divided by the seconds of the interval. */
   readonly rate: number;
@@ -95,7 +98,9 @@ interface Aggregate {
   sumOfSquares: number;
   min: number;
   max: number;
-  /** Only the totals of timings have one. */
+  /**
+   * The histogram of the values. Only set in the all-time totals of metrics that measure durations.
+   */
   histogram: TimeHistogram | undefined;
 }
 
@@ -167,8 +172,8 @@ export class MetricsSink implements Metrics {
     const fullName = this.#gaugePrefix + name;
     const key = seriesKey(fullName, labels);
     const known = this.#gauges.get(key);
-    // NaN removes a gauge. A server that is no longer the leader removes gauges in this way if only
-    // a leader can update them.
+    // NaN removes a gauge. A server that loses leadership uses this to remove the gauges that only
+    // a leader can update.
     if (Number.isNaN(value)) this.#gauges.delete(key);
     else if (known !== undefined) known.value = value;
     else if (this.#gauges.size < this.#seriesCountMax) {
@@ -198,7 +203,7 @@ export class MetricsSink implements Metrics {
     return this.#summary(this.#total);
   }
 
-  /** Totals since the start, by names that hold neither the prefix nor the host's name. */
+  /** Totals since the start. Their names contain neither the prefix nor the host's name. */
   totals(): readonly SeriesTotal[] {
     const plain = (name: string): string => name.slice(this.#prefix.length);
     return [
@@ -242,10 +247,10 @@ export class MetricsSink implements Metrics {
     return interval;
   }
 
-  /** @returns the series with the value added; undefined if there is no room for a new series. */
-  /** The series of a counter or sample; undefined: it is not kept. */
+  /** The series of a counter or sample, or undefined if the filter drops the metric. */
   #seriesOf(name: string, labels: MetricLabels): Series | undefined {
-    // Reuse the key for the same object of labels: making it costs more than the rest of counting.
+    // Reuse the last series if the labels are the same object: building its key costs more than the
+    // rest of counting.
     const last = this.#lastSeries.get(name);
     if (last?.labels === labels) return last;
     const fullName = this.#prefix + name;
@@ -255,6 +260,7 @@ export class MetricsSink implements Metrics {
     return series;
   }
 
+  /** Adds a value to a series. @returns the series, or undefined if no more series are allowed. */
   #observe(
     map: Map<string, Aggregate>,
     { key, name, labels }: Series,

@@ -26,7 +26,8 @@ const descriptions: ReadonlyMap<string, MetricDescription> = new Map(
  */
 export function scrapeName({ name, kind, unit }: MetricDescription): string {
   const snake = metricName(name.replace(/([a-z])([A-Z])/g, '$1_$2')).toLowerCase();
-  // The programs for service traffic publish their names unchanged.
+  // Metrics of the proxy and the gateway get no suffix for their unit or kind, because those
+  // programs publish them without one.
   if (OF_MESH_PROGRAMS.test(name)) return `konsul_${snake}`;
   const stem = snake.replace(/_(ms|seconds|bytes|total)$/, '');
   const unitSuffix = { '': '', bytes: '_bytes', ms: '_seconds', s: '_seconds' }[unit];
@@ -61,8 +62,8 @@ export function prometheusScrape(sink: MetricsSink, agent: ScrapedAgent): string
 }
 
 /**
- * Zeros for the counters without labels that have not counted yet. Prometheus sees no increase in a
- * series that begins with 1, so an alert would miss the first event.
+ * Returns a zero for each counter without labels that has never been incremented. Prometheus sees
+ * no increase in a series that begins at 1, so an alert would miss the first event.
  */
 function untouchedCounters(totals: readonly SeriesTotal[]): readonly SeriesTotal[] {
   const seen = new Set(totals.map(({ name }) => name));

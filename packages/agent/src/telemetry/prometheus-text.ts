@@ -14,7 +14,10 @@ export const PROMETHEUS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8
 
 type Kind = 'gauge' | 'counter' | 'summary';
 
-/** Writes totals for Prometheus under Consul's names. `prometheus-scrape.ts` has Konsul's own. */
+/**
+ * Writes totals for Prometheus under Consul's metric names. `prometheus-scrape.ts` writes them
+ * under Konsul's own names.
+ */
 export function prometheusText(totals: CumulativeSummary): string {
   const families = new Map<string, Family>();
   const add = (fullName: string, kind: Kind, lines: readonly string[]): void => {

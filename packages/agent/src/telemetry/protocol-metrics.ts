@@ -144,7 +144,10 @@ const memberlist: readonly MetricDescription[] = [
   ...metrics('sample', 'bytes', [['memberlist.size.local', 'Length of all members, as sent.']]),
 ];
 
-/** The labels of all metrics of a gossip pool. `segment` and `area` only exist for such pools. */
+/**
+ * The labels of all metrics of a gossip pool. `segment` is only set for the pools of segments, and
+ * `area` only for those of areas.
+ */
 const POOL_LABELS = ['network', 'segment', 'area'];
 
 function ofPool(metric: MetricDescription): MetricDescription {

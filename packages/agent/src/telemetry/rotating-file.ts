@@ -14,7 +14,7 @@ export interface RotationOptions {
   /** How many old files to keep; 0: all, -1: none. */
   readonly keptCountMax: number;
   readonly clock: Clock;
-  /** Called if lines are lost: once, and again only after lines could be written in between. */
+  /** Called when lines are lost. It is not called again until a write has succeeded in between. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -64,7 +64,8 @@ export class RotatingFile {
   }
 
   async #writeAll(): Promise<void> {
-    // Wait until the end of this turn of the event loop, to write its lines together.
+    // Wait until the running synchronous code has finished, so that all lines that it logs are
+    // written together.
     await Promise.resolve();
     while (this.#waiting !== '') {
       const lines = this.#waiting;
@@ -93,7 +94,7 @@ export class RotatingFile {
     begun.bytes += Buffer.byteLength(lines);
   }
 
-  /** The time and size of a file that was left by an earlier run. */
+  /** The creation time and size of the file that an earlier run has left, if there is one. */
   async #found(): Promise<{ readonly atWallMs: number; bytes: number }> {
     const { path, clock } = this.#options;
     try {
@@ -117,7 +118,7 @@ export class RotatingFile {
     const directory = dirname(path);
     const end = extname(path);
     const stem = basename(path, end);
-    // Use each time only once: another file with the same name would replace the first one.
+    // Make each timestamp unique: a second file with the same name would overwrite the first.
     this.#putAwayAtMs = Math.max(clock.wallMs(), this.#putAwayAtMs + 1);
     const time = new Date(this.#putAwayAtMs).toISOString().replaceAll(':', '');
     await rename(path, join(directory, `${stem}-${time}${end}`));

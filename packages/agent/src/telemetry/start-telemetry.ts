@@ -8,7 +8,7 @@ import { loadTracing } from './traces/load-tracing.js';
 /** The metrics and traces of an agent. */
 export interface Telemetry {
   readonly metrics: MetricsSink;
-  /** Undefined: the agent sends no traces. */
+  /** The tracer; undefined if the agent sends no traces. */
   readonly tracer: Tracer | undefined;
   /** Sends the last spans, and closes the connections to all receivers. */
   stop(): Promise<void>;

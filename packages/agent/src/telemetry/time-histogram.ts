@@ -1,6 +1,9 @@
 import { metricList } from './metric-list.js';
 
-/** The upper bounds of the buckets of every timing, from a read in memory to a timeout. */
+/**
+ * The upper bounds of the histogram buckets for all timings. They range from the duration of an
+ * in-memory read to that of a timeout.
+ */
 export const BUCKET_BOUNDS_SECONDS: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
 ];

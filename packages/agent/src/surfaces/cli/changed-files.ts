@@ -19,8 +19,10 @@ export class SettledChange {
   }
 
   /**
-   * Compares the files' digest with earlier ones. @returns whether it differs from that of the
-   * current configuration, and is the same as in the last call. Each change is reported once.
+   * Records the files' current digest.
+   *
+   * @returns true if the digest differs from that of the configuration in use, and has not changed
+   * since the previous call. Each change is reported once.
    */
   look(now: string): boolean {
     const isSettled = now === this.#last && now !== this.#inForce;
@@ -64,7 +66,10 @@ function listed(
   }
 }
 
-/** The text of a file; undefined: it cannot be read, which also counts as a change. */
+/**
+ * Returns the text of a file, or undefined if it cannot be read. A file that becomes unreadable
+ * also counts as changed.
+ */
 function textOf(file: string, host: ConfigHost): string | undefined {
   try {
     return host.readText(file);

@@ -27,9 +27,9 @@ export interface RunningAgent {
   readonly stopped: Promise<number>;
 }
 
-/** The line that a terminal shows while a command takes long. */
+/** The progress line that a terminal shows during a slow command. */
 export interface Progress {
-  /** Names the work of the command, in place of a general text. */
+  /** Sets the text of the progress line, replacing the generic default. */
   describe(work: string): void;
   /** Ends the progress line, for a command that runs until it is stopped. */
   end(): void;
@@ -46,8 +46,8 @@ export interface CliHost extends CommandProcess {
     options?: { readonly mode?: number; readonly flag?: string },
   ) => Promise<void>;
   /**
-   * Writes a file that only its owner may read, either whole or not at all. Resolves with the
-   * topmost folder that was created for it; undefined: none.
+   * Atomically writes a file that only its owner may read. Resolves with the topmost folder that
+   * had to be created for the file, or with undefined if none was.
    */
   readonly writeSecret: (
     path: string,
@@ -71,7 +71,7 @@ export interface CliHost extends CommandProcess {
    * line.
    */
   readonly ask?: (question: string) => Promise<string>;
-  /** Absent: standard error is no terminal. */
+  /** The progress line. Absent if standard error is not a terminal. */
   readonly progress?: Progress;
   /** Starts a program whose output appears with that of the command. */
   readonly runProgram: (call: ProgramCall) => RunningProgram;

@@ -6,9 +6,9 @@ import type { HttpResponse } from './http-transport.js';
 export type HiddenParts = 'none' | 'some' | 'unknown';
 
 /**
- * Finds out from the headers of an answer whether something was removed. For callers without a
- * token the headers never say so, but with the default policy `deny` such callers see only a part,
- * if anything.
+ * Determines from the headers of an answer whether access control has removed something. The
+ * headers never report this to callers without a token. Under the default policy `deny`, those
+ * callers see at most a part, so the result is `unknown`.
  */
 export function hiddenParts(
   { headers }: Pick<HttpResponse, 'headers'>,

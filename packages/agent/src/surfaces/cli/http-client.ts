@@ -8,7 +8,7 @@ import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
 /** A call of the HTTP API. */
 export interface ApiCall {
   readonly method?: HttpRequest['method'];
-  /** The path after `/v1/`. Encode texts from users before. */
+  /** The path after `/v1/`. The caller must percent-encode any text that comes from a user. */
   readonly path: string;
   /** Query parameters. Undefined ones are left out; `true` gives a name without a value. */
   readonly query?: Readonly<Record<string, string | true | readonly string[] | undefined>>;
@@ -141,7 +141,10 @@ export class ApiClient {
     return url;
   }
 
-  /** The path if it must be sent unchanged, because it contains a key with dots between slashes. */
+  /**
+   * Builds the request path as plain text. Used for keys with `.` or `..` between slashes, which
+   * the class URL would remove.
+   */
   #target(path: string): string {
     return `${this.#base().replace(/^\w+:\/\/[^/]*/, '')}/v1/${path}`;
   }
@@ -207,7 +210,10 @@ export class ApiClient {
     return this.#flags.text(flag) ?? this.#variable(variable);
   }
 
-  /** Reads an environment variable. Konsul's name for it wins over Consul's. */
+  /**
+   * Reads an environment variable. If it is set under both Konsul's and Consul's name, Konsul's
+   * name wins.
+   */
   #variable(name: string): string | undefined {
     const { env } = this.#environment;
     return env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;

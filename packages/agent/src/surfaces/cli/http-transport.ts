@@ -178,7 +178,10 @@ async function pemIn(file: string, kind: 'certificates' | 'keys'): Promise<strin
   }
 }
 
-/** The certificate authorities that other programs of this machine trust, too. */
+/**
+ * Creates a TLS context that trusts the same certificate authorities as other programs on this
+ * machine.
+ */
 async function trustOf(
   { env, warn }: TransportWorld,
   identity: Pick<ConnectionOptions, 'cert' | 'key'> = {},
@@ -193,8 +196,8 @@ async function trustOf(
 }
 
 /**
- * The error for a request without an answer, with the text of Go's HTTP client, which scripts look
- * for.
+ * The error for a request that got no answer. It uses the wording of Go's HTTP client, because
+ * scripts search for that text.
  */
 function unreachable(request: HttpRequest, cause: Error, proxy?: string): AgentError {
   const verb = request.method[0] + request.method.slice(1).toLowerCase();

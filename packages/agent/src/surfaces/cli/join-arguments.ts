@@ -4,12 +4,15 @@ import { AgentError } from '../../errors.js';
 import { refuseDashes } from './attempt.js';
 import type { CommandContext } from './command.js';
 
-/** The most addresses of one query that are joined. Gossip brings all other members. */
+/**
+ * Maximum number of addresses to join from one cloud provider query. The other members are
+ * discovered through gossip.
+ */
 const ADDRESS_COUNT_MAX = 16;
 
 /**
- * The addresses that the arguments of a join command name. The command itself asks a provider, with the credentials
- * of its user, so that no secret goes to the agent.
+ * Resolves the arguments of a join command to addresses. The command queries a cloud provider
+ * directly, with its user's credentials, so that no secret is sent to the agent.
  *
  * @throws AgentError INVALID_USAGE if there is no argument, or a provider finds nothing.
  */
@@ -32,7 +35,10 @@ export async function addressesToJoin({
   return (await Promise.all(joinedQueries(positionals).map(find))).flat();
 }
 
-/** Puts a query together again that the shell has split, because it was typed without quotes. */
+/**
+ * Reassembles a cloud provider query that the shell has split into words because it was typed
+ * without quotes.
+ */
 function joinedQueries(words: readonly string[]): readonly string[] {
   const texts: string[] = [];
   for (const word of words) {

@@ -26,7 +26,10 @@ async function runShowingProgress(argv: readonly string[], host: CliHost): Promi
   return await withProgress(host, options, (shown) => runCli(argv, shown));
 }
 
-/** The functions of this machine. Each loads its modules when it is called: most commands use few. */
+/**
+ * The real implementation of `CliHost`. Its functions load their modules on first use, because most
+ * commands need only a few of them.
+ */
 function machineHost(around: CommandProcess): CliHost {
   const files = (): Promise<typeof import('node:fs/promises')> => import('node:fs/promises');
   return {
@@ -73,7 +76,7 @@ function runProgram(call: ProgramCall): RunningProgram {
   const started = import('./run-program.js').then((module) => module.runProgram(call));
   return {
     ended: started.then(({ ended }) => ended),
-    // If the start fails, `ended` reports that.
+    // Ignore a failed start here: `ended` reports it.
     kill: (signal) => void started.then((program) => program.kill(signal)).catch(() => undefined),
   };
 }

@@ -47,7 +47,8 @@ export class ProgressLine {
       const elapsedMs = this.#clock.nowMs() - this.#beganAtMs;
       const frame = FRAMES[Math.floor(elapsedMs / FRAME_MS) % FRAMES.length];
       const text = `${frame} ${Math.floor(elapsedMs / 1000)}s ${this.#describe()}`;
-      // A line that wraps could not be erased. Other characters than ASCII may be two columns wide.
+      // Cut the line to the terminal's width, because a wrapped line cannot be erased. Replace
+      // non-ASCII characters first, since they may be two columns wide.
       const fitting = text.replace(/[^ -~]/g, '?').slice(0, this.#terminal.columns() - 1);
       this.#terminal.write(`${ERASE_LINE}${fitting}`);
       this.#isDrawn = true;

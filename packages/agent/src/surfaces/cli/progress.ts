@@ -15,11 +15,13 @@ export interface ProgressOptions {
 }
 
 /**
- * Runs a command, and shows a line of progress whenever it has printed nothing for two seconds.
+ * Runs a command, and shows a progress line whenever the command has printed nothing for two
+ * seconds.
  *
- * Commands need to do nothing for this: the line is erased before their output and their questions.
- * It ends when a command starts another program or listens for signals, since such a command runs
- * until it is stopped. `host.progress` lets a command describe its work, or end the line itself.
+ * Commands need no code for this: the line is erased before their output and their prompts. The
+ * line is turned off when a command starts another program or listens for signals, since such a
+ * command runs until it is stopped. `host.progress` lets a command describe its work, or turn the
+ * line off.
  */
 export async function withProgress(
   host: CliHost,
@@ -51,7 +53,10 @@ class CommandProgress implements Progress {
   readonly #line: ProgressLine;
   #isEnded = false;
   #isReading = false;
-  /** Whether the last output ended in the middle of a line, which erasing would destroy. */
+  /**
+   * Whether the last output ended in the middle of a line. Erasing the progress line would then
+   * destroy that output.
+   */
   #isInLine = false;
   #work: string | undefined;
   #address: string | undefined;
@@ -99,7 +104,7 @@ class CommandProgress implements Progress {
     }
   }
 
-  /** Wraps a function of the host, so that calling it ends the line. */
+  /** Wraps a function of the host, so that calling it turns the progress line off. */
   endingAt<Given extends readonly unknown[], Result>(
     call: (...given: Given) => Result,
   ): (...given: Given) => Result {

@@ -1,8 +1,8 @@
 import type { Buffer } from 'node:buffer';
 
 /**
- * Reads a file. Every error contains the file's name. Node's own message does not if the path can
- * be opened but not read, for example for a folder.
+ * Reads a file, and makes sure that every error message contains the file's name. Node's own
+ * message lacks the name if the path can be opened but not read, as with a folder.
  */
 export async function readNamedFile(path: string): Promise<Buffer> {
   const { readFile } = await import('node:fs/promises');

@@ -35,7 +35,7 @@ beforeAll(async () => {
     const write = { key, value: new TextEncoder().encode('x'), flags: 0n };
     state = applyCommand(state, entryOf(setKvCommand, write), at + 1).state;
   }
-  // A rollout shows a new key and hides another one. Neither may change what is restored.
+  // A rollout stages one new key and the deletion of another. Neither may affect what is restored.
   const transaction = new StateTransaction(state, 9);
   for (const [key, value] of [
     ['global/hidden', undefined],

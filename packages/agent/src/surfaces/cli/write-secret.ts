@@ -3,11 +3,10 @@ import { mkdir, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Writes a file that only its owner may read, either whole or not at all. A path that is no normal
- * file, such as `/dev/stdout`, is written to directly. Creates the folders above the file, unless
- * `hasFolder`.
+ * Atomically writes a file that only its owner may read. A path that is not a regular file, such as
+ * `/dev/stdout`, is written to directly. Creates the parent folders, unless `hasFolder` is set.
  *
- * @returns the topmost folder that was created; undefined: none.
+ * @returns the topmost folder that was created, or undefined if none was.
  */
 export async function writeSecret(
   path: string,

@@ -22,14 +22,14 @@ export function addressHex(text: string): string {
   return Buffer.from(addressBytes(text)).toString('hex');
 }
 
-/** The address in 8 or 32 hexadecimal digits; undefined for other lengths. */
+/** Decodes an address from 8 or 32 hexadecimal digits. Returns undefined for other lengths. */
 export function addressOfHex(hex: string): string | undefined {
   if (hex.length !== 8 && hex.length !== 32) return undefined;
   return ipaddr.fromByteArray([...Buffer.from(hex, 'hex')]).toString();
 }
 
 /**
- * Whether a name is only the end of reverse names, as for example `10.in-addr.arpa`. It then
+ * Whether a name is only a suffix of reverse lookup names, such as `10.in-addr.arpa`. Such a name
  * exists, but has no records.
  */
 export function isReverseBranch(labels: readonly string[]): boolean {

@@ -15,7 +15,9 @@ export interface DnsAnswerContext {
   readonly name: string;
   /** The requested record type. */
   readonly type: string;
-  /** The agent's domain in the query's name. Names in the answer end in the same one. */
+  /**
+   * The agent's domain that the queried name ends in. Names in the answer end in the same domain.
+   */
   readonly domain: string;
   readonly ttlSeconds: number;
   /** Whether to add node metadata as TXT records to answers of other types. */
@@ -25,13 +27,14 @@ export interface DnsAnswerContext {
 }
 
 /**
- * The priority in SRV records. Only answers from several datacenters contain further priorities.
+ * The priority in SRV records. Other priorities only occur in answers that cover several
+ * datacenters.
  */
 const SRV_PRIORITY = 1;
 
 /**
- * Maximum number of records in any answer. If there are more, lookups return one too many, so that
- * the answer is marked as truncated.
+ * Maximum number of records in any answer. If more exist, lookups return one record beyond the
+ * limit, so that the answer gets marked as truncated.
  */
 export const ADDRESS_COUNT_MAX = 4096;
 export const SRV_COUNT_MAX = 1024;
@@ -52,8 +55,8 @@ export function nodeAnswer(node: DnsNode, context: DnsAnswerContext): AnswerSect
 }
 
 /**
- * The answer for the name of a service or query. It uses the first instances, so filter and sort
- * them before.
+ * The answer for the name of a service or prepared query. Only the first instances are used, so the
+ * caller must filter and sort them beforehand.
  */
 export function serviceAnswer(
   instances: Iterable<DnsInstance>,
@@ -83,8 +86,8 @@ function serviceAddresses(
       hasAddress = true;
       if (isAsked(context, record.type)) asked.set(text, record);
     }
-    // Count only addresses of the requested family: there may be thousands of the other one before
-    // the first match.
+    // Count only addresses of the requested family: thousands of addresses of the other family may
+    // precede the first match.
     if (asked.size === countMax) break;
   }
   if (hasAddress) return { answers: [...asked.values()], additionals: [] };

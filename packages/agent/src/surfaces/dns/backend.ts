@@ -20,8 +20,8 @@ export interface DnsInstance {
   /** The worst status among the checks of the node and the instance. */
   readonly status: 'passing' | 'warning' | 'critical';
   /**
-   * If a lookup covers several datacenters, the position of this instance's datacenter: 0 for the
-   * first choice. Absent: all instances are equally good.
+   * If a lookup covers several datacenters, the rank of this instance's datacenter: 0 for the
+   * preferred one. Absent if all instances are equally good.
    */
   readonly rank?: number;
 }
@@ -46,7 +46,7 @@ export interface DnsPointer {
 export type DnsOutcome<T> =
   | { readonly type: 'found'; readonly value: T }
   | { readonly type: 'missing' }
-  /** The name has no records, but longer names that end in it do. */
+  /** The name has no records, but names below it do (an empty non-terminal). */
   | { readonly type: 'branch' }
   /** The lookup failed, so it is unknown whether the name exists. */
   | { readonly type: 'failed'; readonly reason: string };
@@ -60,7 +60,10 @@ export interface ServiceLookup {
   readonly tag: string | undefined;
   /** The name of a port that instances must have; absent: the default port of each. */
   readonly port?: string;
-  /** Whether to find the instances through which the service mesh reaches the service. */
+  /**
+   * Whether to return the service's mesh endpoints, such as its proxies, instead of its ordinary
+   * instances.
+   */
   readonly isConnect?: true;
   readonly datacenter: string | undefined;
   readonly family?: AddressFamily;

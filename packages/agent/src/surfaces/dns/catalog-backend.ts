@@ -58,7 +58,10 @@ export function createCatalogBackend(options: CatalogBackendOptions): DnsBackend
   return new CatalogBackend(options);
 }
 
-/** Makes backends that read through other gateways, and share one list of node names. */
+/**
+ * Returns a function that creates a backend for a given request gateway. All these backends share
+ * one cached list of node names.
+ */
 export function catalogBackends(
   options: CatalogBackendOptions,
 ): (gateway: RequestGateway) => DnsBackend {
@@ -135,8 +138,8 @@ class CatalogBackend implements DnsBackend {
           { ...lookup, tag: undefined },
           ({ service }) =>
             service.tags.some((own) => own.toLowerCase().endsWith(`.${tag}`)) ||
-            // If a service has named ports, the name `port.web` exists without records, because the
-            // DNS names of its ports end in it.
+            // If a service has named ports, the name `port.web` exists without records, because it
+            // is the parent of the DNS names of those ports.
             (tag === 'port' && service.ports !== undefined),
         );
         if (longer.includes(true)) return BRANCH;
@@ -210,11 +213,11 @@ class CatalogBackend implements DnsBackend {
   }
 
   /**
-   * Finds instances in several datacenters. The servers of this datacenter know them all, so no
-   * request leaves it.
+   * Finds instances in several datacenters. The servers of this datacenter know all those
+   * instances, so no request leaves the datacenter.
    *
-   * @returns undefined if a real datacenter is called `global`, so that this name does not mean all
-   * datacenters.
+   * @returns undefined if a real datacenter is called `global`, in which case that name does not
+   * mean all datacenters.
    */
   async #inSeveral(
     { service, tag, port, family, isConnect, isInSubset }: SubsetLookup,
@@ -242,15 +245,19 @@ class CatalogBackend implements DnsBackend {
         const isOwn = health.node.datacenter === own;
         const view = { isTranslated: !isOwn, ...(family === undefined ? {} : { family }) };
         const instance = this.#instanceOf(health, family, view);
-        // Use the node's address if an instance of another datacenter has none. The node's name
-        // would need another lookup there, and give its LAN address.
+        // If an instance of another datacenter has no address, use its node's address. Answering
+        // with the node's name would need another lookup in that datacenter, which would give the
+        // node's LAN address.
         const address = isOwn ? instance.address : instance.address || instance.node.address;
         return this.#askedPort(health, port, { ...instance, address, rank }) ?? [];
       });
     });
   }
 
-  /** The instance with the port that the query names; undefined: it has no such port. */
+  /**
+   * Returns the instance with its port set to the named port of the query, or undefined if it has
+   * no port of that name.
+   */
   #askedPort(
     { service }: ServiceHealth,
     port: string | undefined,
@@ -341,7 +348,8 @@ async function outcome<T>(find: () => Promise<DnsOutcome<T>>): Promise<DnsOutcom
   try {
     return await find();
   } catch (error) {
-    // An unknown datacenter is a missing name, but an unreachable one is a failure.
+    // An unknown datacenter means that the name does not exist. An unreachable datacenter means
+    // that the lookup has failed.
     if (error instanceof RequestError && (MISSING_CODES.has(error.code) || isForbidden(error))) {
       return MISSING;
     }
@@ -350,8 +358,8 @@ async function outcome<T>(find: () => Promise<DnsOutcome<T>>): Promise<DnsOutcom
 }
 
 /**
- * Whether access control denies the answer. The client then gets the answer for a missing name. An
- * unknown token is a configuration error of this agent instead.
+ * Whether access control denies the answer. The client is then told that the name does not exist.
+ * An unknown token does not count as a denial, because it is a configuration error of this agent.
  */
 function isForbidden({ code, detail }: RequestError): boolean {
   return code === 'DENIED' && !detail.includes('ACL not found');

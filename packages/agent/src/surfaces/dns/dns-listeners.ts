@@ -78,7 +78,7 @@ export function createDnsListeners({
           }),
     });
   const resolver = resolverOver(gateway);
-  // Each reload and each change of a token replaces the settings.
+  // The settings object serves as the version: each reload and each change of a token replaces it.
   const configVersion = (): unknown => config.settings;
   const ready = new ReadyQuestions({ gateway, resolverOver, configVersion, clock, rng });
   const servers = config.listeners.dns.map((endpoint) => ({
@@ -121,7 +121,8 @@ function createRecursor(
 ): DnsRecursor | undefined {
   const servers = recursors.flatMap((text) => {
     const server = parseEndpoint(text, DNS_PORT);
-    // Use the shortest spelling of the address, to compare it with the sender of answers.
+    // Normalise the address to its shortest form, so that it can be compared with the source
+    // address of answers.
     return server === undefined ? [] : [{ ...server, host: ipaddr.parse(server.host).toString() }];
   });
   if (servers.length === 0) return undefined;

@@ -2,8 +2,8 @@ import { type Rng, randomBelow } from '@konsul/runtime';
 import type { DnsInstance } from './backend.js';
 
 /**
- * Yields the instances of the first-choice datacenter first, then those of the next ones. Each
- * datacenter's instances are in random order.
+ * Yields the instances of the preferred datacenter first, then those of the other datacenters by
+ * rank. Each datacenter's instances are in random order.
  */
 export function* byRank(rng: Rng, instances: readonly DnsInstance[]): Generator<DnsInstance> {
   const groups = new Map<number, DnsInstance[]>();

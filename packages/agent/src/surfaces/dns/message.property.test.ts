@@ -148,7 +148,7 @@ test.prop(
   [
     name,
     sections,
-    // Avoid 0: the reference library takes it for its own default.
+    // Avoid 0: the reference library treats it as unset and uses its own default.
     fc.option(fc.integer({ min: 1, max: 65_535 })),
     fc.constantFrom<'udp' | 'tcp'>('udp', 'tcp'),
   ],

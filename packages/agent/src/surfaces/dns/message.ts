@@ -27,7 +27,7 @@ const POINTER_BYTES = 2;
 const TEXT_BYTES_MAX = 255;
 
 /**
- * The largest UDP message that this server announces and sends: the largest datagram without its
+ * The largest UDP message that this server announces and sends: the maximum datagram size minus the
  * headers.
  */
 export const UDP_PAYLOAD_BYTES_MAX = 65_467;
@@ -153,7 +153,9 @@ class MessageWriter {
     this.raw(bytes);
   }
 
-  /** Writes a name. The longest end that was written before becomes a pointer. */
+  /**
+   * Writes a name. Its longest suffix that was written before is replaced by a compression pointer.
+   */
   name(name: string, mayPoint: boolean): void {
     const labels = labelsOf(name);
     if (!this.#isCompressed || !mayPoint) {

@@ -14,23 +14,28 @@ export type DnsLookup =
       readonly tag: string | undefined;
       /** The name of a port; absent: the default port. */
       readonly port?: string;
-      /** Whether to find the instances through which the service mesh reaches the service. */
+      /**
+       * Whether to return the service's mesh endpoints, such as its proxies, instead of its
+       * ordinary instances.
+       */
       readonly isConnect?: true;
       readonly datacenter: string | undefined;
     }
   | { readonly type: 'query'; readonly query: string; readonly datacenter: string | undefined }
-  /** An `addr` name, which contains an address; undefined: it is invalid. */
+  /**
+   * An `addr` name, which encodes an address. `address` is undefined if the encoding is invalid.
+   */
   | { readonly type: 'address'; readonly address: string | undefined }
   | { readonly type: 'pointer'; readonly address: string }
   /** The agent's domain itself. */
   | { readonly type: 'apex' }
   /**
-   * A name that is only the end of longer names, so it exists but has no records. It must not be
-   * reported as missing: resolvers that ask label by label would then take all longer names to be
-   * missing, too. Source: RFC 8020, RFC 9156.
+   * An empty non-terminal: a name that is only a suffix of longer names, so it exists but has no
+   * records. It must not be reported as missing, or resolvers that ask label by label would treat
+   * all longer names as missing, too. Source: RFC 8020, RFC 9156.
    */
   | { readonly type: 'branch'; readonly datacenter: string | undefined }
-  /** A name that is only the end of reverse names. */
+  /** A name that is only a suffix of reverse lookup names. */
   | { readonly type: 'reverse-branch' }
   /** A name in the agent's domain, but in no known form. */
   | { readonly type: 'unknown' }
@@ -41,8 +46,8 @@ export type DnsLookup =
 export interface ParsedDnsName {
   readonly lookup: DnsLookup;
   /**
-   * One of the agent's domains. For reverse names and names outside the domains it is the first
-   * one.
+   * The agent's domain that the name ends in. For reverse names and names outside the agent's
+   * domains, it is the agent's first domain.
    */
   readonly domain: string;
 }
@@ -52,7 +57,8 @@ const KINDS: readonly string[] = [
   'node',
   'query',
   'addr',
-  // These kinds of names only exist in Consul. They must not be taken for datacenters.
+  // These kinds of names come from Consul. They are listed so that they are not mistaken for
+  // datacenters.
   'connect',
   'virtual',
   'ingress',
@@ -102,10 +108,12 @@ function parseInside(labels: readonly string[], isSrv: boolean): DnsLookup {
   return parseBranch(labels);
 }
 
-/** Reads a name without a kind such as `service`. It can only be the end of longer names. */
+/**
+ * Reads a name without a kind such as `service`. Such a name can only be a suffix of longer names.
+ */
 function parseBranch(labels: readonly string[]): DnsLookup {
-  // Remove the labels that only SRV names have. In those the word `service` may be left out, and
-  // resolvers also ask for `_tcp` from `_web._tcp` alone.
+  // Remove leading labels with an underscore, which only SRV names have. SRV names may omit the
+  // word `service`, and a resolver that looks up `_web._tcp` may first ask for `_tcp` alone.
   const place = labels.filter((label, at) => at > 1 || !label.startsWith('_'));
   if (place.length === 1 && place[0] === 'dc') return { type: 'branch', datacenter: undefined };
   const parsed = parseLocality(place);

@@ -16,7 +16,7 @@ interface Entry {
 }
 
 /**
- * Knows the names that are only the end of a node's name, such as `example.com` for the node
+ * Tracks the names that are only a suffix of a node's name, such as `example.com` for the node
  * `db.example.com`.
  */
 export class NodeBranches {
@@ -27,7 +27,7 @@ export class NodeBranches {
     this.#options = options;
   }
 
-  /** Whether a name is the end of a node's name. Rejects if the nodes cannot be listed. */
+  /** Whether a name is a suffix of a node's name. Rejects if the nodes cannot be listed. */
   async has(name: string, datacenter: string | undefined): Promise<boolean> {
     return (await this.#namesOf(datacenter)).has(name);
   }

@@ -7,49 +7,63 @@ import { KeptReads } from '../../request/kept/kept-reads.js';
 import type { DnsResolver } from './resolver.js';
 import type { DnsResponse } from './response.js';
 
-/** The memory for the results of reads, and that for finished responses. */
+/** Memory limits of the two caches: one for the results of reads, one for encoded responses. */
 const READ_BYTES_MAX = 16_777_216;
 const RESPONSE_BYTES_MAX = 16_777_216;
-/** The memory that a kept response takes besides its bytes. */
+/** The memory overhead of a cached response, in addition to its bytes. */
 const OVERHEAD_BYTES = 150;
 /** A message begins with an id that its sender chooses. Source: RFC 1035 section 4.1.1. */
 const ID_BYTES = 2;
 const QUESTION_BYTES_MAX = 512;
 
-/** A question needs this many responses, each shuffled by itself, before one of them is repeated. */
+/**
+ * A question is only answered from the cache once it has this many cached responses, each shuffled
+ * independently.
+ */
 const ORDER_COUNT_MIN = 8;
-/** How many of its newest responses a question keeps. */
+/** Maximum number of cached responses per question. The oldest are dropped first. */
 const ORDER_COUNT_MAX = 16;
 /**
- * This many questions are shuffled anew, although they have enough responses. So an agent with little
- * load repeats no order, and a busy one replaces its orders in turn: over time, each instance gets the
- * same share of clients.
+ * This many queries per second get a freshly shuffled response even if enough responses are cached.
+ * A lightly loaded agent therefore never reuses an order, and a busy agent gradually replaces its
+ * cached orders. Over time, each instance gets the same share of clients.
  */
 const SHUFFLES_PER_SECOND = 50;
 
 export interface ReadyQuestionsOptions {
   readonly gateway: RequestGateway;
-  /** Makes a resolver that reads through a gateway, and reports when it asks other DNS servers. */
+  /**
+   * Makes a resolver that reads through `gateway`, and calls `onForeignHost` when it asks other DNS
+   * servers.
+   */
   readonly resolverOver: (gateway: RequestGateway, onForeignHost: () => void) => DnsResolver;
-  /** Returns another value after each change of the configuration. */
+  /** Returns a value that changes with each change of the configuration. */
   readonly configVersion: () => unknown;
   readonly clock: Clock;
   readonly rng: Rng;
 }
 
-/** The work on one question. */
+/** The state for answering one question that has no usable cached response. */
 export interface Lookup {
-  /** Answers from kept results where it can. */
+  /** A resolver that uses cached read results where it can. */
   readonly resolver: DnsResolver;
-  /** Keeps the response to a question over UDP, if it follows from kept results alone. */
+  /**
+   * Caches the response to a UDP question, but only if it was built entirely from cached read
+   * results.
+   */
   keep(question: Uint8Array, answer: { response: DnsResponse; bytes: Uint8Array }): void;
 }
 
-/** The facts that a response was made from. */
+/**
+ * The inputs that a response was built from. A cached response is valid while they stay the same.
+ */
 interface Origin {
   readonly bases: readonly AnswerBasis[];
   readonly configVersion: unknown;
-  /** The serial number in its SOA record, which is the time in seconds; undefined: it has none. */
+  /**
+   * The serial number in the response's SOA record, which is the time in seconds. Undefined if the
+   * response has no SOA record.
+   */
   readonly serial: number | undefined;
 }
 
@@ -59,8 +73,9 @@ interface ReadyQuestion extends Origin, Keepable {
 }
 
 /**
- * Answers repeated DNS questions cheaply, in two steps. The results of reads are kept, so that a
- * response needs no server. The bytes of responses are kept, so that a busy agent need not make each.
+ * Answers repeated DNS questions cheaply, with two caches. One holds the results of reads, so that
+ * building a response needs no request to a server. The other holds encoded responses, so that a
+ * busy agent need not build each one.
  */
 export class ReadyQuestions {
   readonly #options: ReadyQuestionsOptions;
@@ -75,7 +90,10 @@ export class ReadyQuestions {
     this.#shuffles = new TokenBucket({ ...size, nowMs: options.clock.nowMs() });
   }
 
-  /** The response to a message over UDP; undefined: it must be made. Never throws. */
+  /**
+   * Returns a cached response to a UDP message, or undefined if the caller must build one. Never
+   * throws.
+   */
   find(question: Uint8Array, nowMs: number): Uint8Array | 'rate-limited' | undefined {
     const key = keyOf(question);
     const ready = key === undefined ? undefined : this.#questions.find(key);
@@ -139,7 +157,8 @@ export class ReadyQuestions {
 
   #keep(question: Uint8Array, answer: Uint8Array, origin: Origin): void {
     const key = keyOf(question);
-    // Some clients never repeat the bytes of a question: they add a cookie, or vary the letter case.
+    // Only cache questions that were seen before. Some clients never send the same bytes twice:
+    // they add a cookie, or vary the letter case.
     if (key === undefined || !this.#questions.isRepeated(key)) return;
     // Copy the bytes: they may be a small part of a large buffer.
     const order = new Uint8Array(answer);
@@ -153,7 +172,10 @@ export class ReadyQuestions {
   }
 }
 
-/** The bytes of a question without its id; undefined: responses to it are not kept. */
+/**
+ * The cache key of a question: its bytes without the id. Undefined if responses to it are not
+ * cached.
+ */
 function keyOf(question: Uint8Array): string | undefined {
   const { buffer, byteOffset, length } = question;
   if (length <= ID_BYTES || length > QUESTION_BYTES_MAX) return undefined;

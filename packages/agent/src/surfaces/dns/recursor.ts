@@ -51,8 +51,10 @@ export class DnsRecursor {
   }
 
   /**
-   * Asks the servers one after the other. @returns the first answer that says whether the name
-   * exists, with the id of the original query; undefined: there is none. Never rejects.
+   * Asks the servers one after the other. Never rejects.
+   *
+   * @returns the first answer that says whether the name exists, with the id of the original query.
+   * Undefined if no server gives such an answer.
    */
   async forward(query: Uint8Array, transport: 'udp' | 'tcp'): Promise<Uint8Array | undefined> {
     const { servers, strategy, rng } = this.#options;
@@ -178,8 +180,8 @@ function hasNoQuestion(answer: Uint8Array): boolean {
 }
 
 /**
- * The byte in lower case. This also works for length bytes in encoded names, since they are smaller
- * than letters.
+ * Converts a byte to lower case. The length bytes in encoded names stay unchanged, since their
+ * values are below those of letters.
  */
 function lowerCase(byte: number): number {
   return byte >= 0x41 && byte <= 0x5a ? byte + 0x20 : byte;

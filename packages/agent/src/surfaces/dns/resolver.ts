@@ -158,7 +158,7 @@ export class DnsResolver {
     const family = familyOf(request.query);
     const outcome = await backend.preparedQuery({ query, datacenter, clientAddress, ...family });
     if (outcome.type !== 'found') return answered(outcome, () => NOTHING);
-    // Keep the instances as they are: the prepared query has already filtered and sorted them.
+    // Do not filter or reorder the instances: the prepared query has already done so.
     const { instances, ttlMs, service } = outcome.value;
     if (instances.length === 0) return MISSING;
     const context = this.#context(request, ttlMs ?? serviceTtlMs(service, settings.serviceTtlMs));
@@ -308,8 +308,8 @@ function familyOf({ type }: DnsQuery): { readonly family?: AddressFamily } {
 
 /**
  * The zone whose SOA record is sent with a negative answer. Resolvers only accept a zone that
- * contains the name. For reverse names, the delegated zone is unknown. So the next shorter name is
- * used, which always lies in that zone.
+ * contains the name. For a missing reverse name, the agent does not know the delegated zone, so it
+ * uses the parent name, which always lies in that zone.
  */
 function zoneOf({ lookup, query, domain }: Request, result: Result): string {
   if (lookup.type !== 'pointer' && lookup.type !== 'reverse-branch') return domain;

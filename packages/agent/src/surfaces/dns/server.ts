@@ -23,7 +23,7 @@ export interface DnsServerOptions {
   readonly datagrams: DatagramTransport;
   readonly streams: StreamTransport;
   readonly resolver: DnsResolver;
-  /** Answers repeated questions from earlier results. Absent: the resolver answers each one. */
+  /** A cache that answers repeated questions. If absent, the resolver answers every question. */
   readonly ready?: ReadyQuestions;
   /** Answers queries for names outside the agent's domains, through other servers. */
   readonly recursor?: DnsRecursor;
@@ -194,7 +194,7 @@ export class DnsServer {
     try {
       return await this.#resolve(decoded.query, { bytes, transport, from });
     } catch (error) {
-      // Answer with a failure: no query may end the agent.
+      // Catch the error and answer with a failure: a query must never crash the agent.
       this.#logger.error('question could not be answered', { name: decoded.query.name, error });
       return this.#failure(decoded.query, transport);
     } finally {

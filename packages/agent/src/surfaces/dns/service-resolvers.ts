@@ -12,18 +12,18 @@ import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
 const KIND = 'service-resolver';
 /** `v2.subset.db.service.consul` names a subset. It reaches this file as the tag `v2.subset`. */
 const SUBSET_TAG = /^(?:([^.]+)\.)?subset$/;
-/** The most entries that are read for one question. */
+/** Maximum number of config entries that are read for one question. */
 const ENTRY_COUNT_MAX = 32;
 
 type Outcome = DnsOutcome<readonly DnsInstance[]>;
 type Entries = Map<string, ResolverEntry | undefined>;
 
-/** A lookup of those instances only that belong to a subset. */
+/** A lookup that can be restricted to the instances of a subset. */
 export interface SubsetLookup extends ServiceLookup {
   readonly isInSubset?: (health: ServiceHealth) => boolean;
 }
 
-/** The means to read config entries and instances. */
+/** The dependencies for reading config entries and instances. */
 export interface ResolverParts {
   readonly gateway: RequestGateway;
   readonly reading: (datacenter: string | undefined) => ReadOptions;
@@ -34,9 +34,10 @@ export interface ResolverParts {
 }
 
 /**
- * Finds the instances of a service where its `service-resolver` entry says: after redirects, in a
- * subset, and at the failover targets if none is healthy. A name with a datacenter means the instances
- * there, so only a subset that it names counts. Rejects if an entry cannot be read.
+ * Finds the instances of a service according to its `service-resolver` entry: follows redirects,
+ * applies the subset, and tries the failover targets if no instance is healthy. If the DNS name
+ * includes a datacenter, redirects and failover are ignored, and only a subset that the name asks
+ * for is applied. Rejects if an entry cannot be read.
  */
 export async function followResolvers(
   parts: ResolverParts,
@@ -45,7 +46,7 @@ export async function followResolvers(
   const { service, tag, datacenter } = lookup;
   const named = SUBSET_TAG.exec(tag ?? '');
   if (datacenter !== undefined && named === null) return await parts.find(lookup);
-  // Most services have no entry, so do not wait for it before reading the instances.
+  // Read the entry and the instances in parallel, because most services have no entry.
   const [plain, entry] = await Promise.all([
     parts.find(lookup),
     readEntry(parts, service, datacenter),
@@ -73,13 +74,17 @@ async function readEntry(
     const { value } = await gateway.read(configGet, { kind: KIND, name }, reading(datacenter));
     return value[0] && (canonicalContent(KIND, value[0].content) as ResolverEntry);
   } catch (error) {
-    // INVALID: servers of the first release have no config entries.
+    // Treat both errors as "no entry". Servers of the first release answer INVALID, because they
+    // have no config entries.
     if (error instanceof RequestError && ['DENIED', 'INVALID'].includes(error.code)) return;
     throw error;
   }
 }
 
-/** Resolves the targets again and again, until the entries of all services among them are read. */
+/**
+ * Resolves the targets. Repeats this until the config entries of all services that it encounters
+ * have been read.
+ */
 async function targetsOf(
   parts: ResolverParts,
   entries: Entries,
@@ -90,7 +95,7 @@ async function targetsOf(
     const targets = resolveTargets({ service, subset, datacenter: parts.ownDatacenter }, (name) => {
       if (!entries.has(name)) unread.add(name);
       const entry = entries.get(name);
-      // A tag is a choice of instances, too, and takes the place of the default subset.
+      // A tag also selects instances, so it replaces the default subset.
       return entry && tag !== undefined ? { ...entry, DefaultSubset: '' } : entry;
     });
     if (unread.size === 0) return targets;
@@ -115,7 +120,10 @@ function narrowed(
   };
 }
 
-/** @throws Error if the filter of the subset is invalid. */
+/**
+ * Returns a test for whether an instance belongs to a subset.
+ * @throws Error if the filter of the subset is invalid.
+ */
 function subsetRule(
   entry: ResolverEntry | undefined,
   subset: string,
@@ -130,8 +138,9 @@ function subsetRule(
 }
 
 /**
- * The instances of the first target that has a healthy one. If none has, and one could not be asked,
- * the lookup has failed: clients must not remember that the name does not exist.
+ * Returns the instances of the first target that has a healthy instance. If no target has one and
+ * some target could not be asked, the result is a failure, so that clients do not cache the name as
+ * nonexistent.
  */
 async function firstUsable(
   parts: ResolverParts,

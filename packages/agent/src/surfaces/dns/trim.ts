@@ -14,14 +14,14 @@ export interface TrimSettings {
 
 /**
  * Maximum size of a UDP response to a client without EDNS0. Some bytes stay free for data that
- * resolvers on the way may add. Source: RFC 1035 section 4.2.1.
+ * intermediate resolvers may add. Source: RFC 1035 section 4.2.1.
  */
 const UDP_PLAIN_BYTES_MAX = 512;
 const UDP_SLACK_BYTES = 8;
 const UDP_PLAIN_ANSWER_COUNT_MAX = 8;
 /**
  * Maximum size of a TCP response. Its length must fit into 16 bits, and some bytes stay free for
- * resolvers on the way.
+ * intermediate resolvers.
  */
 const TCP_BYTES_MAX = 65_523;
 /**
@@ -43,8 +43,8 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
     const isCut = candidate.answers.length < response.answers.length;
     return encodeResponse(candidate, { isCompressed, isTruncated: isCut && isTruncationShown });
   };
-  // The response must also fit without compression, since a resolver on the way may undo the
-  // compression.
+  // The response must also fit without name compression, since an intermediate resolver may undo
+  // the compression.
   const fits = ({ bytes, plainBytes }: EncodedResponse): boolean =>
     (isPlainUdp ? plainBytes : bytes.length) <= bytesMax;
   const counted = withAnswers(response, countLimit(response, settings));
@@ -101,8 +101,8 @@ function reachable(answers: readonly DnsRecord[], pool: readonly DnsRecord[]): D
     if (target !== undefined) names.add(target.toLowerCase());
   };
   for (const answer of answers) reach(answer);
-  // Going through them once is enough: they are sorted so that each record comes after the one that
-  // points to it.
+  // One pass is enough: the records are sorted so that each comes after the record that points to
+  // it.
   return pool.filter((record) => {
     const isReached = names.has(record.name.toLowerCase());
     if (isReached) reach(record);

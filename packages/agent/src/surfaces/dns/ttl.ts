@@ -7,8 +7,8 @@ export function ttlSeconds(ttlMs: number): number {
 }
 
 /**
- * The TTL of a service, by its name in lower case: that of its own entry, or of the longest
- * matching `prefix*`, or 0.
+ * The TTL for a service, given its name in lower case. Uses the table's entry for that exact name,
+ * else the longest matching `prefix*` entry, else 0.
  */
 export function serviceTtlMs(service: string, table: Readonly<Record<string, number>>): number {
   let longest = -1;

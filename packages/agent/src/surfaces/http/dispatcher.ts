@@ -29,7 +29,10 @@ export class Dispatcher {
   readonly #metrics: Metrics;
   readonly #audit: Auditor | undefined;
   readonly #siteRule: SiteRule | undefined;
-  /** The labels of `api.http` by route and method. Metrics are cheaper with the same object each time. */
+  /**
+   * Cached labels of the metric `api.http`, by route and method. Recording a metric is cheaper if
+   * the same labels object is passed each time.
+   */
   readonly #labels = new Map<Route, Record<string, MetricLabels>>();
   #hasWarnedOfToken = false;
 
@@ -180,8 +183,8 @@ export interface FoundRoute {
 }
 
 /**
- * Maximum length of a variable part of a path. The HTTP parser's limit on headers is reached
- * earlier.
+ * Maximum length of a variable part of a path. It is never reached, because the HTTP parser's limit
+ * on headers is lower.
  */
 const PARAMETER_LENGTH_MAX = 1_048_576;
 
@@ -195,8 +198,9 @@ export class RouteTable {
 
   /** @param path - still percent-encoded, without the query. */
   find(path: string): FoundRoute | undefined {
-    // Encode the path once more: the router decodes parameters as UTF-8, but a key may contain
-    // other bytes. The parameters are then the same as in the request.
+    // Percent-encode the path a second time, so that the router's decoding returns the parameters
+    // exactly as they were sent. Otherwise it would decode them as UTF-8, but a key may contain
+    // other bytes.
     const found = this.#router.find('GET', path.replaceAll('%', '%25').replaceAll('#', '%23'));
     return found === null ? undefined : { route: found.store as Route, parameters: found.params };
   }

@@ -3,7 +3,7 @@ import { plainAddress } from '@konsul/runtime';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
 import type { Incoming } from './incoming.js';
 
-/** A request that is being answered. Its parts are only made when they are needed. */
+/** A request that is being answered. Its properties are computed on first use. */
 export class Exchange {
   readonly message: IncomingMessage;
   readonly startedAtMs: number;
@@ -32,7 +32,7 @@ export class Exchange {
     return this.#abort?.signal.aborted === true;
   }
 
-  /** The request as the dispatcher takes it. */
+  /** The request in the form that the dispatcher accepts. */
   get incoming(): Incoming {
     const { message, target, signal } = this;
     const callerAddress = plainAddress(message.socket.remoteAddress ?? '');

@@ -14,10 +14,10 @@ import { createHttpServer, type HttpServer } from './http-server.js';
 export interface HttpListeners {
   /**
    * Starts all listeners. Rejects with AgentError: LISTEN_FAILED if an address cannot be used,
-   * INVALID_CONFIG if a certificate cannot be read. None of them listens then.
+   * INVALID_CONFIG if a certificate cannot be read. In that case no listener stays open.
    *
-   * @param unavailable - gives the reason with which all requests are refused, with status 503,
-   * until `start` is called again without it.
+   * @param unavailable - if given, all requests are refused with status 503 and the reason that
+   * this function returns, until `start` is called again without it.
    */
   start(unavailable?: () => string): Promise<void>;
   /** Reads the certificates of a configuration again, and uses them for new connections. */
@@ -43,7 +43,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const trail = config.audit.isEnabled ? createAuditTrail(config.audit, context) : undefined;
   const audit =
     trail && createAuditor({ trail, config, authorizer: local.authorizer, clock: context.clock });
-  // Each reload and each change of a token replaces the settings.
+  // The settings object serves as the version: each reload and each change of a token replaces it.
   const configVersion = (): unknown => config.settings;
   let reason: (() => string) | undefined;
   const whyUnavailable = (): string | undefined => reason?.();

@@ -25,8 +25,8 @@ export interface HttpLimits {
   /** How long an idle connection stays open. Default 2 min. */
   readonly keepAliveTimeoutMs?: number;
   /**
-   * Maximum number of requests that are answered at the same time, without those that wait for a
-   * change. Default 16384.
+   * Maximum number of requests that are answered at the same time, not counting those that wait for
+   * a change. Default 16384.
    */
   readonly requestCountMax?: number;
   /** Maximum number of simultaneous streams and requests that wait for a change. Default 131072. */
@@ -36,7 +36,7 @@ export interface HttpLimits {
    * min.
    */
   readonly stallTimeoutMs?: number;
-  /** The memory that finished answers may take, to be sent again; 0: none. Default 32 MiB. */
+  /** Memory limit of the cache of finished responses; 0 turns the cache off. Default 32 MiB. */
   readonly readyBytesMax?: number;
   /** The time that running requests have to finish when the server stops. Default 5 s. */
   readonly stopTimeoutMs?: number;
@@ -54,7 +54,10 @@ export interface HttpServerOptions {
   readonly gateway: RequestGateway;
   readonly local: LocalAgent;
   readonly config: HttpConfig;
-  /** Returns another value after each change of the configuration. Absent: it never changes. */
+  /**
+   * Returns a value that changes with each change of the configuration. If absent, the
+   * configuration never changes.
+   */
   readonly configVersion?: () => unknown;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -62,7 +65,10 @@ export interface HttpServerOptions {
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;
   readonly limits?: HttpLimits;
-  /** The reason why requests get status 503 at the moment; undefined: they are answered. */
+  /**
+   * Returns the reason why requests currently get status 503, or undefined if they are answered
+   * normally.
+   */
   readonly whyUnavailable?: () => string | undefined;
   /** Records requests and their callers. */
   readonly audit?: Auditor | undefined;

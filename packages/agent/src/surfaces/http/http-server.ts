@@ -52,9 +52,7 @@ const KEEP_ALIVE_PROBE_MS = 30_000;
 const TOO_MANY_CONNECTIONS =
   'Your IP is issuing too many concurrent connections, please rate limit your calls\n';
 
-/**
- * The last answer on a connection whose client violates HTTP, by the error code of Node's parser.
- */
+/** The final response to a client that violates HTTP, by the error code of Node's parser. */
 const BREACHES: Readonly<Record<string, { readonly reason: string; readonly status: string }>> = {
   ERR_HTTP_REQUEST_TIMEOUT: { reason: 'timeout', status: '408 Request Timeout' },
   HPE_HEADER_OVERFLOW: { reason: 'headers', status: '431 Request Header Fields Too Large' },
@@ -104,7 +102,8 @@ class NodeHttpServer implements HttpServer {
     this.#connections = new OpenConnections(
       () => config.limits.httpMaxConnectionsPerClient || Infinity,
     );
-    // Keep no answers while tracing: each request is to show its own way through the cluster.
+    // Turn the response cache off while tracing, so that each request's trace shows its full path
+    // through the cluster.
     const readyBytesMax = options.tracer === undefined ? this.#limits.readyBytesMax : 0;
     this.#responder = new Responder({
       ...context,
@@ -214,7 +213,10 @@ class NodeHttpServer implements HttpServer {
     socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`, () => socket.destroy());
   }
 
-  /** Sends a ready answer at once. @returns the work on any other response. */
+  /**
+   * Handles a request. A cached response is sent at once.
+   * @returns a promise for any other response, which takes longer.
+   */
   #onRequest(message: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const exchange = new Exchange(message, this.#options.clock.nowMs());
     if (this.#connections.isSurplus(message.socket)) {
@@ -249,8 +251,8 @@ class NodeHttpServer implements HttpServer {
     if (isWaiting) this.#waitingCount += 1;
     response.on('close', () => {
       if (this.#exchanges.delete(exchange) && isWaiting) this.#waitingCount -= 1;
-      // Do not cancel after a complete answer: nobody listens for it then, and an abort costs as
-      // much as the answer.
+      // Do not cancel after a complete answer: nothing listens for the cancellation by then, and an
+      // abort costs as much as the answer.
       if (!response.writableFinished) exchange.cancel();
     });
     return run();
@@ -278,7 +280,8 @@ class NodeHttpServer implements HttpServer {
   }
 
   #logRequest(exchange: Exchange): void {
-    // Make the text only if somebody reads it: it costs as much as a ready answer.
+    // Build the log line only if somebody reads it: building it costs as much as sending a cached
+    // response.
     if (this.#options.logger?.wants?.('debug') === false) return;
     const { message, target, startedAtMs } = exchange;
     this.#logger.debug('request', {
@@ -290,8 +293,9 @@ class NodeHttpServer implements HttpServer {
   }
 
   /**
-   * Why a request is refused because too many are running; undefined: it is not. Waiting requests
-   * and others have separate limits, so that they do not block each other.
+   * Returns the reason for refusing a request because too many are running, or undefined to accept
+   * it. Waiting requests and other requests have separate limits, so that they do not block each
+   * other.
    */
   #refusal(isWaiting: boolean): string | undefined {
     const { requestCountMax, waitingCountMax } = this.#limits;
@@ -304,8 +308,9 @@ class NodeHttpServer implements HttpServer {
 }
 
 /**
- * Whether a web page can reach the listener under any host name. With TLS the browser compares the
- * name with the certificate, and browsers cannot open Unix sockets.
+ * Whether a web page could reach the listener under an arbitrary host name. It cannot with TLS,
+ * where the browser checks the name against the certificate, or on a Unix socket, which browsers
+ * cannot open.
  */
 function isNamedFreely({ tls, listen }: HttpServerOptions): boolean {
   return tls === undefined && !('path' in listen);

@@ -8,15 +8,20 @@ export interface Incoming {
   readonly target: UrlTarget;
   /** The client's IP address; empty: the system does not report one. */
   readonly callerAddress: string;
-  /** True for a request of the agent itself, which may write whatever networks are allowed. */
+  /**
+   * True for a request from the agent itself. It is exempt from the list of networks that may
+   * write.
+   */
   readonly isOwn?: true;
   /** Aborted when the client no longer waits for the answer. */
   readonly signal: AbortSignal;
-  /** Options for the read behind the answer, if the listener keeps answers. */
+  /**
+   * Caching options for the read that produces the answer. Only set if the listener caches answers.
+   */
   readonly keeping?: KeepOptions;
   /**
-   * The listener makes this request for several blocking queries. It is left out of the audit log
-   * and the metrics, which have those queries instead.
+   * True if the listener makes this request on behalf of several blocking queries. It is left out
+   * of the audit log and the metrics, which record the individual queries instead.
    */
   readonly isShared?: boolean;
 }

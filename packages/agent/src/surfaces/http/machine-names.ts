@@ -5,8 +5,8 @@ import { hostname } from 'node:os';
 export interface MachineNames {
   readonly names: readonly string[];
   /**
-   * The domains in which this machine looks up short names. They belong to its own network, so no
-   * foreign web page has a name there.
+   * The DNS search domains of this machine. They belong to its own network, so no foreign web page
+   * has a name in them.
    */
   readonly domains: readonly string[];
 }

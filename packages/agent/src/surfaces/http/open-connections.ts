@@ -12,8 +12,8 @@ export class OpenConnections {
   readonly #sources: SourceLimits;
   readonly #sockets = new Set<Socket>();
   /**
-   * Sockets by the client's address. A request over TLS has another socket object than the accepted
-   * connection.
+   * Accepted sockets by the client's address. This lookup is needed because a request over TLS has
+   * a different socket object than the accepted connection.
    */
   readonly #byPeer = new Map<string, Socket>();
   readonly #surplus = new Set<Socket>();

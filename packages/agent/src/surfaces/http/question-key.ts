@@ -2,13 +2,13 @@ import type { IncomingMessage } from 'node:http';
 import { acceptsGzip } from './response-writer.js';
 
 /**
- * The routes whose answers are kept. Each answer follows from one read of the state, and from
- * nothing else than the parts of the key.
+ * The routes whose answers are cached. Each answer comes from one read of the state, and depends
+ * only on those parts of the request that are in the cache key.
  */
 const KEPT_PATHS = /^\/v1\/(?:kv|catalog|health)\//;
 /**
- * Parameters that keep an answer from being kept: distances change without waking a watch, `cached`
- * has a cache with other rules, and `consistent` needs a quorum each time.
+ * Parameters that prevent caching. Distances for `near` change without firing a watch, `cached` has
+ * its own cache with different rules, and `consistent` needs a quorum for every read.
  */
 const UNKEPT_PARAMETERS = ['near', 'cached', 'consistent'];
 const KEY_LENGTH_MAX = 4096;
@@ -25,10 +25,10 @@ export function takesGzip({ headers }: IncomingMessage): boolean {
 }
 
 /**
- * Joins everything of a request that the answer to a read depends on. The host is a part of it,
- * because the agent refuses foreign host names.
+ * Builds the cache key from all parts of a request that the answer to a read depends on. The key
+ * includes the host, because the agent refuses foreign host names.
  *
- * @returns undefined if the answer is not kept.
+ * @returns undefined if the answer is not cached.
  */
 export function keyOf(message: IncomingMessage, url: string): string | undefined {
   if (message.method !== 'GET' || !KEPT_PATHS.test(url)) return undefined;
@@ -36,12 +36,12 @@ export function keyOf(message: IncomingMessage, url: string): string | undefined
   const { host = '', authorization = '', 'x-consul-token': token = '' } = headers;
   const { 'x-consul-namespace': namespace = '', 'x-consul-partition': partition = '' } = headers;
   const coding = takesGzip(message) ? 'z' : '';
-  // Neither a URL nor a header can contain a line end.
+  // A line end is a safe separator, because neither a URL nor a header can contain one.
   const key = `${url}\n${host}\n${token}\n${authorization}\n${namespace}\n${partition}\n${coding}`;
   return key.length > KEY_LENGTH_MAX ? undefined : key;
 }
 
-/** Whether the answer to a request with this query may be kept. */
+/** Whether the answer to a request with this query string may be cached. */
 export function isKeptQuery(query: URLSearchParams, datacenter: string): boolean {
   const asked = (query.get('datacenter') || query.get('dc') || datacenter).toLowerCase();
   return asked === datacenter && !UNKEPT_PARAMETERS.some((name) => query.has(name));

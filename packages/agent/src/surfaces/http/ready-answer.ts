@@ -3,20 +3,26 @@ import type { AnswerBasis, Freshness } from '../../request/kept/answer-basis.js'
 import type { Keepable } from '../../request/kept/kept-answers.js';
 import type { WholeResponse } from './rendered-response.js';
 
-/** The memory that a kept answer takes besides its body: its headers, watches and entries in maps. */
+/**
+ * The memory overhead of a cached answer in addition to its body: its headers, watches and map
+ * entries.
+ */
 const OVERHEAD_BYTES = 3000;
 
 /** The origin of a {@link ReadyAnswer}. */
 export interface AnswerOrigin {
   readonly key: string;
   readonly basis: AnswerBasis;
-  /** The configuration under which its request began. */
+  /** The version of the configuration at the time when the request began. */
   readonly configVersion: unknown;
   /** The labels of its route in the metric `api.http`. */
   readonly labels: MetricLabels;
 }
 
-/** A finished response to a read, which is sent to every request with the same key while it holds. */
+/**
+ * A cached response to a read. It is sent to every request with the same key for as long as it is
+ * valid.
+ */
 export class ReadyAnswer implements Keepable {
   readonly response: WholeResponse;
   readonly basis: AnswerBasis;

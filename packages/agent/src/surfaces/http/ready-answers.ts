@@ -5,27 +5,32 @@ import type { Incoming } from './incoming.js';
 import { ReadyAnswer } from './ready-answer.js';
 import { type RenderedResponse, type RenderOptions, render } from './rendered-response.js';
 
-/** Longer answers are not kept, but sent in pieces while they are read. */
+/** Longer answers are not cached. They are streamed in pieces while they are read. */
 const ANSWER_BYTES_MAX = 524_288;
 
 export interface ReadyAnswersOptions {
   readonly dispatcher: Dispatcher;
-  /** The memory that all kept answers may take. */
+  /** Memory limit for all cached answers together. */
   readonly bytesMax: number;
-  /** Returns another value after each change of the configuration. */
+  /** Returns a value that changes with each change of the configuration. */
   readonly configVersion: () => unknown;
-  /** Called when a kept or held answer has changed. */
+  /**
+   * Called when the data of an answer has changed, if the answer is cached or blocking queries wait
+   * on it.
+   */
   readonly onChanged: (key: string, answer: ReadyAnswer) => void;
 }
 
-/** The result of a request that took the usual way through its route. */
+/** The result of a request that was answered by its route, not from the cache. */
 export interface MadeAnswer {
   readonly response: RenderedResponse;
-  /** The same response, if it could be kept. Its data may have changed meanwhile. */
+  /**
+   * The cache entry for the response, if it could be cached. Its data may have changed meanwhile.
+   */
   readonly ready?: ReadyAnswer;
 }
 
-/** The finished responses of one listener, by the keys of their requests. */
+/** The response cache of one listener. Responses are stored under the keys of their requests. */
 export class ReadyAnswers {
   readonly kept: KeptAnswers<ReadyAnswer>;
   readonly #options: ReadyAnswersOptions;
@@ -36,13 +41,16 @@ export class ReadyAnswers {
     this.kept = new KeptAnswers(options.bytesMax);
   }
 
-  /** The answer that was made for a key under the present configuration. Check its basis before use. */
+  /**
+   * The answer that was cached for a key under the current configuration. It may be outdated, so
+   * check its `basis` before use.
+   */
   find(key: string): ReadyAnswer | undefined {
     const answer = this.kept.find(key);
     return answer?.configVersion === this.#options.configVersion() ? answer : undefined;
   }
 
-  /** Answers a request by its route, and keeps the response if the read allows it. */
+  /** Answers a request by its route, and caches the response if the read allows it. */
   async make(key: string, incoming: Incoming, form: RenderOptions): Promise<MadeAnswer> {
     const { dispatcher } = this.#options;
     const configVersion = this.#options.configVersion();
@@ -69,7 +77,7 @@ export class ReadyAnswers {
     this.kept.clear();
   }
 
-  /** @returns false if there is no room. */
+  /** Adds an answer to the cache. @returns false if it does not fit. */
   #keep(key: string, answer: ReadyAnswer): boolean {
     const { validity } = answer.basis;
     if (validity.standing === 'changed') {

@@ -39,11 +39,11 @@ export interface WholeResponse {
   readonly status: number;
   /** Names and values of the headers, alternating. */
   readonly head: string[];
-  /** The bytes; a text has one character for each byte. */
+  /** The body. If it is a string, each character stands for one byte. */
   readonly body: string | Uint8Array;
 }
 
-/** A response of JSON that is too long to be held at once. */
+/** A JSON response that is too long to be held in memory as a whole. */
 export interface LongResponse {
   readonly type: 'long';
   readonly status: number;

@@ -26,7 +26,7 @@ export interface ResponderOptions {
   readonly dispatcher: Dispatcher;
   readonly config: HttpConfig;
   readonly configVersion: () => unknown;
-  /** The memory that kept answers may take; 0: none are kept. */
+  /** Memory limit for cached answers; 0 turns the cache off. */
   readonly readyBytesMax: number;
   readonly audit: Auditor | undefined;
   readonly turns: Turns;
@@ -35,7 +35,10 @@ export interface ResponderOptions {
   readonly rng: Rng;
 }
 
-/** The response to a request, or a function that makes it once the request is counted as running. */
+/**
+ * How to answer a request: either a finished response, or a function that builds the response. The
+ * function is called once the request is counted as running.
+ */
 export type Plan =
   | WholeResponse
   | {
@@ -45,8 +48,8 @@ export type Plan =
     };
 
 /**
- * Chooses the cheapest way to the right response: a ready answer, a wait that is shared with other
- * blocking queries, or the route of the request.
+ * Chooses the cheapest way to answer a request: from the cache, by waiting together with other
+ * blocking queries, or by running the request's route.
  */
 export class Responder {
   readonly #options: ResponderOptions;
@@ -92,7 +95,7 @@ export class Responder {
     return this.#use(exchange, ready);
   }
 
-  /** Renders an answer that no route has made. */
+  /** Renders an answer that does not come from a route, such as a refusal. */
   render(exchange: Exchange, answer: ApiResponse): Promise<RenderedResponse> {
     return render(answer, this.#formOf(exchange));
   }
@@ -114,7 +117,10 @@ export class Responder {
     return this.#use(exchange, ready);
   }
 
-  /** Records the request as its route would have. */
+  /**
+   * Returns a cached response, and records the request in the metrics and the audit log as its
+   * route would have.
+   */
   #use(exchange: Exchange, { response, labels }: ReadyAnswer): WholeResponse {
     const { metrics, clock } = this.#options;
     metrics.sample('api.http', clock.nowMs() - exchange.startedAtMs, labels);
@@ -168,7 +174,10 @@ export class Responder {
     return await this.#byRoute(exchange, undefined, { isAdmitted: request.isAdmitted, target });
   }
 
-  /** Undefined: the request cannot wait together with others, or its route must refuse it. */
+  /**
+   * Prepares a blocking query for waiting together with others. Returns undefined if it cannot
+   * share a wait, or if it is invalid and its route must refuse it.
+   */
   #waitingRequestOf(exchange: Exchange): WaitingRequest | undefined {
     const { config, rng } = this.#options;
     const { query } = exchange.target;
@@ -179,7 +188,8 @@ export class Responder {
     if (!isValid || !isKeptQuery(query, config.datacenter)) return undefined;
     const url = withoutWaiting(exchange.message.url ?? '');
     const key = this.#keyOf(exchange, url);
-    // A parameter that makes the request wait is still there if its name is percent-encoded.
+    // `withoutWaiting` does not remove a parameter whose name is percent-encoded, so check that the
+    // URL can no longer cause a wait.
     if (
       key === undefined ||
       query.has('hash') ||
@@ -210,7 +220,8 @@ export class Responder {
         isShared: true,
       };
       this.#sharedReads.add(abort);
-      // If the read fails, each request repeats it and reports the failure.
+      // Ignore a failure of the shared read: each request then repeats the read and reports the
+      // error itself.
       const made = await this.#ready
         .make(key, incoming, this.#formOf(exchange))
         .catch(() => undefined);
@@ -221,7 +232,7 @@ export class Responder {
     };
   }
 
-  /** The target of a blocking query, with the part of its waiting time that has not passed yet. */
+  /** The URL of a blocking query, with `wait` reduced to the time that remains. */
   #withTimeLeft({ target, startedAtMs }: Exchange): UrlTarget {
     const { config, clock } = this.#options;
     const query = new URLSearchParams(target.query);

@@ -3,38 +3,47 @@ import { Crowd } from '../../request/crowd.js';
 import type { KeptAnswers } from '../../request/kept/kept-answers.js';
 import type { ReadyAnswer } from './ready-answer.js';
 
-/** After this many reads in a row that woke nobody, the requests of a group wait each by itself. */
+/**
+ * After this many shared reads in a row that woke no request, the group is dissolved and its
+ * requests wait individually.
+ */
 const IDLE_READ_COUNT_MAX = 3;
-/** How long a question is not read for a group again after its answer could not be kept. */
+/** How long shared reads are suspended for a question after its answer could not be cached. */
 const UNKEPT_MS = 30_000;
 const UNKEPT_COUNT_MAX = 4096;
 
-/** Reads the answer to a question, and keeps it. Undefined: it failed or cannot be kept. */
+/**
+ * Reads the answer to a question, and caches it. Resolves with undefined if the read failed or the
+ * answer cannot be cached.
+ */
 export type SharedRead = (isAdmitted: boolean) => Promise<ReadyAnswer | undefined>;
 
 /** A blocking query. */
 export interface WaitingRequest {
-  /** The key of its question, without the parameters that make it wait. */
+  /** The cache key of the request, without the parameters that make it wait. */
   readonly key: string;
   readonly minIndex: number;
   readonly untilMs: number;
   readonly read: SharedRead;
-  /** Whether it was counted against the rate limit. */
+  /** Whether the request was counted against the rate limit. */
   isAdmitted: boolean;
-  /** Whether its client is gone or the listener stops. */
+  /** Whether the client has disconnected or the listener is stopping. */
   isCancelled: boolean;
-  /** Ends its wait; set while it waits in a group. */
+  /** Ends the request's wait. Only set while the request waits in a group. */
   wake?: ((outcome: Outcome) => void) | undefined;
 }
 
-/** A newer answer; `timeout`; or undefined: the request must go on by itself. */
+/**
+ * How a shared wait ends: with a newer answer, with `timeout`, or with undefined if the request
+ * must continue individually.
+ */
 type Outcome = ReadyAnswer | 'timeout' | undefined;
 
 /** The requests that wait for the same question. */
 interface Group {
   readonly requests: Set<WaitingRequest>;
   readonly read: SharedRead;
-  /** The answer that they know. Its change wakes the group. */
+  /** The answer that the waiting requests already have. When it changes, the group is woken. */
   answer: ReadyAnswer;
   /** Ends the group's hold on the answer. */
   letGo: () => void;
@@ -56,7 +65,10 @@ export class SharedWaits {
   readonly #groups = new Map<string, Group>();
   /** The read that is under way for each question. */
   readonly #reads = new Map<string, Promise<ReadyAnswer | undefined>>();
-  /** The time until which each of these questions is left to its single requests. */
+  /**
+   * Questions whose answer could not be cached, each with the time until which its requests are
+   * handled individually.
+   */
   readonly #unkept = new Map<string, number>();
   readonly #crowd = new Crowd();
 
@@ -67,13 +79,15 @@ export class SharedWaits {
   /**
    * Waits for an answer with a higher index, or until the time is up.
    *
-   * @returns undefined if the request must take the usual way, which also explains every failure.
+   * @returns undefined if the request must be answered by its route instead. This also happens
+   * after a failure, so that the route reports the error.
    * @throws RequestError RATE_LIMITED
    */
   async wait(request: WaitingRequest): Promise<ReadyAnswer | undefined> {
     const known = await this.#present(request, request.minIndex);
     if (known === undefined || known.index > request.minIndex) return known;
-    // The usual way knows whether a higher index comes from before a restore.
+    // Leave the request to its route if it waits for an index above the current one: the route can
+    // tell whether that index dates from before a restore.
     if (known.index < request.minIndex || request.isCancelled) return undefined;
     const outcome = await this.#join(request, known);
     if (outcome === 'timeout') return await this.#present(request, 0);
@@ -88,14 +102,15 @@ export class SharedWaits {
   }
 
   /**
-   * The present answer to a question. An answer with the index `waitedIndex` needs no confirmation:
-   * it is not sent, and its watch reports what was missed.
+   * Returns the current answer to a question. A cached answer with the index `waitedIndex` is not
+   * confirmed first: the request will wait on it instead of sending it, and its watch reports any
+   * change that was missed.
    */
   async #present(request: WaitingRequest, waitedIndex: number): Promise<ReadyAnswer | undefined> {
     const { key } = request;
     for (let attempt = 0; attempt < 2; attempt += 1) {
-      // A read that began before this request arrived may lack a write that the client knows of. So
-      // its answer is checked like any kept one.
+      // Wait for a running read, but then validate its answer like any cached one. That read began
+      // before this request arrived, so it may lack a write that the client knows of.
       if (this.#reads.has(key)) await this.#reads.get(key);
       const answer = this.#options.find(key);
       if (answer !== undefined && (await isPresent(answer, waitedIndex))) {
@@ -170,11 +185,12 @@ export class SharedWaits {
     };
   }
 
-  /** Reads the question of a group again, and wakes the requests for which the answer is new. */
+  /** Repeats the read for a group, and wakes the requests for which the answer is new. */
   async #refresh(key: string, group: Group): Promise<void> {
     group.isReading = true;
     for (let count = 1; group.requests.size > 0 && hasChanged(group.answer); count += 1) {
-      // Leave the call stack of the change: it may be in the middle of applying the log.
+      // Wait before reading, to leave the call stack that reported the change: that code may be in
+      // the middle of applying the log.
       await this.#crowd.enter();
       const answer = await this.#read(key, group.read, true);
       const isSame = answer?.hasContentOf(group.answer) === true;

@@ -32,9 +32,9 @@ export class SiteRule {
   #lastOwnHost = '';
 
   /**
-   * @param isHostChecked - whether the host name must be checked here. False if a browser cannot
-   * use a foreign one: with TLS it compares the name with the certificate, and it cannot open Unix
-   * sockets.
+   * @param isHostChecked - whether this rule must check the host name. False if a browser cannot
+   * reach the listener under a foreign name: with TLS the browser checks the name against the
+   * certificate, and browsers cannot open Unix sockets.
    */
   constructor(config: SiteConfig, machine: MachineNames, isHostChecked: boolean) {
     const { nodeName, domain, altDomain, http } = config;
@@ -49,7 +49,9 @@ export class SiteRule {
     this.#isHostChecked = isHostChecked;
   }
 
-  /** Why a request is refused, as a text for its sender; undefined: it is accepted. */
+  /**
+   * Returns the reason for refusing a request, as a text for its sender, or undefined to accept it.
+   */
   objectionTo(method: string | undefined, headers: IncomingHttpHeaders): string | undefined {
     const { host = '', origin = 'another site' } = headers;
     if (this.#isHostChecked && host !== this.#lastOwnHost && !this.#isOwnHost(host)) {
@@ -92,8 +94,8 @@ export class SiteRule {
     const { protocol, hostname } = new URL(origin);
     // Accept browser extensions and desktop programs, which the user has installed.
     if (protocol !== 'http:' && protocol !== 'https:') return false;
-    // Also accept the host name in a proxy's header: a web page cannot send this header without
-    // permission.
+    // Also accept the host name in `X-Forwarded-Host`, which proxies set. A web page cannot send
+    // this header without CORS permission.
     const hosts = [host, ...String(headers['x-forwarded-host'] ?? '').split(',')];
     if (hosts.some((own) => originOf(`${protocol}//${own.trim()}`) === origin.toLowerCase())) {
       return false;

@@ -19,8 +19,8 @@ export interface TextWriteOptions {
   /** Aborted when the client has disconnected. */
   readonly signal: AbortSignal;
   /**
-   * If the client accepts no data for this long, the answer is cancelled. This frees the state that
-   * it reads.
+   * If the client accepts no data for this long, the answer is cancelled. This frees the version of
+   * the state that the answer is read from.
    */
   readonly stallTimeoutMs: number;
   readonly onStalled: () => void;

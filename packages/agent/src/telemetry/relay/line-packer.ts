@@ -1,7 +1,10 @@
 /** Maximum size of a datagram, so that no network on the way has to split it. */
 const PACKET_BYTES_LIMIT = 1400;
 
-/** Maximum number of waiting packets. They contain about as many lines as go-metrics keeps. */
+/**
+ * Maximum number of waiting packets. Together they hold about as many lines as the queue of
+ * go-metrics.
+ */
 const PACKET_COUNT_MAX = 128;
 
 /**

@@ -9,7 +9,7 @@ import {
 import { LinePacker } from './line-packer.js';
 import type { OpenLink, ReceiverLink } from './receiver-link.js';
 
-/** How long a line waits for further lines at most, as in go-metrics. */
+/** The longest time that a line waits to be batched with further lines, as in go-metrics. */
 const FLUSH_INTERVAL_MS = 100;
 
 /** Pause between a failure and the next attempt. */

@@ -20,7 +20,7 @@ export interface Level {
 export interface Receiver {
   readonly format: LineFormat;
   /**
-   * Whether the receiver adds the host's name by itself. Gauges are then sent without the host's
+   * Whether the receiver adds the host's name itself. If so, gauges are sent without the host's
    * name.
    */
   readonly knowsHost: boolean;

@@ -26,7 +26,7 @@ export interface ReceiverLink {
 export type OpenLink = (to: Endpoint, onFailure: (cause: unknown) => void) => ReceiverLink;
 
 /**
- * Sends by UDP. That nobody receives the packets is only known if the receiver's host reports it.
+ * Sends by UDP. A missing receiver is only detected if its host reports that the port is closed.
  */
 export const openUdpLink: OpenLink = ({ host, port }, onFailure) => {
   let socket: Socket | undefined;

@@ -21,8 +21,8 @@ export function statsdLine({ type, name, value, labels }: Measurement): string {
   let parts = name;
   for (const label in labels) parts += `.${labels[label]}`;
   const line = (written: number): string => `${safe(parts)}:${decimal(written)}|${type}\n`;
-  // Set a gauge to 0 before sending a negative value: receivers add a value with a sign to the last
-  // one.
+  // Set a gauge to 0 before sending a negative value: receivers treat a signed value as a change to
+  // the previous value.
   return type === 'g' && value < 0 ? line(0) + line(value) : line(value);
 }
 

@@ -64,7 +64,10 @@ export function startTracing(
   };
 }
 
-/** Logs failed exports now and then. The SDK itself would drop the spans in silence. */
+/**
+ * Wraps an exporter so that failed exports are logged from time to time. The SDK itself would drop
+ * the spans silently.
+ */
 function loggingFailures(exporter: SpanExporter, logger: Logger): SpanExporter {
   const log = createOccasionalLog({ clock: systemClock, logger });
   const message = 'spans could not be sent to telemetry.otlp_endpoint';

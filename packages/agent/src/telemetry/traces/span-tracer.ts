@@ -19,7 +19,7 @@ interface Scope {
   context: Context | undefined;
 }
 
-/** The place of an agent, which decides the names of its hops. */
+/** The datacenter and role of an agent. They determine the span names of its hops. */
 export interface TracedAgent {
   readonly datacenter: string;
   readonly isServer: boolean;
@@ -93,7 +93,10 @@ export class SpanTracer implements Tracer {
     return endAfter(span, () => this.#within(trace.setSpan(parent, span), work));
   }
 
-  /** Stops following promises, which slows down every `await` of the process. */
+  /**
+   * Turns off the tracking of async context, because that tracking slows down every `await` in the
+   * process.
+   */
   close(): void {
     this.#scopes.disable();
   }
@@ -136,7 +139,10 @@ function markFailed(span: Span, type: string): void {
   span.setAttribute('error.type', type).setStatus({ code: SpanStatusCode.ERROR });
 }
 
-/** The code of an error, or of its cause at the peer. Its text is left out: it may name keys. */
+/**
+ * The code of an error, or of its cause at the peer. The error's text is left out, because it may
+ * contain key names.
+ */
 function codeOf(error: unknown): string {
   const { code, remote } = Object(error) as { code?: unknown; remote?: { code?: unknown } };
   const found = remote?.code ?? code;

@@ -17,7 +17,7 @@ import { readFormat } from '../config-format.js';
 import { PRODUCT_NAME } from '../product.js';
 import { startupBlock } from '../startup-block.js';
 
-/** Time between two checks of the configuration files, if the agent reloads them by itself. */
+/** Time between two checks of the configuration files, if automatic reloading is on. */
 const LOOK_INTERVAL_MS = 1000;
 
 const sourceFlags: readonly FlagSpec[] = [
@@ -42,8 +42,8 @@ export const agentCommand: CliCommand = {
   ],
   async run(context) {
     refuseMore(context.positionals, 0);
-    // The start may take long, and an uncaught SIGHUP would end the process. systemd counts that as a
-    // clean exit, and does not start the agent again.
+    // Catch SIGHUP during the start, which may take long. An uncaught SIGHUP would end the process,
+    // and systemd would count that as a clean exit and not restart the agent.
     let isReloadAsked = false;
     const noteReload = (): void => {
       isReloadAsked = true;

@@ -30,7 +30,7 @@ export const explain: CliCommand = {
   },
 };
 
-/** The explanation of a failure to ask the agent itself. */
+/** Builds the explanation for the case that the request to the agent itself has failed. */
 function withoutAgent(error: unknown, isLate: boolean): unknown {
   if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
   const { detail } = error;

@@ -55,7 +55,8 @@ export const gateway: CliCommand = {
       return drained;
     };
     return await runUntilSignal(context, world, { drain, stop: () => running.stop() }, async () => {
-      // Close the port first: the deregistration makes servers dial again, and they must not come back.
+      // Close the port before deregistering: the deregistration makes servers reconnect, and they
+      // must not connect to this gateway again.
       void drain();
       const path = `agent/service/deregister/${encodeURIComponent(registration.ID)}`;
       await client.send({ method: 'PUT', path }).catch(() => undefined);
@@ -69,7 +70,7 @@ function checkTlsVariable(value: string): void {
   throw new AgentError('INVALID_USAGE', text);
 }
 
-/** Completes `HOST` and an empty text with the usual port. */
+/** Appends the default gateway port to an address that has no port, or is empty. */
 function withPort(address: string): string {
   return /:\d+$|^\d+$/.test(address) ? address : `${address}:${GATEWAY_PORT}`;
 }
@@ -84,7 +85,10 @@ function wanAddressOf({ flags, host }: CommandContext): Place | undefined {
   throw new AgentError('INVALID_USAGE', `${source} ${wanted}, got "${text}"`);
 }
 
-/** The gateway as a service. The ID differs for each address, so several can share an agent. */
+/**
+ * The service registration of the gateway. The ID depends on the address, so several gateways can
+ * register with one agent.
+ */
 function registrationOf(listen: Place, wan: Place | undefined): { readonly ID: string } {
   const { host, port } = listen;
   const isAnywhere = host === '::' || host === '0.0.0.0';

@@ -15,7 +15,7 @@ import { LockSession, type LockWorld } from './lock/lock-session.js';
 import { createMutex } from './lock/mutex.js';
 import { createSemaphore } from './lock/semaphore.js';
 
-/** The time that the program has to end by itself after a signal, before it is killed. */
+/** The time that the program has to exit after a signal, before it is killed. */
 const KILL_AFTER_MS = 5000;
 const CHILD_FAILED = 2;
 
@@ -51,7 +51,8 @@ export const lock: CliCommand = {
       if (signal === 'SIGHUP') child?.kill(signal);
       else interruption.abort();
     };
-    // However the command ends, the program must not go on without the lock.
+    // Catch all signals, including SIGQUIT: if one ended this command at once, the program would
+    // keep running without the lock.
     const stopListening = context.host.onSignal(onSignal, { hasQuit: true });
     const interrupted = new Promise<void>((resolve) => {
       interruption.signal.addEventListener('abort', () => resolve());

@@ -9,8 +9,8 @@ const STATUS_WORDS: readonly string[] = ['none', 'alive', 'leaving', 'left', 'fa
 const EXIT_NO_MATCH = 2;
 const NO_WAN_POOL =
   'This agent has no WAN pool: it is a client, or ports.serf_wan is -1. Ask a server with -http-addr.';
-// The warning for an empty list. It means that access control hides all members, because the agent
-// itself is always one.
+// The warning for an empty list. The agent itself is always a member, so an empty list means that
+// access control hides all members.
 const ALL_HIDDEN =
   'No members match: access control hides all of them. Show a token that may read nodes, by -token or CONSUL_HTTP_TOKEN.';
 

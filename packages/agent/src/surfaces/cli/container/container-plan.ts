@@ -1,7 +1,10 @@
 import type { ConfigHost } from '../../../config/config-host.js';
 import { AgentError } from '../../../errors.js';
 
-/** The ids of the user `consul` in Consul's image. Volumes that it wrote stay readable with them. */
+/**
+ * The uid and gid of the user `consul` in Consul's image. Using the same ids keeps the volumes that
+ * Consul wrote readable.
+ */
 const DEFAULT_USER: ContainerUser = { uid: 100, gid: 1000 };
 const DEFAULT_DATA_DIRECTORY = '/consul/data';
 const DEFAULT_CONFIG_DIRECTORY = '/consul/config';
@@ -18,7 +21,9 @@ export interface ContainerUser {
 export interface ContainerPlan {
   /** The command line, with the flags that follow from the variables. */
   readonly argv: readonly string[];
-  /** Reads files, and shows `CONSUL_LOCAL_CONFIG` as one of them. */
+  /**
+   * Reads configuration files, and presents the variable `CONSUL_LOCAL_CONFIG` as one more file.
+   */
   readonly configHost: ConfigHost;
   /** The user who runs the command if the container starts as root; undefined: it stays root. */
   readonly user: ContainerUser | undefined;
@@ -45,7 +50,8 @@ export function planContainer(words: readonly string[], container: Container): C
   const { env, configHost } = container;
   const text: Variables = (name) =>
     env[`KONSUL_${name}`]?.trim() || env[`CONSUL_${name}`]?.trim() || undefined;
-  // Consul's switches count as soon as they are set, even to an empty text.
+  // As in Consul's image, a variable that acts as a switch is on whenever it is set, even to an
+  // empty text.
   const isSet = (name: string): boolean =>
     (env[`KONSUL_${name}`] ?? env[`CONSUL_${name}`]) !== undefined;
   const user = isSet('DISABLE_PERM_MGMT') ? undefined : userOf(text);
@@ -62,7 +68,8 @@ export function planContainer(words: readonly string[], container: Container): C
   const local = text('LOCAL_CONFIG');
   const files =
     local === undefined ? configHost : withLocalFile(configHost, configDirectory, local);
-  // As in Consul's image, `consul agent` gets no default directories: its own files may name others.
+  // As in Consul's image, a command that includes the program's name (`consul agent`) gets no
+  // default directories, because its configuration files may name other ones.
   const hasData = text('DATA_DIR') !== undefined || !hasProgramName;
   const hasConfig =
     text('CONFIG_DIR') !== undefined ||
@@ -115,8 +122,9 @@ function userOf(text: Variables): ContainerUser {
 }
 
 /**
- * Shows a text as the file `local.json` of a directory. Consul's image writes that file. Here it
- * exists only in memory, so the directory may be read-only, and secrets in the text reach no disk.
+ * Presents a text as the file `local.json` of a directory. Consul's image really writes that file.
+ * Here it exists only in memory, so the directory may be read-only, and secrets in the text are
+ * never written to disk.
  */
 function withLocalFile(host: ConfigHost, directory: string, text: string): ConfigHost {
   const name = 'local.json';

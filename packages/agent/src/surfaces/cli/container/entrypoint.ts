@@ -39,19 +39,24 @@ export async function runEntrypoint(words: readonly string[], host: CliHost): Pr
   return await runCli(argv, { ...host, configHost });
 }
 
-/** Makes the user the owner of a directory. A folder that is mounted from the host belongs to root. */
+/**
+ * Makes the user the owner of a directory. This is needed because a folder that is mounted from the
+ * host belongs to root.
+ */
 function handOver(directory: string, { uid, gid }: ContainerUser): void {
   try {
     mkdirSync(directory, { recursive: true });
     if (statSync(directory).uid !== uid) chownSync(directory, uid, gid);
   } catch {
-    // The agent may not need the directory. If it does, it reports that it cannot write there.
+    // Ignore the error: the agent may not need the directory. If it does, the agent reports that it
+    // cannot write there.
   }
 }
 
 /**
- * Linux drops signals for process 1 unless it handles them. Without this, `docker stop` and Ctrl-C
- * would have no effect on a command that waits, or on an agent that is still starting.
+ * Exits on SIGINT and SIGTERM if nothing else handles them. Linux drops unhandled signals for
+ * process 1, so `docker stop` and Ctrl-C would otherwise have no effect on a command that waits, or
+ * on an agent that is still starting.
  */
 function endOnUnhandledSignals(): void {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {

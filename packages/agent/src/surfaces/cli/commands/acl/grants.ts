@@ -111,7 +111,8 @@ function templateItem({ name: TemplateName, variable: Name }: FilledTemplate): I
 }
 
 /**
- * The VALUE in `-var name:VALUE`; empty: the flag is missing. @throws AgentError `INVALID_USAGE`
+ * Returns the VALUE in `-var name:VALUE`, or an empty text if the flag is missing.
+ * @throws AgentError `INVALID_USAGE`
  */
 export function templateVariable(text = ''): string {
   const [, value] = /^name:(.+)$/i.exec(text) ?? [];
@@ -124,8 +125,8 @@ function malformed(flag: string, text: string): AgentError {
 }
 
 /**
- * The fields that identify an item, for each field of the API. Two items with the same values there
- * are the same right.
+ * For each list of rights in the API, the fields that identify one of its items. Two items with
+ * equal values in these fields are the same right.
  */
 const IDENTITIES: Readonly<Record<string, readonly string[]>> = {
   ServiceIdentities: ['ServiceName'],

@@ -2,7 +2,7 @@ import { AgentError } from '../../../../errors.js';
 import { attempt, view } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 
-/** A kind of object that commands find by the first characters of its id. */
+/** A kind of ACL object that commands can find by a prefix of its id. */
 interface Kind {
   /** The name of the kind in messages. */
   readonly word: string;

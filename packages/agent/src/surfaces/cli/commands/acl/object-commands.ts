@@ -5,7 +5,9 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import type { ApiCall } from '../../http-client.js';
 import { checkFormat, outputFlags, type Render, show } from './output.js';
 
-/** A kind of object of access control, with the data that the commands for all kinds need. */
+/**
+ * Describes a kind of ACL object, such as a policy or role, for the commands that all kinds share.
+ */
 export interface AccessObjects {
   /** The name of the kind in messages. */
   readonly word: string;
@@ -22,7 +24,7 @@ export interface AccessObjects {
   readonly renderAll: Render;
 }
 
-/** Fields of an object, under the names of the API. */
+/** The fields of an ACL object, with the field names of the API. */
 export type ApiFields = Readonly<Record<string, unknown>>;
 
 /** Removes the fields that no flag has set. */
@@ -39,7 +41,7 @@ interface ShownCommand extends Omit<CliCommand, 'run'> {
   callOf(context: CommandContext): Promise<ApiCall>;
 }
 
-/** Makes a command that shows one object. It has the flags for the output and the server, too. */
+/** Makes a command that shows one object. Adds the common output and server flags to it. */
 export function shownCommand({
   failure,
   render,

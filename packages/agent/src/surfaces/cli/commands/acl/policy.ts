@@ -42,8 +42,8 @@ async function rulesOf({ flags, host }: CommandContext): Promise<string> {
 }
 
 /**
- * Warns about rules without an effect. Servers store such rules, because the policy may also be for
- * agents that know them.
+ * Warns about rules that Konsul does not know, and that therefore have no effect. Servers still
+ * store them, because the policy may also be meant for other agents that understand them.
  */
 function warnOfUnknown({ complain }: CommandContext, rules: string): void {
   const read = readRules(rules);

@@ -4,7 +4,7 @@ import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
 
-/** The API's names of the tokens, by the names in this command. */
+/** Maps the token types of this command to their names in the API. */
 const TYPES: Readonly<Record<string, string>> = {
   default: 'default',
   agent: 'agent',

@@ -39,7 +39,7 @@ export async function readTemplateFile(
   throw new AgentError('INVALID_USAGE', detail);
 }
 
-/** The templates in a block; undefined in the place of an invalid one. */
+/** Reads the templates in a block. Each invalid template becomes undefined. */
 function readBlock(block: unknown): readonly (FilledTemplate | undefined)[] {
   if (!isPlainObject(block)) return [undefined];
   return Object.entries(block).flatMap(([name, bodies]) =>
@@ -56,7 +56,10 @@ function readTemplate(name: string, body: unknown): FilledTemplate | undefined {
   return isRead ? { name, variable: value } : undefined;
 }
 
-/** Returns blocks as a list. HCL always gives lists, but JSON gives a single block without one. */
+/**
+ * Wraps a single block in a list. In HCL, blocks always arrive as a list; in JSON, a single block
+ * does not.
+ */
 function listOf(input: unknown): readonly unknown[] {
   return Array.isArray(input) ? input : [input];
 }

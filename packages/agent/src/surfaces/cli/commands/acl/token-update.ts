@@ -7,7 +7,10 @@ import { shownCommand } from './object-commands.js';
 import { renderToken } from './render.js';
 import { accessorFlags, accessorOf } from './token.js';
 
-/** Fields of the API, each with the older flag that adds to the field instead of replacing it. */
+/**
+ * For each API field, the older `merge-` flag that makes the command add to the field instead of
+ * replacing it.
+ */
 const MERGING: Readonly<Record<string, string>> = {
   Policies: 'merge-policies',
   Roles: 'merge-roles',

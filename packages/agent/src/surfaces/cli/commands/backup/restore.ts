@@ -44,8 +44,8 @@ export const backupRestore: CliCommand = {
 };
 
 /**
- * Fails if the servers would refuse the restore. Servers of older releases cannot say so in
- * advance, and refuse the restore itself.
+ * Fails if the servers would refuse the restore. Servers of older releases do not support this
+ * check; they only refuse when the restore is attempted.
  */
 async function checkRestore(client: ApiClient): Promise<void> {
   const call = client.send({ path: 'snapshot/check', accepts: [404] });

@@ -45,8 +45,8 @@ export function isReconciled(view: FederationView): boolean {
 }
 
 /**
- * Whether all members that answer follow one primary that accepts writes, and have proven that
- * their global data is the same.
+ * Whether all reachable members follow the same primary, that primary accepts writes, and the
+ * members have proven that their global data is the same.
  */
 export function isLevel({ members, leading, dissenting }: FederationView): boolean {
   return (
@@ -60,16 +60,16 @@ export function isLevel({ members, leading, dissenting }: FederationView): boole
 }
 
 /**
- * Whether the federation's primary belongs to another federation by now, because it lost its data
- * and founded a new one.
+ * Whether the federation's primary has moved to another federation, because it lost its data and
+ * created a new one.
  */
 export function isDeserted({ leading, foreign }: FederationView): boolean {
   return foreign.some(({ name }) => name === leading.primary);
 }
 
 /**
- * The datacenter that accepts no global writes yet, because it waits for other members: the
- * primary, or one that replaces it.
+ * Returns the member that accepts no global writes yet because it is waiting for other members.
+ * This is the primary, or a datacenter that is replacing the primary.
  */
 export function waitingMember({ leading, members }: FederationView): Member | undefined {
   const closed = members.filter(({ state }) => state === 'closed');

@@ -12,13 +12,20 @@ export interface Member {
   readonly listed: readonly string[];
   readonly epoch: number;
   readonly removals: number;
-  /** The state: open, closed, frozen, level, catching-up or none. */
+  /**
+   * The state of the datacenter: `open`, `closed`, `frozen`, `level` (in sync), `catching-up` or
+   * `none`.
+   */
   readonly state: string;
-  /** For a closed datacenter: the other datacenters that have answered it. */
+  /**
+   * If this datacenter is `closed` (it accepts no global writes until other members answer): the
+   * datacenters that have answered so far.
+   */
   readonly heard: readonly string[];
   /**
    * The time since the last proof that the datacenter's global data is the same as the primary's.
-   * Empty: there was none since the leader was elected, or since the last request to compare.
+   * Empty if there has been no proof since the leader was elected, or since a comparison was last
+   * requested.
    */
   readonly proofAge: string;
   readonly setAsideCount: number;

@@ -1,6 +1,6 @@
 import type { Member } from './member.js';
 
-/** One of several federations whose datacenters answer. */
+/** A federation, one of several that the reachable datacenters belong to. */
 interface Federation {
   /** The answering member with the highest epoch. */
   readonly leading: Member;
@@ -17,8 +17,8 @@ export interface Union {
 }
 
 /**
- * Ways to unite all visible federations with the least loss of data; an empty list: there is only
- * one federation.
+ * The options for merging all visible federations with the least loss of data. The list is empty if
+ * there is only one federation.
  */
 export function unionsOf(all: readonly Member[]): readonly Union[] {
   const [kept, ...others] = federationsOf(all);
@@ -44,9 +44,9 @@ function federationsOf(all: readonly Member[]): readonly Federation[] {
 }
 
 /**
- * Compares how much two federations would lose by joining the other. A datacenter that lost its
- * data founds a federation of one member, in the first epoch and with few items. That federation
- * must be the one that joins.
+ * Compares how much data each of two federations would lose by joining the other. A datacenter that
+ * lost its data creates a new federation with one member, in the first epoch and with few items.
+ * That federation must be the one that joins.
  */
 function compareWeights(one: Member, other: Member): number {
   return (
@@ -60,7 +60,7 @@ function compareWeights(one: Member, other: Member): number {
 function unionOf(kept: Federation, other: Federation): Union {
   const { names: yielding, leading } = other;
   // The primary of the larger federation may itself be the datacenter that lost its data and
-  // founded the other one.
+  // created the other federation.
   const isPrimaryLost = yielding.includes(kept.leading.primary);
   const primary = isPrimaryLost ? kept.leading.name : kept.leading.primary;
   const place = yielding.includes(leading.primary) ? leading.primary : yielding.join(', ');

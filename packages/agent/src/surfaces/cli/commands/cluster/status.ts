@@ -8,7 +8,7 @@ import { JsonView } from '../../json-view.js';
 
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
 
-/** The row of a datacenter, and warnings that have no column. */
+/** A datacenter's row in the status table, and the warnings that fit in no column. */
 interface Standing {
   readonly row: readonly string[];
   readonly warnings: readonly string[];

@@ -40,7 +40,8 @@ function flagsOf(
   const positionals = given.filter(
     (word, at) => !word.startsWith('-') && !takesValue(given[at - 1]),
   );
-  // Behind `--` or the name of another program, flags are not ours.
+  // Offer no flags after `--` or after the name of another program: flags there do not belong to
+  // this command.
   if (given.includes('--') || positionals.length > programAt || takesValue(given.at(-1))) return [];
   const dashes = typed.startsWith('--') ? '--' : '-';
   const shown = flags.filter(({ isHidden }) => isHidden !== true);

@@ -12,7 +12,10 @@ const SETUP: Readonly<Record<Shell, string>> = {
   fish: 'run `konsul completion fish > ~/.config/fish/completions/konsul.fish`',
 };
 
-/** `completion SHELL`. The script that it prints calls it again, with `-words` and the command line. */
+/**
+ * `completion SHELL`: prints a completion script. The script calls this command again, with
+ * `-words` and the command line to complete.
+ */
 export function completion(shell: Shell, commands: CommandTree<never>): CliCommand {
   return {
     usage: '',

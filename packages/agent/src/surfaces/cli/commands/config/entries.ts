@@ -129,7 +129,7 @@ async function entryToDelete({
   const entry = await readEntryFile(path, host);
   const kind = entry['Kind'] ?? entry['kind'];
   if (typeof kind !== 'string') throw new AgentError('INVALID_USAGE', `${path}: must have Kind`);
-  // An entry of a kind with only one valid name need not contain the name.
+  // The name is optional for kinds of entries that allow only one name.
   const name = entry['Name'] ?? entry['name'] ?? kindNamed(kind.toLowerCase())?.onlyName;
   if (typeof name === 'string') return [kind, name];
   throw new AgentError('INVALID_USAGE', `${path}: must have Name`);

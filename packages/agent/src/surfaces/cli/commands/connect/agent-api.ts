@@ -5,7 +5,10 @@ import type { ApiClient } from '../../http-client.js';
 /** Statuses that the callers of {@link agentApi} handle themselves. */
 const HANDLED = [400, 403, 404, 429, 500, 503];
 
-/** The agent that flags and environment name, in the form that proxies and gateways use. */
+/**
+ * Adapts the command line's API client to the interface by which proxies and gateways call the
+ * agent.
+ */
 export function agentApi(client: ApiClient, address: string): AgentApi {
   return {
     address,

@@ -17,7 +17,7 @@ import type { CommandContext } from '../../command.js';
 import { agentApi } from './agent-api.js';
 import { withPortAdvice } from './port-advice.js';
 
-/** Flags of the programs that carry service traffic. */
+/** Flags of the mesh programs: the proxy and the gateway. */
 export const meshFlags: readonly FlagSpec[] = [
   ...booleanFlags({ 'log-json': 'Log in JSON.' }),
   ...valueFlags({
@@ -29,18 +29,18 @@ export const meshFlags: readonly FlagSpec[] = [
   }),
 ];
 
-/** A part of the program that takes connections. */
+/** A part of a proxy or gateway that accepts connections. */
 export interface MeshPart {
   /** Stops accepting connections. Resolves when the open ones have ended. */
   readonly drain: () => Promise<void>;
   readonly stop: () => void;
 }
 
-/** The least time for removing the registration, even with a drain time of 0. */
+/** The minimum time allowed for deregistering, even with a drain time of 0. */
 const LEAVE_MS = 1000;
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 
-/** Log, metrics and the agent of a program that carries service traffic. */
+/** Creates the logger, the metrics and the agent client for a proxy or gateway. */
 export function meshWorldOf({ client, flags, host }: CommandContext): MeshWorld & {
   readonly metrics: MetricsSink;
 } {
@@ -98,7 +98,7 @@ export async function runUntilSignal(
     });
   });
   say('No new connections are taken; open ones may end.');
-  // The pause must end with the race, or its timer would keep the process running.
+  // Cancel the pause once `Promise.race` has settled, or its timer would keep the process running.
   const ended = new AbortController();
   const drained = Promise.all([tryToLeave(), part.drain()]);
   await Promise.race([drained, host.pause(Math.max(drainMs, LEAVE_MS), ended.signal), second]);

@@ -30,12 +30,19 @@ export const proxyFlags: readonly FlagSpec[] = [
   ...booleanFlags({ register: 'Register the proxy of -service while it runs.' }),
 ];
 
-/** The proxy that a command line asks for: a registered one, that of a registered service, or one of its own. */
+/**
+ * The proxy that a command line asks for: one registered under an id, the sidecar of a registered
+ * service, or one that the flags describe.
+ */
 export type ProxyWish =
   | { readonly type: 'proxy' | 'sidecar'; readonly id: string }
   | { readonly type: 'flags'; readonly plan: ProxyPlan; readonly registerId: string | undefined };
 
-/** Reads the flags. @throws AgentError INVALID_USAGE if they contradict each other, or one would be ignored. */
+/**
+ * Reads the flags that select the proxy.
+ * @throws AgentError INVALID_USAGE if they contradict each other, or if one of them would have no
+ * effect.
+ */
 export function wishOf({ flags, host: { env } }: CommandContext): ProxyWish {
   const isGiven = (name: string): boolean => Boolean(flags.text(name));
   const [chosen, second] = ['service', 'proxy-id', 'sidecar-for'].filter(isGiven);

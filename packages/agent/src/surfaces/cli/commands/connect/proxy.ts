@@ -15,7 +15,7 @@ import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
 import { proxyFlags, wishOf } from './proxy-flags.js';
 
-/** A silent agent must not keep the proxy from ending. */
+/** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
 const LEAVE_MS_MAX = 5000;
 
 type World = ReturnType<typeof meshWorldOf>;
@@ -66,7 +66,10 @@ function withPort(plan: ProxyPlan, port: number | undefined): ProxyPlan {
   return { ...plan, inbound: { ...inbound, listen: { ...inbound.listen, port } } };
 }
 
-/** The ID of the one proxy that is registered for a service. As in Consul, letter case does not count. */
+/**
+ * The ID of the one proxy that is registered for a service. As in Consul, the comparison ignores
+ * letter case.
+ */
 async function sidecarOf({ client }: CommandContext, serviceId: string): Promise<string> {
   const all = await attempt('Failed looking up the proxy', client.json({ path: 'agent/services' }));
   const ids = Object.values(all as Record<string, RegisteredProxy>)

@@ -4,9 +4,9 @@ import { JsonView } from '../../json-view.js';
 const PATH = 'operator/reach';
 
 /**
- * Warns of members that would not reach a new primary, for example because the datacenter that
- * relayed their calls is gone. Returns no lines if all members reach it, or if its release does not
- * report routes.
+ * Warns about members that could not reach a new primary, for example because the datacenter that
+ * relayed their calls is gone. Returns no lines if all members reach the primary, or if the primary
+ * runs a release that does not report routes.
  */
 export async function warnOfCutOff(
   client: ApiClient,
@@ -28,7 +28,7 @@ export async function warnOfCutOff(
   ];
 }
 
-/** The datacenters that a datacenter reaches; undefined: it does not report them. */
+/** Returns the datacenters that `dc` can reach, or undefined if it does not report them. */
 async function reachedFrom(client: ApiClient, dc: string): Promise<Set<string> | undefined> {
   try {
     const list = new JsonView(await client.json({ path: PATH, query: { dc } }));

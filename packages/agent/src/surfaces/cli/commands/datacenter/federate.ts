@@ -70,7 +70,7 @@ async function stepsTo(
   for (const name of new Set([leader.primary, follower.primary])) {
     if (name === '' || answering.has(name)) continue;
     const isThere = await ask(name).then(
-      // Check that the datacenter is still the primary. One that has lost its data no longer is.
+      // Check that the datacenter is still the primary: it is not if it has lost its data.
       ({ primary: current }) => current === name,
       () => false,
     );

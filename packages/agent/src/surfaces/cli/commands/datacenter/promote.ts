@@ -53,7 +53,10 @@ export const datacenterPromote: CliCommand = {
   },
 };
 
-/** The datacenter in the arguments; undefined: the one of the flag, or the agent's. */
+/**
+ * Returns the datacenter that the arguments name. Returns undefined to mean the default: the
+ * datacenter of the flag, or else the agent's.
+ */
 function otherThanAsked(
   positionals: readonly string[],
   flag: string | undefined,
@@ -65,7 +68,10 @@ function otherThanAsked(
   throw new AgentError('INVALID_USAGE', `Name one datacenter, not both ${flag} and ${name}`);
 }
 
-/** Makes a datacenter the primary. @returns its state, which may still be closed. */
+/**
+ * Makes a datacenter the primary.
+ * @returns its state, which may still be `closed` (not yet accepting global writes).
+ */
 export async function promote(
   context: CommandContext,
   before: JsonView,
@@ -94,8 +100,8 @@ export async function planOfPromotion(
     ];
   }
   const proof = standing.field('ProofAge').text();
-  // Check that the old primary is still in this federation. If it lost its data and founded another
-  // one, it has nothing to hand over.
+  // Check that the old primary is still in this federation. If it lost its data and created a new
+  // federation, it has nothing to hand over.
   const mark = standing.field('Federation').text();
   const isThere = await standingOf(client, primary).then(
     (other) => other.field('Federation').text() === mark,

@@ -132,7 +132,7 @@ async function forget(context: CommandContext, items: readonly JsonView[]): Prom
       : `Keys that hold something else today, so that these values are lost: ${countAndKeys(lost)}. -write-back writes them again, -format=json saves them.`,
   ];
   if (!(await isConfirmed(context, plan))) return 2;
-  // Print the forgotten items as JSON: this output is their last copy.
+  // Print the items as JSON before deleting them: this output will be their only copy.
   if (isForTools) show(context, items);
   const last = Math.max(...items.map(indexOf));
   const query = { 'up-to': String(last) };

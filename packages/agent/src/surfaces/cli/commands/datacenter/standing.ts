@@ -52,8 +52,8 @@ export function silentState({ detail }: AgentError): 'refused' | 'unready' | 'un
 const UNREADY = /No cluster leader|has yet to set up access control/;
 
 /**
- * Query parameters of a change. `dc` is the datacenter that executes it; default: that of the
- * agent.
+ * Query parameters of a change to the federation. `dc` is the datacenter that executes the change;
+ * the default is the agent's datacenter.
  */
 export type ChangeQuery = Readonly<Record<string, string | undefined>>;
 
@@ -72,7 +72,7 @@ function given(query: ChangeQuery): ChangeQuery {
   return Object.fromEntries(Object.entries(query).filter(([, text]) => text !== undefined));
 }
 
-/** Error texts of releases that do not have this check yet. */
+/** Matches the errors of older releases, which cannot check a change in advance. */
 const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
 
 /**
@@ -100,8 +100,8 @@ export async function checkChange(
 }
 
 /**
- * The state of the primary. `dc`: the datacenter to send further requests to; undefined: the
- * agent's.
+ * The state of the primary. `dc` is the datacenter to send further requests to, or undefined for
+ * the agent's own.
  */
 export interface PrimaryStanding {
   readonly dc: string | undefined;

@@ -17,8 +17,8 @@ import {
 } from './standing.js';
 
 /**
- * Maximum time for a planned switch. If the new primary has not proven within 10 s that its data is
- * the same, the old one accepts writes again.
+ * Maximum time for a planned switch of the primary. If the new primary has not proven within 10 s
+ * that it has the same data as the old one, the old primary accepts writes again.
  */
 const SWITCH_WAIT_MS = 15_000;
 const LOOK_INTERVAL_MS = 250;

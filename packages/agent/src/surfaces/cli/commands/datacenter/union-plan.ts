@@ -15,8 +15,8 @@ export interface UnionWish {
   /** The datacenter that should be the primary. */
   readonly primary: Member;
   /**
-   * The datacenter that should be a secondary. If it is the same as `primary`, a federation is
-   * founded.
+   * The datacenter that should be a secondary. If it is the same as `primary`, a new federation is
+   * created.
    */
   readonly secondary: Member;
   /** Names of the datacenters that answer. */
@@ -63,16 +63,16 @@ function planFounding({ name, primary }: Member): readonly UnionStep[] | string 
 }
 
 /**
- * Whether a datacenter can join another federation. A member of a larger federation must be removed
- * from it first.
+ * Whether a datacenter is free to join another federation. If its present federation has other
+ * members, it must be removed from that federation first.
  */
 function isFree({ federation, listed }: Member): boolean {
   return federation === '' || listed.length <= 1;
 }
 
 /**
- * Plans that `guest` joins the federation of `host`. If the primary of `host` does not answer,
- * `host` becomes the primary first.
+ * Plans the steps by which `guest` joins the federation of `host`. If the primary of `host` does
+ * not answer, `host` becomes the primary first.
  */
 function planJoin(wish: UnionWish, host: Member, guest: Member): readonly UnionStep[] {
   const isLed = wish.answering.has(host.primary);

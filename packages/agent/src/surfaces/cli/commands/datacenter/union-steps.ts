@@ -9,7 +9,8 @@ import { planOfSwitch, switchPrimary } from './switch.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
 /**
- * Returns the query parameter `dc` for a datacenter; undefined: it is the agent's own datacenter.
+ * Returns the query parameter `dc` for a datacenter, or undefined if it is the agent's own
+ * datacenter.
  */
 type PlaceOf = (name: string) => string | undefined;
 
@@ -32,7 +33,8 @@ export async function checkSteps(
   for (const [number, step] of steps.entries()) {
     const dc = placeOf(step.at);
     try {
-      // Later steps depend on the result of earlier ones, so now only check the rights for them.
+      // Only the first step can be checked fully, because later steps depend on the results of
+      // earlier ones. For later steps, check only the caller's rights.
       const action = number === 0 ? step.type : 'found';
       const epoch = (await standingOf(client, dc)).field('Epoch').text();
       const name = 'name' in step ? step.name : undefined;
@@ -79,8 +81,8 @@ async function wordsOf(
     case 'switch':
       return planOfSwitch(step.at, step.name);
     case 'join':
-      // If an earlier step of this plan creates the primary, it does not exist yet, so its data
-      // cannot be compared.
+      // Skip the comparison of data if an earlier step of this plan creates the primary: that
+      // primary does not exist yet.
       return steps.some(({ type, at }) => ['found', 'promote'].includes(type) && at === step.name)
         ? [
             `${step.at} joins it; of its own items (${count}) those that ${step.name} does not have alike are set aside.`,

@@ -4,7 +4,9 @@ import { ANSWERS, type CapturedAnswer, type CaptureTarget } from './capture-targ
 /** Maximum size of the captured log. Further lines are only counted. */
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Maximum length of a pause, so that the command ends soon after a signal. */
+/**
+ * Long pauses are split into steps of this length, so that the command ends soon after a signal.
+ */
 const STEP_MS_MAX = 500;
 
 export interface CaptureOptions {

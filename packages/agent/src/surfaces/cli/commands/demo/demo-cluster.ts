@@ -110,7 +110,10 @@ export class DemoCluster {
   }
 }
 
-/** The next thing that an agent is waiting for. If the agent does not answer, `former`. */
+/**
+ * Describes what a starting agent is still waiting for. Returns `former` if the agent does not
+ * answer.
+ */
 async function stateOf(
   place: DemoPlace,
   { former, memberCount }: { readonly former: string; readonly memberCount: number },

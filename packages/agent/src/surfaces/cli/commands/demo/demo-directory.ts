@@ -2,8 +2,8 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * The names of demo directories. Each contains the id of the process that created it, which shows
- * whether the directory is still in use.
+ * Matches the names of demo directories. Each name contains the id of the process that created the
+ * directory, so it can be checked whether the directory is still in use.
  */
 const NAME = /^konsul-demo-(\d+)-\w+$/;
 

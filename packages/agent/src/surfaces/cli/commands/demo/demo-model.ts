@@ -3,7 +3,7 @@ import type { DemoStep } from './demo-step.js';
 import type { DemoStage } from './stage.js';
 import type { DemoTopology } from './topology.js';
 
-/** A cluster and the steps that show it. */
+/** A demo: a cluster, and the steps that demonstrate it. */
 export interface DemoModel {
   readonly topology: DemoTopology;
   /** The title of the first step, which starts the agents. */

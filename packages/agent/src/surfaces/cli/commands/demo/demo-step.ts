@@ -16,7 +16,8 @@ export interface DemoStep<Stage> {
   /** The agents whose logs are shown if the step fails. */
   readonly agents: readonly DemoNode[];
   /**
-   * Runs the step. It must end by itself. If it rejects, the error counts as the observed result.
+   * Runs the step. It must finish in bounded time. If it rejects, the error counts as the observed
+   * result.
    */
   run(stage: Stage): Promise<StepOutcome>;
 }

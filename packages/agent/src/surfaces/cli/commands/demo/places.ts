@@ -25,7 +25,7 @@ export interface DemoSite {
 }
 
 const DEFAULT_PORTS: DemoPorts = { server: 8300, gossip: 8301, wan: 8302, http: 8500, dns: 8600 };
-/** The difference between the last numbers of the first addresses of two datacenters. */
+/** The last octet of the agents' addresses starts this much higher for each further datacenter. */
 const DATACENTER_STEP = 10;
 /** The difference between the ports of two agents that share an address. */
 const PORT_STEP = 1000;
@@ -89,7 +89,7 @@ export function httpAddressOf({ address, ports }: DemoPlace): string {
   return `http://${address}:${ports.http}`;
 }
 
-/** The port of a server for the gossip of a segment. The default one uses the LAN port. */
+/** The port on which a server gossips with a segment. The default segment uses the LAN port. */
 function segmentPort({ ports }: DemoPlace, segment: string, { segments }: DemoTopology): number {
   return segment === '' ? ports.gossip : ports.wan + 1 + segments.indexOf(segment);
 }

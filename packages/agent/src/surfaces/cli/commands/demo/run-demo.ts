@@ -53,7 +53,8 @@ export async function runDemo(options: DemoOptions): Promise<number> {
   const interrupted = aborted(interrupt.signal).then(() => EXIT_INTERRUPTED);
   // Stop on every signal: closing the terminal sends SIGHUP, which must stop the demo like Ctrl-C.
   const cancel = host.onSignal((signal) => interrupt.abort(new Error(`interrupted by ${signal}`)));
-  // This timer keeps the process alive. The clock's timers do not, and all agents may have died.
+  // This timer keeps the process alive even if all agents have died. The timers of `clock` do not
+  // keep it alive.
   const presence = setInterval(() => undefined, PRESENCE_INTERVAL_MS);
   await removeLeftovers(tmpdir());
   const directory = await makeDemoDirectory(tmpdir(), host.processId);

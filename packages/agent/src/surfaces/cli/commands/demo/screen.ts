@@ -36,7 +36,7 @@ export class Screen {
     this.#write(`${up}${lines.map((line) => `\u001b[2K${line}\n`).join('')}`);
   }
 
-  /** Prints nothing from here on. Used if the demo ends while a step is still running. */
+  /** Suppresses all further output. Used if the demo ends while a step is still running. */
   mute(): void {
     this.#isMuted = true;
   }

@@ -33,10 +33,13 @@ export interface StageOptions {
 const POLL_INTERVAL_MS = 100;
 const HTTP_TIMEOUT_MS = 5000;
 
-/** An agent that runs a command: by its name, or the usual one of a datacenter. */
+/**
+ * The agent that runs a command: either a specific agent, or a datacenter's name, which stands for
+ * that datacenter's default agent.
+ */
 export type CommandTarget = DemoNode | string;
 
-/** The functions that the demo's steps use. All their waits are limited. */
+/** The functions that the demo's steps use. Every function that waits has a time limit. */
 export class DemoStage {
   readonly clock: Clock;
   readonly screen: Screen;
@@ -55,7 +58,8 @@ export class DemoStage {
   }
 
   /**
-   * The given agent; for a datacenter's name, the agent that receives the demo's commands for it.
+   * Returns the given agent. Given a datacenter's name, returns the agent that receives the demo's
+   * commands for that datacenter.
    */
   nodeOf(agent: CommandTarget): DemoNode {
     return typeof agent === 'string' ? this.cluster.agentOf(agent) : agent;
@@ -107,7 +111,9 @@ export class DemoStage {
     return { status, headers, text: await response.text() };
   }
 
-  /** Repeats a request until it gives a result; undefined: there was none in time. */
+  /**
+   * Repeats a request until it gives a result. Resolves with undefined if there was none in time.
+   */
   until<T>(timeoutMs: number, probe: () => Promise<T | undefined>): Promise<T | undefined> {
     const { clock, signal } = this;
     return waitUntil(probe, { clock, signal, timeoutMs, intervalMs: POLL_INTERVAL_MS });

@@ -2,7 +2,9 @@ import type { Cancel, Clock } from '@konsul/runtime';
 
 export interface SteadyWriterOptions {
   readonly clock: Clock;
-  /** Writes a key. Resolves with true if the write was acknowledged. It must end by itself. */
+  /**
+   * Writes a key. Resolves with true if the write was acknowledged. It must settle in bounded time.
+   */
   readonly write: (key: string) => Promise<boolean>;
   /** The beginning of every key. A number follows, which increases with each write. */
   readonly keyPrefix: string;
@@ -61,7 +63,7 @@ export class SteadyWriter {
     const { clock, intervalMs, inFlightCountMax } = this.#options;
     this.#cancel = clock.schedule(atMs, () => {
       if (this.#inFlight.size < inFlightCountMax) this.#writeNext();
-      // After a delay, do not send the missed writes at once.
+      // If this timer fired late, do not catch up on the missed writes in a burst.
       this.#arm(Math.max(atMs + intervalMs, clock.nowMs()));
     });
   }

@@ -25,7 +25,7 @@ export const SERVER_COUNT = 3;
 /**
  * The agents of a datacenter: servers named `server-1` and so on, then client agents.
  *
- * @param clients - segments by the names of the client agents.
+ * @param clients - maps the name of each client agent to its segment.
  */
 export function datacenter(
   name: string,

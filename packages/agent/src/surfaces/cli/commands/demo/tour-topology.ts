@@ -8,7 +8,10 @@ export const demoNodes: readonly DemoNode[] = (['dc1', 'dc2'] as const).flatMap(
   datacenter(name, SERVER_COUNT, { 'client-1': '' }),
 );
 
-/** The WAN pool is off: it would connect the datacenters by itself, but the tour shows network areas. */
+/**
+ * The WAN pool is off: it would connect the datacenters automatically, but the tour demonstrates
+ * network areas.
+ */
 export const tourTopology: DemoTopology = { nodes: demoNodes, hasWanPool: false, segments: [] };
 
 /** The servers of a datacenter. */

@@ -11,10 +11,10 @@ export interface WaitOptions {
 }
 
 /**
- * Calls `probe` again and again until it returns a result, at least once.
+ * Calls `probe` at least once, and repeats the call until it returns a result.
  *
- * @param probe - resolves with undefined for "not yet"; must end by itself.
- * @returns the result; undefined: there was none in time.
+ * @param probe - resolves with undefined for "not yet"; must settle in bounded time.
+ * @returns the result, or undefined if there was none in time.
  */
 export async function waitUntil<T>(
   probe: () => Promise<T | undefined>,

@@ -50,8 +50,8 @@ export function writerOf(revision: JsonView): string {
 }
 
 /**
- * The value of a revision in one line. Of an entry with fields, only those that differ from `other`
- * are shown. Values are quoted, so that their control characters cannot reach the terminal.
+ * Formats the value of a revision as one line. If the entry has fields, only those that differ from
+ * `other` are shown. Values are quoted, so that their control characters cannot reach the terminal.
  */
 export function valueLine(revision: JsonView, other?: JsonView): string {
   const state = revision.field('State').text();

@@ -40,7 +40,8 @@ export const globalUndo: CliCommand = {
     const isPossible = wanted !== undefined && wanted.field('State').text() !== 'unknown';
     if (isPossible && !(await isConfirmed(context, planOf(current, wanted)))) return 2;
     const query = { cas: String(cas ?? number), to: to?.toString() };
-    // Name the entry by the key that was shown: the name of a policy may mean another one by now.
+    // Identify the entry by the key that the user was shown: a policy's name may meanwhile refer to
+    // a different policy.
     const path = entryPath('undo', current.field('Key').text());
     const outcome = await view('Error undoing', client, { method: 'PUT', path, query });
     say(flags.text('format') === 'json' ? JSON.stringify(outcome.raw()) : resultOf(outcome));

@@ -15,8 +15,8 @@ import { readEntryFile } from '../config/entry-text.js';
 const EXACT = 'connect/intentions/exact';
 
 /**
- * The API path and query for an intention. The arguments contain its source and destination, or its
- * id if it has one.
+ * The API path and query for an intention. The arguments are either its source and destination, or
+ * its id if it has one.
  */
 function placeOf(positionals: readonly string[]): Pick<ApiCall, 'path' | 'query'> {
   const [first = '', destination, ...more] = positionals;

@@ -21,8 +21,8 @@ export const kvExport: CliCommand = {
       value: value.toString('base64'),
     }));
     const json = JSON.stringify(pairs, undefined, '\t');
-    // Write flags as numbers. They are texts until here, because JavaScript's numbers would round
-    // them. No other line begins like this.
+    // Remove the quotes around the flags, so that they become JSON numbers. They were strings so
+    // far, because JavaScript's numbers would round them. The pattern cannot match any other line.
     say(json.replace(/^\t\t"flags": "(\d+)"/gm, '\t\t"flags": $1'));
     return 0;
   },

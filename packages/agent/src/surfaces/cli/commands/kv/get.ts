@@ -42,8 +42,8 @@ async function getPair(
   const own = await lookUp(client, key);
   const { entry } = own.entry === undefined ? await lookUp(client, globalKey(key)) : own;
   if (entry === undefined) {
-    // If both reads are refused, report the refusal of the requested key: a token for just that key
-    // has no right to the global one.
+    // If both reads are refused, report the refusal for the key that the user asked for. The
+    // refusal for the global key is expected if the token only covers the requested key.
     if (own.refusal !== undefined) throw own.refusal;
     complain(`Error! No key exists at: ${key}`);
     return 1;

@@ -50,7 +50,10 @@ async function writeAll(
   }
 }
 
-/** Says how many keys were imported before a failure; an empty text: none. */
+/**
+ * Lines that say how many keys were imported before a failure. Returns no lines if there is nothing
+ * to report.
+ */
 function standing(counts: {
   readonly doneCount: number;
   readonly openCount: number;
@@ -117,7 +120,7 @@ function parseEntry(value: unknown, what: string): Entry {
   return { key, flags, value: decodeBase64(data, `The value of "${key}"`) };
 }
 
-/** A field of an exported entry; undefined: it is no text. */
+/** Returns a field of an exported entry, or undefined if it is not a string. */
 function fieldText(value: unknown, field: string): string | undefined {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return undefined;
   const text = (value as Readonly<Record<string, unknown>>)[field];

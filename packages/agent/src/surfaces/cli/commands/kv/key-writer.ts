@@ -32,8 +32,8 @@ const OPERATION_BYTES = 128;
 /** Statuses of a server that does not support transactions. */
 const UNKNOWN: readonly number[] = [404, 405];
 /**
- * Statuses after which the changes are sent one by one: the server may accept some of them, or its
- * errors show the cause.
+ * If a transaction fails with one of these statuses, its changes are sent one by one: the server
+ * may accept some of them, or the individual errors show the cause.
  */
 const REFUSED: readonly number[] = [400, 401, 403, 409, 413, 429];
 
@@ -49,7 +49,7 @@ export class KeyWriter {
   }
 
   /**
-   * The number of changes in a transaction without an answer. Either all of them were made, or
+   * The number of changes in a transaction that got no answer. Either all of them were applied, or
    * none.
    */
   get openCount(): number {
@@ -65,14 +65,14 @@ export class KeyWriter {
 
   /**
    * Makes the changes like {@link write}, and yields the result of each in order. If this throws,
-   * the error belongs to the first change without a result.
+   * the error belongs to the first change whose result was not yielded.
    */
   async *outcomes(writes: readonly KeyWrite[]): AsyncGenerator<KeyOutcome> {
     let doneCount = 0;
     while (doneCount < writes.length) {
       const batch = batchFrom(writes, doneCount, this.#operationsMax);
       const areDone = batch.length > 1 && (await this.#writeTogether(batch));
-      // Repeat with fewer changes: the server accepts fewer operations in one transaction.
+      // Retry with a smaller batch: this server has a lower limit on operations per transaction.
       if (!areDone && batch.length > this.#operationsMax) continue;
       for (const write of batch) {
         yield { key: write.key, isDone: areDone || (await this.#writeOne(write)) };

@@ -84,8 +84,8 @@ function sourceOf({ client, flags, host }: CommandContext, from: string): Source
     const datacenter = from.toLowerCase();
     return { name: datacenter, client, datacenter };
   }
-  // Send the source neither the address nor the token of the target. The files for TLS may be the
-  // same for both.
+  // Build a separate client for the source, which must not get the target's address or token. Only
+  // the TLS files are shared.
   const given = new Map([['http-addr', [from]]]);
   const token = flags.text('from-token');
   if (token !== undefined) given.set('token', [token]);
@@ -104,7 +104,10 @@ function sourceOf({ client, flags, host }: CommandContext, from: string): Source
   };
 }
 
-/** Refuses to copy keys into the copied prefix of the same datacenter, which would never end. */
+/**
+ * Refuses a mirror whose source and target prefixes overlap in the same datacenter, because it
+ * would copy its own writes endlessly.
+ */
 async function refuseItself(
   { client }: CommandContext,
   source: Source,
@@ -142,7 +145,9 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
   });
 }
 
-/** Copies changes in one round after the other, for ever. The pauses grow with each failure. */
+/**
+ * Copies changes in an endless loop of rounds. The pause between rounds grows with each failure.
+ */
 async function goOn(context: CommandContext, name: string, mirror: Mirror): Promise<never> {
   context.host.progress?.end();
   for (let retryMs = RETRY_MS_MIN; ; retryMs = Math.min(RETRY_MS_MAX, 2 * retryMs)) {

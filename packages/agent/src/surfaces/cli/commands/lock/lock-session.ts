@@ -7,10 +7,10 @@ const TTL_MS = 15_000;
 /** If the renewal of the session got no answer, it is tried again after this time. */
 const RETRY_MS = 1000;
 const CALL_TIMEOUT_MS = 5000;
-/** Time limit for writes. Servers without a leader answer earlier. */
+/** Time limit for writes. Servers without a leader report that before this time is up. */
 export const WRITE_TIMEOUT_MS = 10_000;
 
-/** The objects that a waiting command needs. All its requests end with the command. */
+/** The dependencies of a lock command. `signal` aborts all requests when the command ends. */
 export interface LockWorld {
   readonly client: ApiClient;
   readonly host: CliHost;
@@ -21,7 +21,10 @@ export interface LockWorld {
 export class LockSession {
   readonly id: string;
   readonly #world: LockWorld;
-  /** Resolves once the session may have expired, whatever the servers say. */
+  /**
+   * Resolves when the session is gone, or when renewals have failed for so long that it may have
+   * expired.
+   */
   readonly ended: Promise<void>;
 
   private constructor(id: string, world: LockWorld) {

@@ -6,7 +6,7 @@ export const SINGLE_FLAGS = 0x2ddccbc058a50c18n;
 export const SHARED_FLAGS = 0xe0f69a2baa414de0n;
 
 /**
- * Refuses a key that is used for something else than the requested lock.
+ * Refuses a key that is already used for something other than the requested kind of lock.
  *
  * @param limit - the number of simultaneous holders of the requested lock.
  */

@@ -4,8 +4,8 @@ import { refuseOtherUse, SINGLE_FLAGS } from './lock-use.js';
 import { watchKeys } from './watch-keys.js';
 
 /**
- * If a free lock is refused, it is tried again after this time. A session has lost the lock shortly
- * before, and its lock delay is not over.
+ * Pause before the next attempt if the lock is free but cannot be acquired. That happens during the
+ * lock delay, shortly after another session has lost the lock.
  */
 const DELAY_RETRY_MS = 1000;
 

@@ -28,7 +28,7 @@ export function writeRecord({ limit, holders }: SemaphoreRecord): string {
   });
 }
 
-/** Adds a session to the holders; undefined: living sessions hold all places. */
+/** Adds a session to the holders. Returns undefined if live sessions already hold all slots. */
 export function withPlace(
   record: SemaphoreRecord,
   session: string,

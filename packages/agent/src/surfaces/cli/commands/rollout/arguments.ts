@@ -41,7 +41,7 @@ export function wantsJson(flags: FlagValues): boolean {
   throw new AgentError('INVALID_USAGE', `-format must be pretty or json, got ${format}`);
 }
 
-/** The path in the API of the rollout whose id is the command's only argument. */
+/** The API path of a rollout. Its id is the command's only argument. */
 export function rolloutPath(positionals: readonly string[]): string {
   refuseMore(positionals, 1);
   const id = positionals[0]?.trim() ?? '';

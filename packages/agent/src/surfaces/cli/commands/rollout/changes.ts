@@ -70,7 +70,10 @@ async function changeOf(word: string, { host }: CommandContext): Promise<Change>
     : { Intention: { ...ends, Action: data.trim() } };
 }
 
-/** Reads `NAME=DATA`, and the present fields of the object, which the change must keep. */
+/**
+ * Parses `NAME=DATA`, and fetches the current fields of that policy or role, so that the change
+ * preserves them.
+ */
 async function namedObject(
   kind: 'policy' | 'role',
   word: string,

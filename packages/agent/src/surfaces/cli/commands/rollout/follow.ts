@@ -12,7 +12,7 @@ const FAILURES_MAX = 30;
 /**
  * Prints each step of a rollout until it ends.
  *
- * @returns the exit code: 0 if the rollout is done, 1 if it was taken back.
+ * @returns the exit code: 0 if the rollout is done, 1 if it was rolled back.
  */
 export async function follow(
   context: CommandContext,
@@ -38,7 +38,10 @@ export async function follow(
   }
 }
 
-/** The list of rollouts, once it has changed after `index`. Unlike one rollout, it has no values. */
+/**
+ * Waits until the list of rollouts changes after `index`, and returns it. Unlike the answer for a
+ * single rollout, the list does not contain the changed values.
+ */
 async function nextList({ client, host }: CommandContext, index?: string): Promise<ApiAnswer> {
   for (let failures = 1; ; failures += 1) {
     try {

@@ -5,7 +5,7 @@ import type { JsonView } from '../../json-view.js';
 const VALUE_LENGTH_MAX = 60;
 const NAMES_SHOWN_MAX = 3;
 
-/** The number of open waves, and of all waves. */
+/** A rollout's progress as text: the number of waves that have started, a slash, and the total. */
 export function progressOf(rollout: JsonView): string {
   return `${rollout.field('Wave').text()}/${rollout.field('Waves').items().length}`;
 }
@@ -31,7 +31,7 @@ export function rolloutRow(rollout: JsonView): readonly string[] {
   ];
 }
 
-/** Why a rollout was taken back, and which datacenters it did not watch. */
+/** Notes on why a rollout was rolled back, and on the datacenters whose health it did not watch. */
 export function notesOf(rollout: JsonView): readonly string[] {
   const unwatched = rollout
     .field('Waves')
@@ -41,7 +41,7 @@ export function notesOf(rollout: JsonView): readonly string[] {
   return [rollout.field('Reason').text(), ...unwatched].filter(Boolean).map(oneLine);
 }
 
-/** The fields of a rollout, one a line. */
+/** The fields of a rollout, one per line. */
 export function headText(rollout: JsonView): string {
   const waves = rollout.field('Waves').items();
   const fields = [
@@ -75,7 +75,7 @@ export function changesText(rollout: JsonView): string {
   return formatTable([[...columns, ...valueColumns], ...rows]);
 }
 
-/** The part of each datacenter in a rollout as a table. */
+/** A table with each datacenter's status in a rollout. */
 export function datacentersText(datacenters: JsonView): string {
   const rows = datacenters
     .items()

@@ -33,8 +33,8 @@ export const secureInit: CliCommand = {
       commonName: `Konsul Agent CA ${host.wallMs()}`,
       permittedDomains: [],
     });
-    // This certificate is for no real datacenter. Clients only use it to reach the servers, which
-    // then issue a certificate for each client.
+    // This certificate names a placeholder datacenter. Client agents only use it to reach the
+    // servers, which then issue a certificate for each client.
     const client = await createAgentCertificate(
       { role: 'client', datacenter: 'joining', domain },
       authority,

@@ -89,7 +89,7 @@ function tellAccess(
   return problems;
 }
 
-/** Lists the counts, without those of 0. */
+/** Lists the counts, leaving out those that are 0. */
 function countedAll(counts: ReadonlyMap<string, number>): string {
   const some = [...counts].filter(([, count]) => count > 0);
   return some.map(([what, count]) => counted(count, what)).join(', ');

@@ -33,7 +33,10 @@ export const snapshotRestore: CliCommand = {
   },
 };
 
-/** The agent's datacenter; empty: the agent does not answer. This must not prevent a restore. */
+/**
+ * Returns the agent's datacenter. Returns an empty text if the agent does not answer, because that
+ * must not prevent a restore.
+ */
 async function datacenterOf(client: ApiClient): Promise<string> {
   try {
     const self = new JsonView(await client.json({ path: 'agent/self' }));

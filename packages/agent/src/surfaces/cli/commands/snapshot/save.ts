@@ -81,8 +81,9 @@ interface SavedServer {
 }
 
 /**
- * The agent that received the request. If the snapshot is from another datacenter, the leader of
- * that datacenter, since it made the snapshot.
+ * Describes the server for the file's name. This is the agent that received the request, unless the
+ * snapshot is from another datacenter. In that case it is that datacenter's leader, which made the
+ * snapshot.
  */
 async function serverOf(client: ApiClient, datacenter: string): Promise<SavedServer> {
   const words = 'Error asking what to add to the name of the file';

@@ -37,13 +37,16 @@ export interface WrittenAccess {
   /** The number of imported objects, by the plural name of their kind. */
   readonly written: ReadonlyMap<string, number>;
   /**
-   * The number of objects that were not sent, because the agent accepts none, by the plural name of
-   * their kind.
+   * The number of objects that were not sent because the agent accepts no ACL objects. The keys are
+   * the plural names of the kinds.
    */
   readonly untried: ReadonlyMap<string, number>;
   /** The reason why the agent accepts no objects. */
   readonly refusal?: string;
-  /** Whether the reason is that access control is off. This is no problem. */
+  /**
+   * Whether the agent refuses because access control is off. That case is not reported as a
+   * problem.
+   */
   readonly isOff?: boolean;
   /** Differences between the snapshot and the imported objects. */
   readonly notes: readonly string[];
@@ -51,7 +54,7 @@ export interface WrittenAccess {
   readonly problems: readonly string[];
 }
 
-/** The result of an import in which nothing is refused, to show a plan. */
+/** The result that an import would have if nothing were refused. Used to show the plan. */
 export function promisedAccess(access: TakenAccess): WrittenAccess {
   const written = new Map(KINDS.map(({ key, plural }) => [plural, access[key].length]));
   return { written, untried: new Map(), notes: [], problems: [] };

@@ -38,8 +38,9 @@ export async function writeQueries(
 }
 
 /**
- * Writes one query. @returns the reason if the query can never be imported. Errors that may pass
- * are thrown, so that the import can be repeated.
+ * Writes one query.
+ * @returns the reason if the query can never be imported. Transient errors are thrown instead, so
+ * that the import can be retried.
  */
 async function writeOne(
   client: ApiClient,

@@ -6,7 +6,10 @@ import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, demoNodes } from '../tour-topology.js';
 
-/** Certificates may take a moment: the primary, and with it the root, has only just changed. */
+/**
+ * Time limit for a call through the mesh. Issuing certificates may take a moment, because the
+ * primary has just changed, and so has the root certificate.
+ */
 const CALL_WITHIN_MS = 30_000;
 const CALL_MS_MAX = 5000;
 const GREETING = 'hello from db in dc2';
@@ -22,7 +25,8 @@ export const meshStep: DemoStep<DemoStage> = {
       (name) => stage.cluster.places(clientOf(name)).address,
     ) as [string, string];
     const database = createServer((socket) => socket.on('error', () => undefined).end(GREETING));
-    // The service answers as long as the demo runs, and does not keep it from ending.
+    // The service answers as long as the demo runs. `unref` lets the process exit although the
+    // service still listens.
     const Port = await listen(database.unref(), far);
     const [dbProxyPort, appProxyPort, port] = await freePorts([far, near, near]);
     const dbProxy = { Port: dbProxyPort, Proxy: { LocalServiceAddress: far } };
@@ -44,7 +48,8 @@ export const meshStep: DemoStep<DemoStage> = {
       stage.show('dc1', `nc ${near} ${port}`, answer || '(the connection ends without an answer)');
       return answer;
     };
-    // Allow first: an answer proves that the later silence comes from the intention.
+    // Test `-allow` first: once a call has succeeded, the failure of the next call can only come
+    // from the intention.
     const allowed = await callUnder('-allow', GREETING);
     const denied = await callUnder('-deny', '');
     return {
@@ -59,7 +64,9 @@ async function listen(server: Server, host: string): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A free port for each host. The usual ones would collide where the agents share an address. */
+/**
+ * Finds a free port for each host. The default ports would collide if the agents share an address.
+ */
 async function freePorts(hosts: readonly string[]): Promise<readonly number[]> {
   const holders = hosts.map((host) => ({ host, server: createServer() }));
   const ports = await Promise.all(holders.map(({ host, server }) => listen(server, host)));

@@ -7,7 +7,7 @@ const KEY = 'global/shop/currency';
 const SHOP = JSON.stringify({ Name: 'shop', Check: { TTL: '1h', Status: 'passing' } });
 const WITHIN_MS = 20_000;
 
-/** Shows how a value that crashes a service is taken back before it leaves the first wave. */
+/** Shows how a value that crashes a service is rolled back before it gets past the first wave. */
 export const rolloutStep: DemoStep<DemoStage> = {
   title: 'A bad global value goes out in waves, and crashes a service in dc2',
   expectation: 'dc2 takes the value back by itself, and dc1 never sees it',
@@ -38,7 +38,7 @@ export const rolloutStep: DemoStep<DemoStage> = {
     });
     const { text } = await stage.konsul('dc1', 'rollout', 'list');
     const after = await read(stage, 'dc1');
-    // The key's index would have risen if dc1 had shown the value even for a moment.
+    // The key's index would have risen if dc1 had served the new value even for a moment.
     const isUntouched = after.value === 'EUR' && after.index === before.index;
     await stage.http(clientOf('dc2'), '/v1/agent/service/deregister/shop', { method: 'PUT' });
     return { holds: isBack && isUntouched && text.includes('no such currency'), saw: text };
@@ -53,7 +53,7 @@ async function read(
   return { value: text, index: headers.get('X-Consul-Index') };
 }
 
-/** Waits until dc2 shows a value. @returns whether it did in time. */
+/** Waits until dc2 serves a value. @returns whether it did in time. */
 async function becomes(stage: DemoStage, value: string): Promise<boolean> {
   const isThere = async (): Promise<true | undefined> =>
     (await read(stage, 'dc2')).value === value || undefined;

@@ -23,7 +23,10 @@ export interface MirrorMemory {
   readonly written: WrittenMarks;
 }
 
-/** Why an answer may not show the source's real content; undefined: it can be trusted. */
+/**
+ * Returns the reason why an answer may not reflect the source's real content, or undefined if it
+ * can be trusted.
+ */
 export function doubtOf(answer: SourceAnswer, memory: MirrorMemory): string | undefined {
   const { index, isLeaderKnown, hidden, tree } = answer;
   if (index === 0) return 'the source gives no X-Consul-Index, so it is no Consul-compatible API';
@@ -36,7 +39,10 @@ export function doubtOf(answer: SourceAnswer, memory: MirrorMemory): string | un
   return `the source is empty, and its index went from ${memory.index} to ${index}: it is starting, or another one (-allow-empty takes it as it is)`;
 }
 
-/** Why keys that are missing in an answer must not be deleted; undefined: they may be. */
+/**
+ * Returns the reason why keys that are missing from an answer must not be deleted at the target, or
+ * undefined if they may be deleted.
+ */
 export function doubtOfDeletions({ hidden }: SourceAnswer): string | undefined {
   if (hidden === 'none') return undefined;
   return 'keys are missing at the source, which was asked without a token and denies by default: they may be there and hidden; give -from-token, or -token where the source is a datacenter';
@@ -55,8 +61,8 @@ export interface MirrorPlan {
   readonly puts: readonly string[];
   readonly deletes: readonly string[];
   /**
-   * Keys that are gone from the source, but stay: somebody has changed them at the target after the
-   * mirror wrote them.
+   * Keys that were deleted at the source but are kept at the target, because somebody changed them
+   * there after the mirror wrote them.
    */
   readonly kept: readonly string[];
 }

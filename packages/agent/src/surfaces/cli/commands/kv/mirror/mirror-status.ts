@@ -49,7 +49,7 @@ export class StatusKeeper {
     return { index, written };
   }
 
-  /** Stores the hashes of these keys, which `written` contains. */
+  /** Saves the hashes of `keys`, which it looks up in `written`. */
   async saveMarks(keys: readonly string[], written: ReadonlyMap<string, string>): Promise<void> {
     const buckets = new Map(keys.map((key) => [bucketOf(key), {} as Record<string, string>]));
     if (buckets.size === 0) return;

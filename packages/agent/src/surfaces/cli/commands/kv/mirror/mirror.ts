@@ -25,10 +25,7 @@ const ANSWER_TIMEOUT_MS = 90_000;
 
 export interface MirrorOptions {
   readonly source: ApiClient;
-  /**
-   * The source's datacenter, if it is another one than that of the agent that receives the
-   * requests.
-   */
+  /** The source's datacenter, if it differs from that of the agent that receives the requests. */
   readonly datacenter: string | undefined;
   /** The source's name in the mirror's status key. */
   readonly sourceName: string;
@@ -111,9 +108,10 @@ export class Mirror {
   }
 
   /**
-   * Writes and deletes keys. The hash of a value is stored before the value, and removed after it.
-   * So even after an interruption, every value that the mirror wrote has a stored hash. A hash
-   * without its value does no harm, because only keys with a matching value are ever deleted.
+   * Writes and deletes keys. A value's hash is stored before the value is written, and removed
+   * after the value is deleted. So even after an interruption, every value that the mirror wrote
+   * has a stored hash. A leftover hash does no harm, because a key is only deleted if its value
+   * matches the hash.
    */
   async #carryOut({ puts, deletes }: MirrorPlan, source: KeyTree, held: KeyTree): Promise<void> {
     const { toPrefix, status } = this.#options;

@@ -1,6 +1,7 @@
 /**
- * The datacenters that a flag names. The names may be separated by commas or spaces, or the flag
- * may be repeated. Undefined: the flag was not given. An empty value names none.
+ * Parses the datacenter names of a flag. The names may be separated by commas or spaces, or the
+ * flag may be repeated. Returns undefined if the flag was not given, and an empty list for an empty
+ * value.
  */
 export function namesOf(values: readonly string[]): readonly string[] | undefined {
   if (values.length === 0) return undefined;

@@ -5,7 +5,7 @@ import type { CliCommand } from '../../../command.js';
 import type { JsonView } from '../../../json-view.js';
 
 const HEAD = ['Node', 'ID', 'Address', 'State', 'Voter', 'RaftProtocol'];
-/** The text in the place of a state that is unknown because there is no leader. */
+/** Printed instead of a server's state when that is unknown because there is no leader. */
 const UNKNOWN = '(unknown)';
 
 /** `operator raft list-peers`. Source: Consul's command of that name. */
