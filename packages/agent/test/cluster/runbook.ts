@@ -16,7 +16,7 @@ function blocksOf(heading: string): readonly Block[] {
   const blocks = [...(section ?? '').matchAll(/^(At .*):\n\n```sh\n((?:konsul .*\n)+)```$/gm)];
   if (blocks.length === 0) throw new Error(`The page has no commands for "${heading}"`);
   return blocks.map(([, where = '', text = '']) => ({
-    isRepeated: where.endsWith(', again until the exit code is 0'),
+    isRepeated: where.endsWith(', repeated until the exit code is 0'),
     commands: text
       .trimEnd()
       .split('\n')
