@@ -3,8 +3,8 @@ import type { LogFields, Logger } from './logger.js';
 
 const INTERVAL_MS = 60_000;
 /**
- * Maximum number of subjects that are remembered. If there are more within the interval, the
- * further ones are not logged.
+ * Maximum number of subjects that are remembered. If more subjects occur within one minute,
+ * warnings about the extra ones are not logged.
  */
 const SUBJECT_COUNT_MAX = 256;
 
@@ -47,9 +47,9 @@ export function createOccasionalLog(parts: {
 }
 
 /**
- * Forgets the subject that was logged longest ago, unless its minute is not over.
+ * Forgets the subject that was logged longest ago, unless it was logged within the last minute.
  *
- * @returns whether there is room for another subject.
+ * @returns whether another subject can be added.
  */
 function makeRoom(subjects: Map<string, Subject>, nowMs: number): boolean {
   for (const [name, { quietUntilMs }] of subjects) {

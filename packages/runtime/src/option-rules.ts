@@ -48,7 +48,7 @@ export const dictionary: OptionRule = rule(
   (value) => typeof value === 'object' && value !== null && !isOtherThing(value),
 );
 
-/** An object with these inner options; see `keys` of {@link OptionRule}. */
+/** A rule for an object whose nested options have these names; see `keys` of {@link OptionRule}. */
 export function groupOf(keys: readonly string[]): OptionRule {
   return Object.assign((value: unknown, key: string) => group(value, key), { keys });
 }
@@ -76,7 +76,7 @@ export function oneOf(...words: readonly string[]): OptionRule {
   );
 }
 
-/** A list of texts. The message names the item that is not a text. */
+/** A rule for a list of strings. Its error message names the item that is not a string. */
 export const texts: OptionRule = (value, key) => {
   const wanted = `${key} must be a list of texts`;
   if (!Array.isArray(value)) return `${wanted}; it is ${describeValue(value)}`;

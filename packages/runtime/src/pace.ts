@@ -22,8 +22,9 @@ export class Pace {
   }
 
   /**
-   * Counts an item. @returns undefined while the turn may continue; otherwise a promise that
-   * resolves in a later turn.
+   * Counts one item of work.
+   * @returns undefined if the work may go on in this turn of the event loop; otherwise a promise
+   * that resolves in a later turn.
    */
   spend(bytes = 0): Promise<void> | undefined {
     if (!this.#budget.spend(bytes)) return undefined;
@@ -31,7 +32,7 @@ export class Pace {
   }
 }
 
-/** Makes a pace that waits by `defer` of a clock. */
+/** Creates a {@link Pace} that uses `clock.defer` to wait for the next turn of the event loop. */
 export function paceOf(
   clock: Pick<Clock, 'nowMs' | 'defer'>,
   limits: Partial<TurnLimits> = {},

@@ -4,8 +4,9 @@ interface Waiting<Outcome> {
 }
 
 /**
- * Gives callers a promise for each command to a core. Each command has a number, and the core names
- * this number when the command has ended. `Outcome` is the result of a successful command.
+ * Gives callers a promise for each command that they send to a core (a protocol's state machine).
+ * Each command has an id, which the core reports when the command has ended. `Outcome` is the
+ * result of a successful command.
  */
 export class PendingCommands<Outcome> {
   readonly #waiting = new Map<number, Waiting<Outcome>>();

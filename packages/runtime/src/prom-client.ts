@@ -69,8 +69,9 @@ export function fromPromClient<Register>(
 }
 
 /**
- * Remembers each metric with the names of its labels. `prom-client` needs all names when a metric
- * is created, and throws for any other label later. So labels that appear later are left out.
+ * Caches each metric with the names of its labels. `prom-client` needs all label names when a
+ * metric is created, and throws for any other label later. So labels that first appear later are
+ * left out.
  */
 function remembered<Metric>(
   create: (name: string, labelNames: string[]) => Metric,

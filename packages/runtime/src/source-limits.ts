@@ -4,8 +4,8 @@ export class SourceLimits {
   readonly #counts = new Map<string, number>();
 
   /**
-   * @param countMax - the maximum number of connections from one source. A function is called for
-   * each new connection.
+   * @param countMax - the maximum number of connections from one source, or a function that returns
+   * it. The function is called for each new connection.
    */
   constructor(countMax: number | (() => number)) {
     this.#countMax = typeof countMax === 'number' ? () => countMax : countMax;

@@ -73,12 +73,13 @@ export interface ByteStream {
   /** How many bytes were passed to `write` and have not been sent yet. */
   readonly bufferedBytes: number;
   /**
-   * Sets the handlers. Call it in the turn of the event loop in which the stream was
-   * received; bytes wait until then.
+   * Sets the handlers. Call it in the same turn of the event loop in which you get the stream.
+   * Incoming bytes are buffered until the handlers are set.
    */
   setHandlers(handlers: ByteStreamHandlers): void;
   /**
-   * Queues bytes; all bytes of one turn leave together. The caller must not change `bytes` afterwards.
+   * Queues bytes; all bytes written in one turn of the event loop are sent together. The caller
+   * must not change `bytes` afterwards.
    *
    * @returns false when the caller should wait for `drain` before it writes more.
    */

@@ -10,7 +10,7 @@ const CERTIFICATE =
 const TLS_TRUST = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
 /**
- * Changes certificates of authorities (in PEM) so that TLS trusts each of them by itself, even an
+ * Rewrites CA certificates (in PEM) so that TLS accepts each one as a trust anchor, even an
  * intermediate without its root, as Go, curl and Consul do. OpenSSL otherwise needs the whole chain
  * up to a self-signed certificate, unless the certificate is a `TRUSTED CERTIFICATE`, which lists
  * its trusted uses. Pass the result as option `ca` of Node's TLS, on clients and servers.

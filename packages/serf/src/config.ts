@@ -33,7 +33,7 @@ type NumberField = {
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
 
-/** Smallest and largest value of each number. All numbers except durations must be integers. */
+/** The minimum and maximum of each numeric option. All values except durations must be integers. */
 const BOUNDS: Readonly<Record<NumberField, readonly [number, number]>> = {
   protocolVersion: [SERF_PROTOCOL_VERSION_MIN, SERF_PROTOCOL_VERSION_MAX],
   broadcastTimeoutMs: [1, HOUR_MS],
@@ -63,7 +63,10 @@ const BOUNDS: Readonly<Record<NumberField, readonly [number, number]>> = {
   conflictIntervalMs: [0, YEAR_MS],
 };
 
-/** Refuse our own name if it breaks the rule, because other members that check names would reject us. */
+/**
+ * The rule for our own name when `isNameValidated` is set. A name that breaks it is refused here,
+ * because other members that validate names would reject this member.
+ */
 const STRICT_NAME = option.rule(`${STRICT_NAME_WORDS}, as isNameValidated asks for`, isStrictName);
 
 /**

@@ -27,8 +27,8 @@ export type SerfEvents = {
   /** Two members use the same name. `existing` stays a member, `other` is rejected. */
   'name-conflict': [existing: SerfMember, other: SerfMember];
   /**
-   * Most members that answered know another member with our name. This member stops now, unless
-   * `onNameLost` is `report`.
+   * This member lost the vote on a name conflict: most voters know another member under our name.
+   * This member stops, unless `onNameLost` is `report`.
    */
   'name-lost': [responseCount: number, matchCount: number];
   /** This member has left the pool. */

@@ -4,7 +4,7 @@ export interface IncomingQuery {
   readonly payload: Uint8Array;
   /** The Lamport time. */
   readonly time: number;
-  /** The name of the asking member; empty if it runs an old release. */
+  /** The name of the asking member; empty if it runs an old release of Serf. */
   readonly sourceNode: string;
   /** The deadline for answers, on the member's clock. */
   readonly deadlineMs: number;

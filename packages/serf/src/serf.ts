@@ -35,17 +35,20 @@ export interface SerfOptions {
    * stands for the bound port.
    */
   readonly advertise?: Endpoint;
-  /** The port for peers of `join` without one. Default that of `bind`, or 7946. */
+  /**
+   * The port that `join` uses for peers given without a port. Default: the port of `bind`, or 7946.
+   */
   readonly defaultPort?: number;
-  /** Default: UDP and TCP at `bind`. */
+  /** The transport for gossip. Default: UDP and TCP on the `bind` address. */
   readonly transport?: SwimTransport;
   /** Label, compression and limits of the wire format. */
   readonly wire?: Omit<MemberlistCodecOptions, 'keyring'>;
   /** The keys of an encrypted pool. Keyring queries change them. Default none. */
   readonly keyring?: Keyring;
   /**
-   * Saves the keyring after a query has changed it. The asking member gets its answer when this resolves. A
-   * rejection is logged, and its message is the answer. Calls do not overlap.
+   * Saves the keyring after a query has changed it. The member that sent the query is answered when
+   * the promise resolves. If it rejects, the error is logged and its message is sent as the answer.
+   * Calls do not overlap.
    */
   readonly onKeyringChange?: (keyring: Keyring) => Promise<void>;
   /**
@@ -65,11 +68,14 @@ export interface SerfOptions {
    */
   readonly onNameLost?: 'stop' | 'report';
   /**
-   * @returns a reason to refuse the pool of these members, or undefined. The list includes
-   * members that left or failed.
+   * Checks the members of another pool before a merge, including those that left or failed.
+   * @returns a reason to refuse the merge, or undefined.
    */
   readonly validateMerge?: (members: readonly SerfMember[]) => string | undefined;
-  /** How long to remember a member that is gone. It gets the configured time, which is also the default. */
+  /**
+   * Returns how long to remember a member that has failed or left. `timeoutMs` is the configured
+   * time, which also applies if this option is not set.
+   */
   readonly reapTimeoutMs?: (member: SerfMember, timeoutMs: number) => number;
   readonly clock?: Clock;
   readonly rng?: Rng;
@@ -84,13 +90,14 @@ export interface JoinOptions {
   /** Ignore user events from before the join. Default false. */
   readonly ignoreOldEvents?: boolean;
   /**
-   * Called before the join resolves if the other members have a member with our name at another address. They
-   * see us once that member is dead; this takes seconds if it is our own former entry, after we were killed.
+   * Called before the join resolves if the pool already has a member with our name at another
+   * address. The pool accepts us only once it has declared that member dead. That takes a few
+   * seconds if the member is our own earlier process, which was killed.
    */
   readonly onNameHeld?: (holder: Endpoint) => void;
   /**
-   * Called before the join resolves with the number of live members that had no place in our table, because
-   * it has `swim.memberCountMax` members already.
+   * Called before the join resolves if live members could not be added to our member table, because
+   * it already has `swim.memberCountMax` entries. The argument is their number.
    */
   readonly onTurnedAway?: (memberCount: number) => void;
 }
@@ -109,7 +116,10 @@ export interface ForceLeaveOptions {
 
 /** Options of a keyring request. */
 export interface KeyOptions {
-  /** Number of other members through which each answer is also sent, against loss; 0 to 255. Default 0. */
+  /**
+   * Each answer is also relayed through this many other members, in case the direct one is lost; 0
+   * to 255. Default 0.
+   */
   readonly relayFactor?: number;
 }
 
@@ -125,7 +135,10 @@ export interface QueryOptions {
   readonly filterTags?: Tags;
   /** Request an ack from each member, whether it answers or not. Default false. */
   readonly wantsAck?: boolean;
-  /** Number of other members through which each answer is also sent, against loss; 0 to 255. Default 0. */
+  /**
+   * Each answer is also relayed through this many other members, in case the direct one is lost; 0
+   * to 255. Default 0.
+   */
   readonly relayFactor?: number;
   /** Time for answers, 1 ms to a day. Default: depends on the size of the pool. */
   readonly timeoutMs?: number;
@@ -150,7 +163,7 @@ export interface OutgoingQuery extends AsyncIterable<QueryReply> {
   cancel(): void;
 }
 
-/** The sum of all answers to a keyring request. */
+/** The combined answers of all members to a keyring request. */
 export type KeyResult = KeyTally;
 
 /**
@@ -169,7 +182,7 @@ export interface KeyManager {
   list(options?: KeyOptions): Promise<KeyResult>;
 }
 
-/** `left`: the member has left the pool and can be stopped. */
+/** The lifecycle state of a member. `left` means that it has left the pool and can be stopped. */
 export type SerfState = 'new' | 'running' | 'leaving' | 'left' | 'stopped';
 
 /** One member of a pool. Several may run in one process if their transports have different addresses. */
@@ -215,8 +228,8 @@ export interface Serf extends EventSource<SerfEvents> {
    */
   leave(): Promise<void>;
   /**
-   * Declares a failed member gone. With `prune`, all members also forget it, at once or as soon as it is
-   * gone. A live member refutes that and stays.
+   * Marks a failed member as left. With `prune`, all members also forget it, at once or as soon as
+   * it is gone. A member that is still alive refutes the leave and stays.
    *
    * @throws SerfError INVALID_ARGUMENT, TIMEOUT, NOT_RUNNING.
    */

@@ -12,7 +12,7 @@ import { SerfCluster } from './support/serf-cluster.js';
 
 const NO_PAYLOAD = new Uint8Array(0);
 
-/** The options of a core with probes, which other benches turn off. */
+/** Core options that leave probing on; the other test benches turn it off. */
 function benchConfig(tuning: Partial<Omit<SerfConfig, 'swim'>> = {}): Partial<SerfCoreOptions> {
   return { config: resolveConfig({ name: 'm0', tuning }) };
 }

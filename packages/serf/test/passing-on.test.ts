@@ -4,7 +4,10 @@ import { saidEvent, saidQuery } from './support/said-messages.js';
 import { endpointOf, SerfBench } from './support/serf-bench.js';
 
 const NO_BYTES = new Uint8Array(0);
-/** Eight members. Serf would send each message only four times in a pool of nine. */
+/**
+ * The eight other members. In a pool of nine, HashiCorp's Serf would send each message only four
+ * times, too few to reach them all.
+ */
 const others = ['m1', 'm2', 'm3', 'm4', 'm5', 'm6', 'm7', 'm8'];
 
 const messages: readonly SerfMessage[] = [

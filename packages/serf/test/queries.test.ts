@@ -374,7 +374,10 @@ describe('a vote about a name that two members have', () => {
   const answer = (bench: SerfBench, { seqNo }: PingMessage): void => {
     bench.hearBelow('m66', { type: 'ack', seqNo, payload: NO_BYTES });
   };
-  /** All members have voted for the other member, which has not answered its ping yet. */
+  /**
+   * Sets up a name conflict in which all members have voted for the other member. That member has
+   * not answered our ping yet.
+   */
   const outvoted = (): { readonly bench: SerfBench; readonly ping: PingMessage } => {
     const bench = benchWith('m1', 'm2', 'm3');
     dispute(bench);

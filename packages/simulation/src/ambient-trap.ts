@@ -1,8 +1,8 @@
 import process from 'node:process';
 
 /**
- * The machine's own sources of time and randomness. They differ from run to run, so a simulated event must
- * take its time and randomness from its node.
+ * The real sources of time and randomness. They differ from run to run, so a simulated event must
+ * get time and randomness from its node instead.
  */
 const chance = Math as { random: unknown };
 const monotonicClock = Object.getPrototypeOf(performance) as { now: unknown };
@@ -41,8 +41,9 @@ let isSetForPromises = false;
 export class AmbientTrap {
   readonly #random = thrower('Math.random');
   /**
-   * A proxy, because `new Date(instant)` must work as before; only the present time is trapped. `Date` itself
-   * is not changed, so code that took it before, such as a test runner that dates its log, is not affected.
+   * Replaces the global `Date`. It is a proxy, so that `new Date(instant)` still works and only
+   * reading the current time throws. The original `Date` is not modified, so code that already
+   * holds it, such as a test runner that timestamps its log, is not affected.
    */
   readonly #date = new Proxy(Date, {
     get: (target, key): unknown => (key === 'now' ? dateNow : Reflect.get(target, key)),
@@ -65,7 +66,10 @@ export class AmbientTrap {
     }
   }
 
-  /** Keeps the trap set until no promise callback is left to run. Timers and input run only after that. */
+  /**
+   * Keeps the trap set until no promise callback is left to run. Node runs real timers and I/O
+   * callbacks only after that, so they are not trapped.
+   */
   runPromises(): void {
     if (isSetForPromises) return;
     isSetForPromises = true;

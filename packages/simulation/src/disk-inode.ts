@@ -89,7 +89,8 @@ export class DiskInode {
       const at = this.#pending.indexOf(change);
       if (at < 0) return;
       this.#durableAhead.add(change);
-      // Apply later durable writes again, so that they stay on top where the same bytes were written.
+      // Apply this write, then reapply the later durable writes, so that the later ones win where
+      // they overlap.
       for (const one of this.#pending.slice(at)) {
         if (this.#durableAhead.has(one)) this.#durable.apply(one);
       }

@@ -80,7 +80,10 @@ export class DiskNames {
     };
   }
 
-  /** Keeps a random number of the first pending changes: a file system writes its journal in order. */
+  /**
+   * Models a crash: a prefix of random length of the pending changes survives, because a file
+   * system writes its journal in order.
+   */
   crash(rng: Rng): void {
     const keptCount = randomBelow(rng, this.#pending.length + 1);
     for (const change of this.#pending.slice(0, keptCount)) applyChange(this.#durable, change);

@@ -132,7 +132,7 @@ export class DiskSession implements Disk, FileSession {
     return this.#delay(kind === 'read' ? readLatency : writeLatency, outcome);
   }
 
-  /** Makes the content durable that existed when the sync began, at the moment when the sync ends. */
+  /** Performs a sync. When it ends, the content that existed when it began becomes durable. */
   performSync({ operation, path, begin, onFailure }: SyncRequest): Promise<void> {
     if (this.isDead()) return neverSettled();
     const complete = begin();
@@ -172,7 +172,8 @@ export class DiskSession implements Disk, FileSession {
 
   #delay<T>(latency: Latency | undefined, outcome: Promise<T>): Promise<T> {
     if (latency === undefined) return outcome;
-    // Node would report the rejection as unhandled while it waits for the latency.
+    // Without this handler, Node would report a rejection as unhandled during the simulated
+    // latency.
     outcome.catch(() => undefined);
     return new Promise((resolve) => {
       this.#after(latency, () => {

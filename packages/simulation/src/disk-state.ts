@@ -4,7 +4,7 @@ import type { DiskNames } from './disk-names.js';
 import type { Latency } from './network-link.js';
 
 export interface VirtualDiskOptions {
-  /** Draws the latencies and the remains of a crash. */
+  /** The source of randomness for latencies, and for which unsynced data survives a crash. */
   readonly rng: Rng;
   /** Required if any latency is set. */
   readonly clock?: Clock;

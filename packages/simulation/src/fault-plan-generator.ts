@@ -23,8 +23,8 @@ export interface FaultPlanOptions {
   /** Longest duration of one fault. Default a quarter of `durationMs`. */
   readonly faultDurationMsMax?: number;
   /**
-   * Nodes that may be paused, down, or have a slow or failing disk at the same time. Default the largest
-   * minority, and at least one.
+   * Maximum number of nodes that are paused, down, or have a slow or failing disk at the same time.
+   * Default: the largest minority of the nodes, and at least one.
    */
   readonly downCountMax?: number;
   /** Kinds of faults to draw from. Default all but `disk-error`, which few protocols survive. */
@@ -45,8 +45,8 @@ const DEFAULT_TYPES: readonly FaultType[] = [
 const TYPES: readonly FaultType[] = [...DEFAULT_TYPES, 'disk-error'];
 const DEFAULT_FAULT_COUNT_MAX = 20;
 /**
- * A drawn plan may be empty: no fault was drawn, a partition had an empty side, or too many nodes would have
- * been down. Draw again at most this often.
+ * Maximum number of attempts to draw a plan that is not empty. A plan is empty if no fault was
+ * drawn, a partition had an empty side, or too many nodes would have been down.
  */
 const DRAW_COUNT_MAX = 100;
 const DOWN_TYPES: ReadonlySet<FaultType> = new Set(['pause', 'crash', 'slow-disk', 'disk-error']);
@@ -54,7 +54,9 @@ const DOWN_TYPES: ReadonlySet<FaultType> = new Set(['pause', 'crash', 'slow-disk
 const count = option.integer(0, Number.MAX_SAFE_INTEGER);
 const durationRule = option.number(1, Number.MAX_SAFE_INTEGER);
 
-/** Names the item of the list that is not a kind of fault. */
+/**
+ * The rule for a list of fault types. Its error message names the item that is not a fault type.
+ */
 const typesRule: OptionRule = (value, key) => {
   const typeRule = option.oneOf(...TYPES);
   const items = Array.isArray(value) ? [...value.entries()] : [];
@@ -198,7 +200,10 @@ function drawPairs(nodes: readonly string[], rng: Rng): [string, string][] {
   return pairs;
 }
 
-/** One defect of all links, of the links from a node, or of the links to it. */
+/**
+ * Draws one link fault, such as loss or delay. It affects all links, the links from `node`, or the
+ * links to `node`.
+ */
 function drawLinks(node: string, rng: Rng): Fault {
   const link = pick(rng, [
     { lossRatio: round(randomBetween(rng, 0.01, 0.5)) },

@@ -82,7 +82,7 @@ function formatSide(side: string | readonly string[] | undefined): string {
   return side === undefined ? '*' : [side].flat().join(' ');
 }
 
-/** The syntax of each fault, behind its name. */
+/** The syntax of the words that follow each fault's name. */
 const FORMS: Readonly<Record<FaultType, string>> = {
   partition: '<nodes> | <nodes>',
   cut: '<node>/<node>',

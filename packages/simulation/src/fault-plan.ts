@@ -39,7 +39,10 @@ export type Fault =
 
 export type FaultType = Fault['type'];
 
-/** A fault with its time. Each fault ends by itself, so any part of a plan is a plan too. */
+/**
+ * A fault with its start and duration. Each fault is undone when its duration ends, so any subset
+ * of a plan is a valid plan too.
+ */
 export interface PlannedFault {
   /** The beginning, in milliseconds after the plan is applied. */
   readonly atMs: number;

@@ -72,8 +72,8 @@ export type LockInput =
   | { readonly type: 'acquire'; readonly owner: string }
   | { readonly type: 'release'; readonly owner: string }
   /**
-   * The service may take the lock from its owner at this call or any time later, for example when a session
-   * expires. This operation has no answer.
+   * From this call on, the service may take the lock from its owner at any time, for example
+   * because a session expires. This operation has no output.
    */
   | { readonly type: 'lose'; readonly owner: string };
 
@@ -88,16 +88,18 @@ export interface LockState {
 }
 
 /**
- * A lock with one owner at a time, who may acquire it again. The lock may refuse any other client for reasons
- * of its own, such as a delay after it was lost. It must not refuse its owner.
+ * The model of a lock with one owner at a time. The owner may acquire it again, and must not be
+ * refused. Any other client may be refused even if the lock is free, for example during a delay
+ * after the lock was lost.
  */
 export const lockModel: SequentialModel<LockState, LockInput, LockOutput> = {
   initial: { owner: undefined },
   step(state, { type, owner }, output) {
     const isOwner = state.owner === owner;
     if (output === undefined) {
-      // The operation may never have happened. Only an operation that changes the lock is worth trying;
-      // leaving it out covers the rest.
+      // The outcome is unknown, so the operation may never have happened. Accept it only if it
+      // changes the lock. Otherwise it is the same as leaving the operation out, which the checker
+      // tries anyway.
       const isPossible = type === 'acquire' ? state.owner === undefined : isOwner;
       return isPossible ? { owner: type === 'acquire' ? owner : undefined } : undefined;
     }

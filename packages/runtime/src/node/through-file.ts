@@ -4,25 +4,26 @@ import { performance } from 'node:perf_hooks';
 import type { DiskFile } from '../disk.js';
 
 /**
- * Maximum size of a durable write on the event loop. A larger write contains the data of many
- * callers; it is better for them if the event loop handles their next requests meanwhile.
+ * Maximum size of a durable write that may block the event loop. A larger write batches the data of
+ * many callers. It runs on another thread, so that the event loop can handle their next requests
+ * meanwhile.
  */
 const ON_LOOP_BYTES_MAX = 768;
 const ON_LOOP_MEAN_MS_MAX = 1;
 /**
- * The cap on the duration of one write in the moving average, and the weight of one write in that
- * average.
+ * Parameters of the moving average of write durations: one write counts as at most
+ * `COUNTED_MS_MAX`, and has the weight `MEAN_SHARE`.
  */
 const COUNTED_MS_MAX = 10;
 const MEAN_SHARE = 1 / 16;
 
 /**
- * Opens a file with O_DSYNC, so that a durable write needs one system call instead of a write and a
- * sync.
+ * Wraps a file that was opened with O_DSYNC, so that a durable write needs one system call instead
+ * of a write and a sync.
  *
- * With `waitsForSmallWrites`, small writes run on the event loop while the average of recent writes
- * shows that the disk is fast. Such a disk finishes earlier than another thread could be woken and
- * report back.
+ * With `waitsForSmallWrites`, small writes block the event loop as long as the average of recent
+ * writes shows that the disk is fast. A fast disk finishes the write in less time than it takes to
+ * wake another thread and get its result.
  */
 export function throughFile(
   file: DiskFile,
@@ -59,8 +60,8 @@ export function throughFile(
   return {
     ...file,
     writeDurably(position, bytes): Promise<void> {
-      // The functions below use the raw file descriptor, which may belong to another file after
-      // closing. So use the handle, which rejects writes then.
+      // Once closing has begun, write through the handle, which rejects the write. The functions
+      // below use the raw file descriptor, which may belong to another file after closing.
       if (closing !== undefined) return closing.then(() => file.write(position, bytes));
       meanBytes += (bytes.length - meanBytes) * MEAN_SHARE;
       const writeAll = isForLoop(bytes) ? writeOnLoop : writeOnThread;
@@ -90,7 +91,10 @@ async function writeOnLoop(file: number, position: number, bytes: Uint8Array): P
   }
 }
 
-/** Writes on another thread. Callbacks take a third of the time of the handle's promises. */
+/**
+ * Writes on another thread. It uses Node's callback API, which takes a third of the time of the
+ * promise-based `FileHandle` API.
+ */
 function writeOnThread(file: number, position: number, bytes: Uint8Array): Promise<void> {
   return new Promise((resolve, reject) => {
     const writeFrom = (done: number): void => {

@@ -32,8 +32,8 @@ export interface UdpTransportOptions {
 const DEFAULT_RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
 const DEFAULT_SEND_QUEUE_BYTES_MAX = 1024 * 1024;
 /**
- * Above the limit multiplied by this, datagrams are dropped. Answers to peers are sent even while
- * the transport is not writable, so their memory needs a limit, too.
+ * Datagrams are dropped when the send queue exceeds `sendQueueBytesMax` times this factor. The hard
+ * limit is needed because answers to peers are sent even while the transport is not writable.
  */
 const DROP_QUEUE_FACTOR = 8;
 const SMALLEST_RECEIVE_BUFFER_BYTES = 64 * 1024;
@@ -96,7 +96,7 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
         queue(lengthBytes);
       } catch {
         // Node throws for an invalid port. Only count the error: the address may have come from a
-        // peer, which must not do any harm.
+        // peer, and a peer must not be able to crash this process.
         metrics.increment('udp.send_errors');
       }
     },

@@ -11,7 +11,7 @@ export interface ContractCase<Subject extends ContractSubject> {
   run(makeSubject: () => Subject | Promise<Subject>): Promise<void>;
 }
 
-/** The methods that the tested object of every contract has. */
+/** The methods that every subject has. A subject is the object that a contract tests. */
 export interface ContractSubject {
   /** Waits until the condition is met; rejects if that takes too long. */
   until(condition: () => boolean): Promise<void>;
@@ -33,7 +33,7 @@ export function contractCase<Subject extends ContractSubject>(
       try {
         await body(subject);
       } catch (failure) {
-        // Report the first failure, not one while closing.
+        // Ignore an error from closing, so that the case's own failure is reported.
         await close().catch(() => undefined);
         throw failure;
       }

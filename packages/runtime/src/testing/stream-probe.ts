@@ -7,7 +7,8 @@ export interface StreamPairSubject extends ContractSubject {
   /** Creates a transport that does not listen yet; if `port` is 0, it chooses one. */
   create(port: number): StreamTransport;
   /**
-   * Creates a transport that can open connections, if it must listen before. Default: `create(0)`.
+   * Creates a transport that can open connections. Only needed if the transport must listen before
+   * it can connect. Default: `create(0)`.
    */
   createDialler?(): Promise<StreamTransport>;
 }
@@ -29,7 +30,9 @@ export interface StreamProbe {
   readonly received: Uint8Array[];
 }
 
-/** The timeout for opening connections in these contracts, far more than they need. */
+/**
+ * The timeout for opening connections in these contracts. It is far longer than any of them needs.
+ */
 export const DIAL: { readonly timeoutMs: number } = { timeoutMs: 5000 };
 
 export function probe(stream: ByteStream): StreamProbe {

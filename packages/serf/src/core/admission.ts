@@ -41,7 +41,10 @@ export function admissionHooks(context: SerfContext): AdmissionHooks {
   return hasMemberCheck ? { vetoAlive: findFlaw, vetoMerge } : { vetoMerge };
 }
 
-/** A member that is gone does no harm, so its name or tags are not checked. */
+/**
+ * Whether a member has failed or left. Such a member does no harm, so its name and tags are not
+ * checked.
+ */
 function isGone(member: Member): boolean {
   return statusOf(member) !== 'alive';
 }

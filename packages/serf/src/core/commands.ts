@@ -107,8 +107,8 @@ export class Commands {
   }
 
   /**
-   * Restores the clocks and ignores older events and queries, because this member
-   * saw them before its restart.
+   * Restores the Lamport clocks from the snapshot. Events and queries up to the restored times are
+   * ignored from then on, because this member saw them before its restart.
    */
   #recover(recovered: RecoveredState): void {
     const { memberClock, eventClock, queryClock, events, queries } = this.#context;

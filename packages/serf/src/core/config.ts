@@ -15,7 +15,10 @@ export interface SerfConfig {
   /** Serf protocol that is used, 2 to 5. Queries need 4, relayed answers need 5. Default 5. */
   readonly protocolVersion: number;
 
-  /** Time limit for sending a leave or new tags often enough. Default 5,000. */
+  /**
+   * How long to wait until a leave or a change of tags has been gossiped often enough. Default
+   * 5,000.
+   */
   readonly broadcastTimeoutMs: number;
   /**
    * Pause between leaving and the end of `leave`, so that the news can spread before the
@@ -27,7 +30,7 @@ export interface SerfConfig {
   readonly reapIntervalMs: number;
   /** Time between attempts to reach failed members. Default 30,000. */
   readonly reconnectIntervalMs: number;
-  /** How long a failed member is remembered and tried. Default 24 h. */
+  /** How long a failed member is remembered, and reconnecting to it is attempted. Default 24 h. */
   readonly reconnectTimeoutMs: number;
   /** How long a member that left is remembered. Default 24 h. */
   readonly tombstoneTimeoutMs: number;
@@ -36,9 +39,9 @@ export interface SerfConfig {
   /** How long join and leave messages about unknown members are kept. Default 300,000. */
   readonly recentIntentTimeoutMs: number;
 
-  /** Number of Lamport times whose user events are remembered. Default 512. */
+  /** User events are remembered for this many of the most recent Lamport times. Default 512. */
   readonly eventBufferCount: number;
-  /** Number of Lamport times whose queries are remembered. Default 512. */
+  /** Queries are remembered for this many of the most recent Lamport times. Default 512. */
   readonly queryBufferCount: number;
   /** Largest encoded user event. Default 512, at most 9,216. */
   readonly userEventBytesMax: number;
@@ -46,26 +49,35 @@ export interface SerfConfig {
   readonly queryBytesMax: number;
   /** Largest encoded answer to a query. Default 1,024. */
   readonly queryResponseBytesMax: number;
-  /** Default time for answers, in gossip intervals per power of ten of the pool's size. Default 16. */
+  /**
+   * Scales the default timeout of a query, which is this many gossip intervals for each power of
+   * ten of the pool's size. Default 16.
+   */
   readonly queryTimeoutMultiplier: number;
   /**
    * End a query as soon as every member that was asked has answered, instead of at its
    * deadline. Default true. Extension.
    */
   readonly isQueryEndedEarly: boolean;
-  /** Own queries that may be open at the same time; further ones are refused. Default 1,024. Extension. */
+  /**
+   * Maximum number of this member's own queries that are open at the same time; further ones are
+   * refused. Default 1,024. Extension.
+   */
   readonly openQueryCountMax: number;
   /**
-   * Received queries that may wait for our answer. A further one replaces the oldest.
-   * Default 4,096. Extension.
+   * Maximum number of received queries that wait for our answer. A further query replaces the
+   * oldest. Default 4,096. Extension.
    */
   readonly pendingQueryCountMax: number;
 
   /** Time between checks of the queues. Default 30,000. */
   readonly queueCheckIntervalMs: number;
-  /** Length of a queue from which on a warning is logged. Default 128. */
+  /** A warning is logged when a broadcast queue reaches this length. Default 128. */
   readonly queueDepthWarning: number;
-  /** Longest queue after a check; the most sent messages are dropped first. Default 4,096. */
+  /**
+   * The periodic check cuts each broadcast queue to this length, dropping the messages that were
+   * sent most often first. Default 4,096.
+   */
   readonly queueDepthMax: number;
   /**
    * If above 0, it replaces `queueDepthMax`: a queue may have this length, or twice the number of members
@@ -83,8 +95,8 @@ export interface SerfConfig {
    */
   readonly memberQuiescentMs: number;
   /**
-   * Longest time to collect user events that allow it; only the latest of each name is delivered. Default 0:
-   * events are not collected.
+   * Longest time to collect user events that may be coalesced; only the latest event of each name
+   * is delivered. Default 0: events are not collected.
    */
   readonly userCoalesceMs: number;
   /** Deliver the collected user events when none came for this long. Default 0: events are not collected. */
@@ -94,7 +106,7 @@ export interface SerfConfig {
   readonly isCoordinatesEnabled: boolean;
   /** Ask the pool for a decision when another member uses our name. Default true. */
   readonly isConflictResolutionEnabled: boolean;
-  /** Shortest time between two such decisions. Default 60,000. Extension. */
+  /** Shortest time between two votes about a name conflict. Default 60,000. Extension. */
   readonly conflictIntervalMs: number;
   /**
    * Reject members whose name has more than 128 characters, or characters other than letters, digits,

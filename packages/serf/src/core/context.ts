@@ -29,19 +29,28 @@ export interface SerfCoreOptions {
   /** The codec of SWIM. */
   readonly swimCodec: SwimCodec;
   readonly rng: Rng;
-  /** Undefined when the pool is not encrypted. */
+  /** The keys that encrypt gossip; undefined when the pool is not encrypted. */
   readonly keyring?: KeyringAccess;
   /** @returns a reason to reject this member, or undefined. */
   readonly validateMember?: (member: SerfMember) => string | undefined;
-  /** @returns a reason to refuse the pool of these members, or undefined. */
+  /**
+   * Checks the members of another pool before a merge.
+   * @returns a reason to refuse the merge, or undefined.
+   */
   readonly validateMerge?: (members: readonly SerfMember[]) => string | undefined;
-  /** How long to remember a member that is gone; it gets the configured time. */
+  /**
+   * Returns how long to remember a member that has failed or left. `timeoutMs` is the configured
+   * time.
+   */
   readonly reapTimeoutMs?: (member: SerfMember, timeoutMs: number) => number;
   /** Whether members and clocks are written to a snapshot. Default false. */
   readonly isSnapshotEnabled?: boolean;
 }
 
-/** A queue that grows beyond this between two checks is cut at once. */
+/**
+ * A broadcast queue is cut at once, without waiting for the periodic check, when it exceeds both
+ * this length and twice `queueCountMax`.
+ */
 const QUEUE_COUNT_BOUND_MIN = 65_536;
 
 /** The present phase of a member's life. */
@@ -86,8 +95,8 @@ export class SerfContext {
     this.queries = createQueryRing(config.queryBufferCount);
     this.broadcasts = new Broadcasts({
       multiplier: config.swim.retransmitMultiplier,
-      // SWIM may still gossip to members that Serf has just forgotten. Count them too, or they
-      // would use up retransmissions that other members need.
+      // SWIM may still gossip to members that Serf has just forgotten, so use the larger count.
+      // Otherwise those members would use up retransmissions that other members need.
       memberCount: () => Math.max(this.members.size, this.swim.memberCount),
     });
   }
@@ -121,7 +130,7 @@ export class SerfContext {
     return effects;
   }
 
-  /** Gives SWIM an input as soon as its current call has returned. */
+  /** Queues an input for SWIM. The input is delivered as soon as no call into SWIM is running. */
   tellSwim(input: SwimInput): void {
     this.#swimInputs.push(input);
   }
@@ -160,7 +169,10 @@ export class SerfContext {
     this.#hasFreshBroadcast = true;
   }
 
-  /** Spreads a query until its deadline, because a member that joins later must not act on it. */
+  /**
+   * Gossips a query, but only until its deadline: a member that joins after the deadline must not
+   * act on it.
+   */
   spreadQuery({ time, id, timeoutMs }: QueryMessage, broadcast: Broadcast): void {
     const name = `${time}/${id}`;
     const deadline = this.deadlines.schedule(this.nowMs + timeoutMs, () =>
@@ -170,7 +182,7 @@ export class SerfContext {
     this.spread('query', { ...broadcast, name, onFinished });
   }
 
-  /** Messages that may stay in a queue after a check. */
+  /** The length to which the periodic check cuts each broadcast queue. */
   get queueCountMax(): number {
     const { queueDepthMin, queueDepthMax } = this.config;
     return queueDepthMin > 0 ? Math.max(queueDepthMin, 2 * this.members.size) : queueDepthMax;

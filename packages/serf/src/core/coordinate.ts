@@ -9,7 +9,9 @@ export interface Coordinate {
   readonly vector: readonly number[];
   /** The uncertainty, from 0 to 1.5; a low value is good. */
   readonly error: number;
-  /** A correction for what a Euclidean space cannot express, in seconds. It may be negative. */
+  /**
+   * A correction in seconds for latency that a Euclidean space cannot model. It may be negative.
+   */
   readonly adjustment: number;
   /** Time that is spent on the member's own access link, in seconds; at least 10 microseconds. */
   readonly height: number;
@@ -34,10 +36,10 @@ export function originCoordinate(): Coordinate {
 }
 
 /**
- * Whether a coordinate may be used to update ours. False for a wrong number of dimensions, for NaN and
- * infinity, for positions farther away than any real round trip, and for a negative error or height. The last
- * two checks are extensions: one such peer would move every coordinate that is measured against it to absurd
- * values or back to the origin.
+ * Whether a coordinate may be used to update ours. False for a wrong number of dimensions, for NaN
+ * and infinity, for positions farther away than any real round trip, and for a negative error or
+ * height. Serf lacks the last two checks. Without them, a single peer with such a coordinate would
+ * push the coordinates of all members that ping it to absurd values, or back to the origin.
  */
 export function isUsableCoordinate(coordinate: Coordinate): boolean {
   return (

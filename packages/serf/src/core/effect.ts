@@ -13,7 +13,7 @@ import type { QueryId } from './input.js';
 /** The reason why a command failed. */
 export type SerfFailureReason =
   | SwimFailureReason
-  /** The query was answered before, or its deadline has passed. */
+  /** The query has been answered already, or its deadline has passed. */
   | 'query-closed'
   | 'too-many-queries'
   | 'too-many-events'
@@ -22,7 +22,7 @@ export type SerfFailureReason =
   /** Names that begin with `_serf_` belong to the protocol. */
   | 'reserved-name';
 
-/** The sum of all answers to a keyring request. */
+/** The combined answers of all members to a keyring request. */
 export interface KeyTally {
   /** Number of members that were asked. */
   readonly memberCount: number;
@@ -90,7 +90,9 @@ export type SerfEffect =
   | {
       readonly type: 'serf-reject';
       readonly reason: SerfRejectReason;
-      /** Undefined when the message came with an exchange or an ack. */
+      /**
+       * The sender's address; undefined when the message came with a push-pull exchange or an ack.
+       */
       readonly peer?: Endpoint;
     }
   /** A measurement of Serf. */

@@ -41,7 +41,7 @@ export interface QueryEvent {
   readonly payload: Uint8Array;
   /** The name of the asking member; empty if it runs an old release. */
   readonly sourceNode: string;
-  /** Answers after this instant are refused. On the core's clock. */
+  /** The time after which answers are refused, on the core's clock. */
   readonly deadlineMs: number;
 }
 
@@ -52,7 +52,10 @@ export type SerfEvent =
   | QueryEvent
   /** Two members use the same name. `existing` stays in the table, `other` is rejected. */
   | { readonly type: 'name-conflict'; readonly existing: SerfMember; readonly other: SerfMember }
-  /** Most members that answered know another member with our name. The core does nothing else. */
+  /**
+   * This member lost the vote on a name conflict: most voters know another member under our name.
+   * The core only reports this and keeps running.
+   */
   | { readonly type: 'name-lost'; readonly responseCount: number; readonly matchCount: number }
   /** This member has left the pool and can be stopped. */
   | { readonly type: 'left' };

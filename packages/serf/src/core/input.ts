@@ -17,7 +17,7 @@ export type SerfCommand =
       readonly address: AddressBytes;
       readonly port: number;
       readonly tags: Tags;
-      /** The content of the snapshot. The member joins its pool again. */
+      /** The state that was read from the snapshot. If it is given, the member rejoins its pool. */
       readonly recovered?: RecoveredState;
     }
   | {
@@ -55,7 +55,7 @@ export type SerfCommand =
       readonly filters: readonly QueryFilter[];
       readonly wantsAck: boolean;
       readonly relayFactor: number;
-      /** Default: depends on the size of the pool. */
+      /** How long to wait for replies. The default depends on the size of the pool. */
       readonly timeoutMs?: number;
     }
   /** End one of our queries before its deadline. */
@@ -83,7 +83,8 @@ export interface SnapshotFailedInput {
 }
 
 /**
- * A changed keyring was saved, or could not be saved. The member that requested the change is answered now.
+ * Reports that a changed keyring was saved, or could not be saved. The core then answers the member
+ * that requested the change.
  */
 export interface KeyringSavedInput {
   readonly type: 'keyring-saved';

@@ -1,6 +1,6 @@
-/** Times up to this are always accepted. No real pool counts so far. */
+/** Lamport times up to this value are always accepted. No real pool counts that high. */
 const TIME_MAX = 2 ** 52;
-/** A later time is accepted only if it is at most this far ahead of ours. */
+/** A time above `TIME_MAX` is accepted only if it is at most this far ahead of our clock. */
 const LEAP_MAX = 2 ** 20;
 
 /**
@@ -27,10 +27,11 @@ export class LamportClock {
   }
 
   /**
-   * Sets the clock ahead of a received time.
+   * Advances the clock past a time that a peer sent.
    *
-   * @returns false, without a change, for a time that is too far ahead to be real. Our addition to Serf: otherwise a
-   * single message could drive all clocks to the largest number, and no later event would count as new.
+   * @returns false, and leaves the clock unchanged, if the time is too far ahead to be real. Serf
+   * lacks this check. Without it, a single message could drive all clocks to the largest number,
+   * and no later event would count as new.
    */
   witness(time: number): boolean {
     if (time > Math.max(this.#time, TIME_MAX) + LEAP_MAX) return false;

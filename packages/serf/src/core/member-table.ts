@@ -3,14 +3,19 @@ import type { SerfMember, SerfMemberStatus } from './member.js';
 import type { Tags } from './messages.js';
 
 /**
- * A member in the table. Only the table and the rules may change it; all other code uses its {@link view}.
+ * A member in the table. Only the table and the protocol's handlers may change it; all other code
+ * uses its {@link view}.
  */
 export class MemberRecord {
   readonly name: string;
-  /** When the member was found gone, on the core's clock. A forced leave does not change it. */
+  /**
+   * When SWIM reported the member as failed or left, on the core's clock. A forced leave does not
+   * change it.
+   */
   goneAtMs = 0;
   /**
-   * Lamport time of a leave after which the member must be pruned. A later intent of the member cancels that.
+   * The Lamport time of a forced leave that asked to prune this member once it is gone. A later
+   * intent of the member cancels the prune.
    */
   pruneTime: number | undefined;
   #member: Member;
@@ -43,12 +48,12 @@ export class MemberRecord {
     return this.#tags;
   }
 
-  /** The member as SWIM knew it last. */
+  /** SWIM's latest record of the member. */
   get gossiped(): Member {
     return this.#member;
   }
 
-  /** The member at this moment. The same object until something changes. */
+  /** An immutable view of the member. The same object is returned until the member changes. */
   get view(): SerfMember {
     this.#view ??= describeMember(this.#member, this.#tags, {
       status: this.#status,
@@ -57,7 +62,7 @@ export class MemberRecord {
     return this.#view;
   }
 
-  /** Takes over SWIM's present data. */
+  /** Updates the record with SWIM's current data about the member. */
   refresh(member: Member, tags: Tags): void {
     this.#member = member;
     this.#tags = tags;

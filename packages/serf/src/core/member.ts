@@ -3,12 +3,12 @@ import type { AddressBytes, VersionRange } from '@konsul/swim/core';
 import type { Tags } from './messages.js';
 
 /**
- * The presence of a member. `leaving`: it has announced its leave. `left`: it is gone after that. `failed`:
- * it is gone without an announcement.
+ * The status of a member. `leaving`: it has announced its leave. `left`: it is gone after
+ * announcing its leave. `failed`: it is gone without an announcement.
  */
 export type SerfMemberStatus = 'alive' | 'leaving' | 'left' | 'failed';
 
-/** A member at one instant. It never changes; do not write to its bytes. */
+/** An immutable view of a member at one instant. Do not write to its byte arrays. */
 export interface SerfMember {
   readonly name: string;
   /** The member's address for gossip. It has the name too, for transports that find peers by name. */

@@ -105,7 +105,7 @@ export interface RelayMessage {
 /** Labels of a member, which memberlist carries as its meta. */
 export type Tags = Readonly<Record<string, string>>;
 
-/** The data that a member has about a name that two members use. */
+/** A member's reply to a name conflict: its record of the member that has the name. */
 export interface ConflictAnswer {
   readonly name: string;
   readonly address: AddressBytes;

@@ -3,7 +3,10 @@ import type { QueryFilter, Tags } from './messages.js';
 
 /** Largest number of filters in a query; a query with more matches no member. */
 const FILTER_COUNT_MAX = 32;
-/** Longest tag value that is tested; meta has no room for longer ones. */
+/**
+ * Longest tag value that a filter is tested against. A longer value would not fit into a member's
+ * metadata.
+ */
 const TAG_VALUE_LENGTH_MAX = 512;
 
 /** Tests a member. Expressions are compiled only once. */

@@ -2,8 +2,8 @@
 export const QUERY_TIMEOUT_MS_MAX = 86_400_000;
 
 /**
- * The default time for answers. With the default multiplier, these are sixteen gossip intervals for each
- * power of ten of the pool's size.
+ * The default timeout of a query. With the default multiplier, it is sixteen gossip intervals for
+ * each power of ten of the pool's size.
  *
  * Source: Serf, `GossipInterval * QueryTimeoutMult * ceil(log10(N + 1))`.
  */

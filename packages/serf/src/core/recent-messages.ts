@@ -1,9 +1,12 @@
 import type { StoredEvent } from './messages.js';
 import { RecentRing } from './recent-ring.js';
 
-/** Queries that are remembered for one Lamport time. */
+/** Maximum number of queries that are remembered for one Lamport time. */
 const QUERIES_PER_INSTANT_MAX = 256;
-/** Bytes of all events with the same Lamport time: seven events of the largest size that Serf allows. */
+/**
+ * Maximum total size of the remembered events with one Lamport time. It holds seven events of the
+ * largest size that Serf allows.
+ */
 const EVENT_BYTES_PER_INSTANT_MAX = 64 * 1_024;
 /**
  * Each event counts with at least this size, because its objects take memory too. So at most 256

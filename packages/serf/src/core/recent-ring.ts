@@ -1,4 +1,4 @@
-/** The result of offering an item. */
+/** Whether the ring accepted an item (`new`), or why it did not. */
 export type Admission = 'new' | 'duplicate' | 'too-old' | 'before-start' | 'slot-full';
 
 /** The properties of a ring and its items. */

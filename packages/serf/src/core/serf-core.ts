@@ -30,7 +30,7 @@ import type { SerfStats } from './stats.js';
 
 const SWIM_TICK: SwimInput = { type: 'tick' };
 
-/** The parts that SWIM calls. */
+/** The parts of the core that handle SWIM's delegate callbacks. */
 interface DelegateParts {
   readonly context: SerfContext;
   readonly changes: MemberChanges;
@@ -41,13 +41,14 @@ interface DelegateParts {
 }
 
 /**
- * One member of a Serf pool as a synchronous state machine. It contains a {@link SwimCore}, which knows the
- * present members. Serf adds the reason why a member is gone, events and queries to all members, tags,
- * network coordinates, and the keys of the pool.
+ * One member of a Serf pool as a synchronous state machine. It contains a {@link SwimCore}, which
+ * tracks the current members. Serf adds the reason why a member is gone, events and queries to all
+ * members, tags, network coordinates, and the keys of the pool.
  *
- * A user event goes this way: SWIM receives it as a user message and passes it to `Inbox`. `UserEvents`
- * advances the clock and checks whether the event is new. A new event goes through `EventPipeline` to the
- * host as a `notify` effect, and into `Broadcasts`, from which SWIM takes messages for its gossip.
+ * A user event takes this path: SWIM receives it as a user message and passes it to `Inbox`.
+ * `UserEvents` advances the clock and checks whether the event is new. A new event goes through
+ * `EventPipeline` to the host as a `notify` effect, and into `Broadcasts`, from which SWIM takes
+ * messages for its gossip.
  *
  * Source: HashiCorp Serf, for the wire format and the rules. Comments mark extensions.
  */
@@ -215,7 +216,7 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
     }
   }
 
-  /** Gives SWIM its waiting inputs, now that none of its calls is running. */
+  /** Delivers the queued inputs to SWIM. Called only when no call into SWIM is running. */
   #tellSwim(): void {
     const { nowMs } = this.#context;
     for (let input = this.#nextSwimInput(); input !== undefined; input = this.#nextSwimInput()) {
@@ -228,7 +229,10 @@ export class SerfCore implements ProtocolCore<SerfInput, SerfEffect> {
     return this.#context.nextSwimInput();
   }
 
-  /** Leaves out SWIM's events, which have come through the delegate already. */
+  /**
+   * Handles SWIM's effects. Its `notify` events are skipped, because they have already arrived
+   * through the delegate.
+   */
   #pass(effects: readonly SwimEffect[]): void {
     for (const effect of effects) {
       if (effect.type === 'complete') {

@@ -9,19 +9,20 @@ const COMPACTION_BYTES_MIN = 128 * 1_024;
 /** Time between a failed write and the next attempt. Source: Serf, for the shortest time between attempts. */
 const RETRY_MS = 30_000;
 /**
- * The same time after a leave. It is short, because the member will be stopped soon, and its
- * snapshot must say that it left.
+ * The retry delay after this member has left. It is short, because the member will be stopped soon,
+ * and its snapshot must say that it left.
  */
 const LEFT_RETRY_MS = 500;
 /** Expected length of a line about a member. */
 const MEMBER_LINE_BYTES = 128;
 
 /**
- * Writes the live members and the clocks to a snapshot, as effects. So a restarted member can return to its
- * pool and does not get old events again. `replaySnapshot` reads it.
+ * Emits effects that write the live members and the Lamport clocks to a snapshot. With it, a
+ * restarted member can rejoin its pool and does not get old events again. `replaySnapshot` reads
+ * it.
  *
- * Source: Serf's snapshot file: an append-only log of lines, compacted when it is twice as
- * large as its content needs.
+ * Source: Serf's snapshot file: an append-only log of lines, compacted when it is twice as large as
+ * its content needs.
  */
 export class SnapshotLog {
   readonly #context: SerfContext;
@@ -29,7 +30,10 @@ export class SnapshotLog {
   #sizeBytes = 0;
   /** The clocks as last written. */
   #times = NO_TIMES;
-  /** Lines about the pool that we left before. The file begins with them while we are alone. */
+  /**
+   * Snapshot lines that describe the pool that this member left earlier. They stay at the start of
+   * the file until this member has joined another member.
+   */
   #past = '';
   #hasLeft = false;
   #isRetryScheduled = false;
@@ -39,8 +43,8 @@ export class SnapshotLog {
   }
 
   /**
-   * Begins a new snapshot with the content of the old one. It keeps the pool that we left too, in case a
-   * later start should return to it.
+   * Begins a new snapshot with the content of the old one. If this member has left a pool, that
+   * pool's members are kept too, because a later start may be configured to rejoin it.
    */
   begin({ alive, parted }: RecoveredState): void {
     if (!this.#isEnabled()) return;
@@ -65,8 +69,8 @@ export class SnapshotLog {
   }
 
   /**
-   * Writes the clocks if they advanced in this turn, before the host gets the events of the turn. So if the
-   * host stops at an event, it does not get the event again.
+   * Writes the clocks if they advanced in this turn, before the host gets the turn's events. So if
+   * the host stops while it handles an event, it does not get that event again after a restart.
    */
   onTurnEnd(): void {
     if (this.#isEnabled() && this.#hasClockGrown()) this.#append(this.#clockLines());
@@ -98,7 +102,10 @@ export class SnapshotLog {
     return this.#context.options.isSnapshotEnabled === true;
   }
 
-  /** Skips names with line ends: a peer could write any line into our snapshot with them. */
+  /**
+   * Records a live member. Names that contain line breaks are skipped, because a peer could use
+   * them to inject any line into our snapshot.
+   */
   #addAlive(member: SerfMember): void {
     if (/[\r\n]/.test(member.name)) return;
     const address = formatEndpoint(member.endpoint);
@@ -107,8 +114,8 @@ export class SnapshotLog {
       this.#append(aliveLine(member.name, address));
       return;
     }
-    // We have joined a pool, so forget the one that we left. Members of both in one list could lead us to the
-    // wrong pool, or merge the two.
+    // We have joined a pool, so forget the pool that we left earlier. If the snapshot listed
+    // members of both, a restart could rejoin the wrong pool, or merge the two.
     this.#past = '';
     this.#compact();
   }

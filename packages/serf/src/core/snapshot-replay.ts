@@ -9,7 +9,7 @@ export interface PoolTimes {
 
 export const NO_TIMES: PoolTimes = { memberTime: 0, eventTime: 0, queryTime: 0 };
 
-/** The first word of the line for each time. */
+/** For each Lamport clock, the keyword that begins its line in the snapshot. */
 export const TIME_WORDS: Readonly<Record<keyof PoolTimes, string>> = {
   memberTime: 'clock',
   eventTime: 'event-clock',
@@ -24,7 +24,7 @@ export interface RecoveredPool extends PoolTimes {
 
 /** The content of a snapshot. */
 export interface RecoveredState extends RecoveredPool {
-  /** The pool that the member left. It returns there only if it is told to. */
+  /** The pool that the member left. The member rejoins it only with `isRejoinAfterLeave`. */
   readonly parted: RecoveredPool | undefined;
   /** Number of valid lines, without comments. */
   readonly knownLineCount: number;
@@ -32,7 +32,7 @@ export interface RecoveredState extends RecoveredPool {
   readonly unknownLineCount: number;
 }
 
-/** Most members that are read, so that a damaged file cannot fill our memory. */
+/** Maximum number of members that are read, so that a damaged file cannot fill our memory. */
 const ALIVE_COUNT_MAX = 65_536;
 
 const LINE_STARTS: readonly string[] = [
@@ -80,12 +80,14 @@ export function replaySnapshot(
 }
 
 /**
- * Whether a text without any valid line may be the remains of a snapshot after a crash: the beginning of a
- * first line, or zeros that the disk never overwrote, with a piece of text behind them.
+ * Whether a text without any valid line may be a snapshot that a crash has damaged. That is the
+ * case for an incomplete first line, and for zeros (blocks that were never written) followed by
+ * some text.
  */
 export function isRemnant(text: string): boolean {
   if (text.startsWith('\0')) {
-    // The piece of text may begin and end within a character.
+    // The text may be cut in the middle of a UTF-8 character at either end, so strip replacement
+    // characters there.
     const piece = text.replace(/^\0+\ufffd{0,3}/, '').replace(/\ufffd{1,3}$/, '');
     return !NO_TEXT.test(piece);
   }
@@ -99,8 +101,8 @@ function emptyState(): ReplayState {
 }
 
 /**
- * Handles a `leave`. If the member was alone, it left no pool, so the pool that it left before
- * stays the one to return to.
+ * Handles a `leave` line: the current members become `parted`, the pool that the member left. If
+ * the member was alone, it left no pool, so an earlier `parted` pool is kept.
  */
 function part(state: ReplayState): void {
   const before = state.alive.size > 1 ? undefined : state.parted;
@@ -151,8 +153,8 @@ function replayAlive(state: ReplayState, value: string): boolean {
 }
 
 /**
- * Keeps the largest time. With `isRejoinAfterLeave`, later lines may have smaller times, because the clocks
- * began anew after the leave.
+ * Reads the line of a clock and keeps the largest time so far. With `isRejoinAfterLeave`, later
+ * lines may have smaller times, because the clocks were reset after the leave.
  */
 function replayTime(state: ReplayState, key: keyof PoolTimes, text: string | undefined): boolean {
   const time = /^\d{1,16}$/.test(text ?? '') ? Number(text) : Number.NaN;

@@ -23,7 +23,10 @@ export class AnswerableQueries {
     return this.#queries.get(id);
   }
 
-  /** Drops the queries that have ended, or the oldest one if there are none. */
+  /**
+   * Drops the queries whose deadline has passed. If the limit is still reached, drops the oldest
+   * query too.
+   */
   #makeRoom(nowMs: number): void {
     for (const [id, query] of this.#queries) {
       if (query.deadlineMs <= nowMs) this.#queries.delete(id);

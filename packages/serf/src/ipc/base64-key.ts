@@ -1,7 +1,8 @@
 /**
- * Decodes a key.
+ * Decodes a base64 key.
  *
- * @returns the key, or a message with the words of Go's decoder, which users of Serf know.
+ * @returns the key, or an error message. The message is worded like that of Go's decoder, which
+ * users of Serf know.
  */
 export function parseBase64(text: string): Uint8Array | string {
   const bad = /[^A-Za-z0-9+/]/.exec(text.replace(/={1,2}$/, ''));

@@ -49,9 +49,9 @@ interface Pending {
 
 const TIMEOUT_MS = 10_000;
 const HEADER_BYTES_MAX = 1024 * 1024;
-/** Enough for the members of the largest pool. */
+/** Maximum size of a response body. It is large enough for the member list of the largest pool. */
 const BODY_BYTES_MAX = 64 * 1024 * 1024;
-/** Errors from before the agent has looked at the command; no body follows them. */
+/** Errors that the agent returns before it looks at the command. No body follows their header. */
 const BODILESS_ERRORS: ReadonlySet<string> = new Set([
   'Handshake required',
   'Authentication required',
@@ -135,9 +135,10 @@ export class IpcClient {
   }
 
   /**
-   * Opens a stream, a monitor or a query. The listener gets its records; those of a query end with `done`.
+   * Opens an event stream, a log monitor or a query. The listener gets its records; a query's last
+   * record is `done`.
    *
-   * @returns the number with which `stop` ends it.
+   * @returns the sequence number to pass to `stop`.
    */
   async open(request: IpcOpening, listener: (record: IpcRecord) => void): Promise<number> {
     const seq = this.#nextSeq();

@@ -122,7 +122,7 @@ export class IpcConnection {
     this.#advance();
   }
 
-  /** Takes the outcome of the operation that was running. */
+  /** Reports the outcome of the running operation to this connection. */
   complete(outcome: IpcOutcome): void {
     const running = this.#running;
     if (running === undefined || this.#isClosed) return;
@@ -133,7 +133,10 @@ export class IpcConnection {
     this.#advance();
   }
 
-  /** Tells whether the client reads too slowly. As long as it does, records and requests wait. */
+  /**
+   * Sets whether the client is reading too slowly. While it is, records are held back and no
+   * requests are handled.
+   */
   setBlocked(isBlocked: boolean): void {
     if (this.#isClosed) return;
     this.#isBlocked = isBlocked;
@@ -306,8 +309,8 @@ export class IpcConnection {
 const AUTH_REQUIRED = 'Authentication required';
 
 /**
- * Compares in the same time whatever the position of the first difference, so that the time
- * reveals nothing about the key.
+ * Compares two strings in a time that does not depend on where they differ, so that timing reveals
+ * nothing about the key.
  */
 function isSameText(left: string, right: string): boolean {
   let difference = left.length ^ right.length;

@@ -12,7 +12,10 @@ export interface IpcLimits {
   readonly waitingRecordCountMax: number;
   /** Bytes that may wait for a slow reader, for the whole connection. Default 16 MiB. */
   readonly waitingBytesMax: number;
-  /** Queries of the pool that a client may still answer. Default 1,024. */
+  /**
+   * Maximum number of queries that were reported to a client and that it can still answer. Default
+   * 1,024.
+   */
   readonly answerableQueryCountMax: number;
 }
 

@@ -27,7 +27,7 @@ export interface IpcPeerParts {
   readonly greetingTimeoutMs: number;
 }
 
-/** Time for a client to read the reason before its connection is closed. */
+/** How long a client has to read the final error message before its connection is closed. */
 const FAREWELL_MS = 1_000;
 /**
  * Shortest time between the last reply and the `done` record. HashiCorp's client handles replies and `done`
@@ -189,8 +189,8 @@ export class IpcPeer {
   }
 
   /**
-   * Counts all dropped records, but logs only once until the client has caught up, because a
-   * log line is a record too.
+   * Counts all dropped records. Logs only once until the client has caught up, because each log
+   * line is itself a record for the client's monitor.
    */
   #reportDropped(): void {
     const count = this.#connection.takeDroppedCount();

@@ -17,7 +17,7 @@ export interface IpcMember {
   readonly serfVersions: VersionRange;
 }
 
-/** The sum of all answers to a keyring request. */
+/** The combined answers of all members to a keyring request. */
 export interface IpcKeyResult {
   /** Messages of members, by member name. */
   readonly messages: ReadonlyMap<string, string>;
@@ -56,7 +56,10 @@ export type IpcRecord =
     }
   | {
       readonly type: 'query-event';
-      /** The number for `respond`; valid on this connection until the query's deadline. */
+      /**
+       * The id that the client passes to `respond`. It is valid on this connection until the
+       * query's deadline.
+       */
       readonly id: number;
       readonly time: number;
       readonly name: string;
@@ -97,7 +100,9 @@ const EMPTY_BODIES: ReadonlyMap<IpcCommand, IpcBody> = new Map<IpcCommand, IpcBo
   ['get-coordinate', { type: 'coordinate', coordinate: undefined }],
 ]);
 
-/** The body that follows the header of an error: clients expect a body in any case. */
+/**
+ * An empty body for the command, to send after an error header: clients expect a body even then.
+ */
 export function emptyBody(command: IpcCommand): IpcBody {
   return EMPTY_BODIES.get(command) ?? NO_BODY;
 }

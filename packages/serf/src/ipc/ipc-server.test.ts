@@ -116,7 +116,10 @@ class Bench {
     return await this.during(IpcClient.connect(options));
   }
 
-  /** Opens a stream without a client on it. @returns also whether it is still open. */
+  /**
+   * Opens a raw stream to the server, without an `IpcClient`.
+   * @returns the stream, and a function that tells whether it is still open.
+   */
   async dial(): Promise<{ readonly stream: ByteStream; readonly isOpen: () => boolean }> {
     const transport = this.network.stream({ host: 'client', port: 0 });
     const stream = await this.during(transport.connect(AGENT, { timeoutMs: 1_000 }));

@@ -18,7 +18,10 @@ export interface IpcServerOptions {
   readonly logBook: LogBook;
   /** The key that clients must send. Default: none is needed. */
   readonly authKey?: string;
-  /** Clients at the same time; further ones are closed at once and counted. Default 256. */
+  /**
+   * Maximum number of connected clients. Further connections are closed at once and counted.
+   * Default 256.
+   */
   readonly connectionCountMax?: number;
   /** Time limit for a client's handshake and key. Default 10,000. */
   readonly greetingTimeoutMs?: number;

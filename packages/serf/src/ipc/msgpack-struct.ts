@@ -15,7 +15,7 @@ export interface FieldReader<Value> extends ValueReader<Value> {
 
 type Shape = Readonly<Record<string, FieldReader<unknown>>>;
 
-/** The type of the object that a structure gives. */
+/** The type of the object that results from reading a structure with these fields. */
 export type StructOf<Fields extends Shape> = {
   readonly [Key in keyof Fields]: Fields[Key]['none'];
 };
@@ -35,8 +35,8 @@ export function uint(valueMax: number = Number.MAX_SAFE_INTEGER): ValueReader<nu
 }
 
 /**
- * A list of values. The reader compares its length with the available bytes, so a
- * false length takes no memory.
+ * Reads a list of values. The declared length is checked against the available bytes, so a false
+ * length allocates no memory.
  */
 export function listOf<Value>(item: ValueReader<Value>): ValueReader<readonly Value[]> {
   const read = (reader: MsgpackReader): readonly Value[] => {
@@ -108,7 +108,10 @@ export class StructReader<Fields extends Shape> {
   }
 }
 
-/** The only place where the type checker cannot verify that names and values fit. */
+/**
+ * Builds the typed object from its entries. This cast is the only place where the type checker
+ * cannot verify that names and values match.
+ */
 function structOf<Fields extends Shape>(
   entries: Iterable<readonly [string, unknown]>,
 ): StructOf<Fields> {

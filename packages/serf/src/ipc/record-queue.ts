@@ -5,7 +5,8 @@ interface WaitingRecord {
   readonly seq: number;
   readonly bytes: Uint8Array;
   /**
-   * Never dropped, because the client would wait for it for ever. There are at most as many as open queries.
+   * Whether the record must never be dropped, because the client would wait for it for ever. The
+   * number of such records is bounded by the number of open queries.
    */
   readonly isKept: boolean;
 }

@@ -14,7 +14,10 @@ import { reasonOf } from './reason-of.js';
 export interface OperationParts {
   readonly serf: Serf;
   readonly logBook: LogBook;
-  /** Groups of `stats` in addition to those of the member. */
+  /**
+   * Returns the agent's own sections for the `stats` command, which are added to those of the
+   * member.
+   */
   readonly agentStats: () => IpcStats;
   readonly isEncrypted: () => boolean;
   /** Changes the member's tags, one change at a time, and saves them if they are kept over restarts. */

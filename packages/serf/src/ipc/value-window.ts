@@ -1,13 +1,17 @@
-/** The reason why no value can be taken. With `incomplete`, more bytes may help; otherwise they cannot. */
+/** Why no value could be taken from the buffer. Only with `incomplete` can more bytes help. */
 export type WindowState = 'incomplete' | 'malformed' | 'too-large';
 
 const INITIAL_BYTES = 1024;
-/** A larger buffer, left by a large value, is released when it is no longer needed. */
+/**
+ * A buffer that has grown beyond this size for a large value is released once it is no longer
+ * needed.
+ */
 const KEPT_BYTES_MAX = 64 * 1024;
 
 /**
- * The layout of MessagePack values whose type byte is 0xc0 to 0xdf. Each entry has the width of the
- * length field, the number of fixed extra bytes, and the nested values for each counted element.
+ * The layout of MessagePack values whose type byte is 0xc0 to 0xdf. Each entry has three numbers:
+ * the bytes of the length field, the fixed extra bytes, and the nested values per element (1 for
+ * arrays, 2 for maps).
  */
 const EXTENTS: readonly (readonly [number, number, number] | undefined)[] = [
   ...[[0, 0, 0] as const, undefined, [0, 0, 0] as const, [0, 0, 0] as const],
@@ -21,9 +25,9 @@ const EXTENTS: readonly (readonly [number, number, number] | undefined)[] = [
 ];
 
 /**
- * Splits a stream of bytes into whole MessagePack values, whatever pieces it arrives in. Each byte
- * is read once, and nesting takes no stack. A value that announces more than the allowed size is
- * refused before its bytes arrive.
+ * Splits a byte stream into whole MessagePack values, however the stream is chunked. Each byte is
+ * read once, and nested values need no recursion. A value that declares more than the allowed size
+ * is refused before its bytes arrive.
  *
  * Source: MessagePack specification.
  */
@@ -81,7 +85,8 @@ export class ValueWindow {
     const count = lengthWidth === 0 ? fixedCount(head) : this.#numberAt(at + 1, lengthWidth);
     const size = 1 + lengthWidth + fixedBytes + (valuesPerCount === 0 ? count : 0);
     const lacking = this.#lacking - 1 + count * valuesPerCount;
-    // Each missing value takes at least one byte.
+    // Each nested value that is still to come takes at least one byte, so count it toward the size
+    // limit.
     if (at + size - this.#start + lacking > bytesMax) return 'too-large';
     if (at + size > this.#end) return 'incomplete';
     this.#scanned = at + size;
@@ -106,7 +111,9 @@ function extentOf(head: number): readonly [number, number, number] | undefined {
   return EXTENTS[head - 0xc0];
 }
 
-/** The count that the first byte itself contains. */
+/**
+ * The length that is encoded in the type byte of a fixmap, fixarray or fixstr; 0 for other types.
+ */
 function fixedCount(head: number): number {
   if (head < 0x80 || head >= 0xc0) return 0;
   return head < 0xa0 ? head & 0x0f : head & 0x1f;

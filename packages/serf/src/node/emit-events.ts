@@ -3,7 +3,9 @@ import type { MemberEvent, QueryEvent, SerfEvent } from '../core/event.js';
 import type { SerfEvents } from '../events.js';
 import type { IncomingQuery } from '../incoming-query.js';
 
-/** Emits the events of one turn: each event by itself, then all member changes together. */
+/**
+ * Emits the events of one turn: first each event individually, then all member changes as one list.
+ */
 export function emitEvents(
   hub: EventHub<SerfEvents>,
   events: readonly SerfEvent[],

@@ -51,7 +51,8 @@ function answerOf<Answer>(question: Question<Answer>, ask: () => Answer): Answer
     const answer = ask();
     const problem = rule(answer, `what ${name} returns`);
     if (problem === undefined) return answer;
-    // A promise settles too late to count. Without this handler, its rejection would end the process.
+    // The check must answer synchronously, so a returned promise is ignored. Without this handler,
+    // its rejection would end the process.
     if (answer instanceof Promise) answer.catch(() => undefined);
     logger.error(problem);
   } catch (error) {

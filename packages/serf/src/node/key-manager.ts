@@ -36,7 +36,10 @@ export function createKeyManager(
   };
 }
 
-/** The message shows only the type, because even a key of the wrong type is a secret. */
+/**
+ * Checks a key's type and length. The error message never shows the value, because even a key of
+ * the wrong type is a secret.
+ */
 function checkKey(key: Uint8Array): void {
   if (SERF_ARGUMENT_RULES.key(key, 'key') !== undefined) {
     throw new SerfError('INVALID_KEY', `key must be a Uint8Array, not of type ${typeof key}`);

@@ -8,15 +8,15 @@ import type { SnapshotFile } from './snapshot-file.js';
 export interface SnapshotRecovery {
   readonly file: SnapshotFile;
   readonly path: string;
-  /** Whether the path is on this machine's own disk, not on one that the host passed. */
+  /** Whether the path is on the real file system, not on a `Disk` that the host passed in. */
   readonly isOfMachine: boolean;
   readonly isRejoinAfterLeave: boolean;
   readonly logger: Logger;
 }
 
 /**
- * Opens and reads a snapshot. The file will soon be rewritten. So if the path has anything else, maybe by a
- * mistake of the operator, it is refused and left unchanged.
+ * Opens and reads a snapshot. A file that is not a snapshot is refused and left unchanged: the
+ * operator may have given the wrong path, and the file would soon be overwritten.
  *
  * @throws SerfError SNAPSHOT_LOCKED, SNAPSHOT_UNUSABLE.
  */
@@ -39,7 +39,10 @@ export async function recoverSnapshot(options: SnapshotRecovery): Promise<Recove
   return recovered;
 }
 
-/** Replacing a device such as /dev/null by a file would break the whole machine. */
+/**
+ * Refuses a path that exists but is not a regular file. Replacing a device such as /dev/null with a
+ * snapshot would break the whole machine.
+ */
 async function requireRegular(path: string): Promise<void> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined || found.isFile()) return;

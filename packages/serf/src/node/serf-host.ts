@@ -172,7 +172,7 @@ export class SerfHost {
     throw new SerfError('INVALID_CONFIG', 'swim.allowedCidrs refuses what this member announces');
   }
 
-  /** The host may call `stop` while files and sockets are being opened. */
+  /** Throws if the host called `stop` while files and sockets were being opened. */
   #requireUnstopped(): void {
     if (this.#phase === 'stopped') {
       throw new SerfError('NOT_RUNNING', 'the member was stopped while it started');
@@ -331,7 +331,7 @@ export class SerfHost {
     return collector;
   }
 
-  /** Saves one change at a time, so that the latest keyring is the one that stays. */
+  /** Saves one keyring change at a time, so that an older keyring never overwrites a newer one. */
   #saveKeyring(changeId: number): void {
     const { keyring, onKeyringChange } = this.#options;
     if (keyring === undefined || onKeyringChange === undefined) {
@@ -359,7 +359,7 @@ export class SerfHost {
     this.#stopByItself();
   }
 
-  /** Logs errors of the stop, because no caller waits for it. */
+  /** Stops the member on its own initiative. Logs errors, because no caller waits for them. */
   #stopByItself(): void {
     this.stop().catch((error: unknown) => {
       this.#logger.error('serf member did not stop in order', { error });

@@ -269,7 +269,8 @@ class SerfNode implements Serf {
 }
 
 /**
- * Peers may come from a configuration file, in which a single address instead of a list is a common mistake.
+ * Checks that the peers are a list. They may come from a configuration file, where a single address
+ * instead of a list is a common mistake.
  */
 function checkPeers(peers: readonly string[]): void {
   const problem = SERF_ARGUMENT_RULES.peers(peers, 'peers');

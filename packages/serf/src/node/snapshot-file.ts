@@ -23,7 +23,10 @@ type Work =
   | { readonly type: 'replace'; readonly text: string }
   | { readonly type: 'sync' };
 
-/** Text that may wait for a slow disk. Above this, lines are lost, which counts as a failure. */
+/**
+ * Maximum bytes of text that wait for a slow disk. Beyond this, lines are dropped, which counts as
+ * a failed write.
+ */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 /** A larger file cannot be one of our snapshots. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
@@ -203,8 +206,8 @@ export class SnapshotFile {
     const old = this.#file;
     this.#file = await disk.open(this.#path, { create: true });
     this.#sizeBytes = bytes.length;
-    // The file stays broken if another write failed meanwhile, because its lines are missing after
-    // the new content.
+    // If another write failed meanwhile, the file still counts as broken: the lines of that write
+    // should follow the new content, but are missing.
     this.#isBroken = failureCount !== this.#failureCount;
     await old?.close();
   }

@@ -11,7 +11,7 @@ type VersionField =
   | 'DelegateMin'
   | 'DelegateMax'
   | 'DelegateCur';
-// The names stand in the order in which Serf declares the fields.
+// The fields are listed in the order in which Serf declares them.
 const MEMBER: MsgpackFields<'Name' | 'Addr' | 'Port' | 'Tags' | 'Status' | VersionField> =
   new MsgpackFields([
     'Name',

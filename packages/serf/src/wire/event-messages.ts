@@ -8,7 +8,7 @@ import type {
 import { LAMPORT_TIME_MAX, NO_BYTES } from './field-bounds.js';
 import { MESSAGE_TYPE } from './message-types.js';
 
-// The names stand in the order in which Serf declares the fields.
+// The fields are listed in the order in which Serf declares them.
 const USER_EVENT: MsgpackFields<'LTime' | 'Name' | 'Payload' | 'CC'> = new MsgpackFields([
   'LTime',
   'Name',

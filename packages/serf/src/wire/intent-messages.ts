@@ -3,7 +3,7 @@ import type { JoinMessage, LeaveMessage } from '../core/messages.js';
 import { LAMPORT_TIME_MAX } from './field-bounds.js';
 import { MESSAGE_TYPE } from './message-types.js';
 
-// The names stand in the order in which Serf declares the fields.
+// The fields are listed in the order in which Serf declares them.
 const LEAVE: MsgpackFields<'LTime' | 'Node' | 'Prune'> = new MsgpackFields([
   'LTime',
   'Node',

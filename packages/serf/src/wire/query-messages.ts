@@ -16,7 +16,7 @@ const FLAG_ACK = 1;
 const FLAG_NO_BROADCAST = 2;
 const NANOSECONDS_PER_MS = 1_000_000;
 
-// The names stand in the order in which Serf declares the fields.
+// The fields are listed in the order in which Serf declares them.
 const QUERY: MsgpackFields<
   | 'LTime'
   | 'ID'
@@ -165,7 +165,8 @@ function readFilterBytes(reader: MsgpackReader): Uint8Array[] {
   const count = reader.readArrayHeader();
   for (let index = 0; index < count && reader.failure === undefined; index += 1) {
     const filter = reader.readBytesView();
-    // A filter without a type byte stops Serf's own members, so it must not be passed on.
+    // An empty filter has no type byte and would crash members that run HashiCorp's Serf, so the
+    // query must not be passed on.
     if (filter.length === 0) reader.fail('malformed');
     filters.push(filter);
   }
@@ -242,7 +243,10 @@ export function writeRelay(writer: MsgpackWriter, message: RelayMessage): void {
   writer.writeRaw(message.message);
 }
 
-/** Reads a header. The bytes behind it are the message to forward, as a view of the input. */
+/**
+ * Reads a relay header. The bytes after it are the message to forward; they are returned as a view
+ * of the input.
+ */
 export function readRelay(reader: MsgpackReader, bytes: Uint8Array): RelayMessage {
   let destination = { address: NO_BYTES, port: 0 };
   let node = '';

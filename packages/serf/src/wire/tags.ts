@@ -1,7 +1,10 @@
 import type { MsgpackReader, MsgpackWriter } from '@konsul/swim';
 import type { Tags } from '../core/messages.js';
 
-/** The first byte of a meta with tags. Any other meta is the text of the tag `role`. */
+/**
+ * The first byte of member metadata that contains tags. Metadata without this byte is read as the
+ * value of the tag `role`.
+ */
 const TAGS_MAGIC = 0xff;
 /** The only tag of protocol 2. */
 const ROLE = 'role';

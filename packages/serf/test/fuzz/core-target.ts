@@ -240,7 +240,10 @@ class ExaminedSerf {
     });
   }
 
-  /** Forwarded messages are not checked themselves, but SWIM must be able to read every packet. */
+  /**
+   * Throws unless SWIM can decode this outgoing packet. The content of forwarded messages is not
+   * checked.
+   */
   #expectReadable(bytes: Uint8Array): void {
     const { rejects } = swimCodec.decodePacket(bytes);
     if (rejects.length > 0) throw new Error(`sent what is refused as ${rejects.join()}`);

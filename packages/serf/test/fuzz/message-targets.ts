@@ -8,7 +8,10 @@ import { fromHex, wireVectors } from '../wire-vectors.js';
 
 const codec = createSerfCodec();
 
-/** Fields are copied once, and no memory is allocated for lengths that a peer only announces. */
+/**
+ * The most memory that decoding may allocate. It is small, because fields are copied once and a
+ * length that a peer merely declares allocates nothing.
+ */
 const ALLOCATED_BYTES_MAX = 64 * 1024;
 
 /** Recorded bytes of Serf by layer: `serf-message`, `node-meta` and so on. */
@@ -48,7 +51,10 @@ function examineMessage(decoding: SerfDecoding, input: Uint8Array): readonly str
   return [`${type} read`];
 }
 
-/** Every element takes at least one byte. */
+/**
+ * Throws if a decoded list has more elements than the input has bytes: every element takes at least
+ * one byte.
+ */
 function expectBounded(message: SerfMessage, input: Uint8Array): void {
   const counts =
     message.type === 'push-pull'

@@ -2,7 +2,7 @@ import { type Rng, randomBelow } from '@konsul/runtime/core';
 import type { FuzzTarget } from '../../../../test-support/fuzz/campaign.js';
 import { compileFilters } from '../../src/core/query-filter.js';
 
-/** Parts of expressions, among them some that have stopped other engines. */
+/** Fragments of regular expressions, including some that have brought down other regex engines. */
 const PIECES: readonly string[] = ['a', 'b', '.', '(', '(', ')', ')', '(?:', '(?i)', '(?P<n>', '|']
   .concat('*', '+', '?', '*?', '{0}', '{1000}', '{1000}', '{2,}', '{0,500}', '{3,2}', '{1001}')
   .concat('[', ']', '[^a]', '[a-z]', '[z-a]', '[[:alpha:]]', '^', '$', '\\b', '\\B', '\\A', '\\z')

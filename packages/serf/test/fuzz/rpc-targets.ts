@@ -17,7 +17,10 @@ import { fromHex, wireVectors } from '../wire-vectors.js';
 
 const CONVERSATION_LENGTH_MAX = 4;
 const VALUE_BYTES_MAX = 64 * 1024;
-/** Received bytes are collected in a buffer that doubles, and each record is copied a few times. */
+/**
+ * The most memory that handling one input may allocate. Received bytes are collected in a buffer
+ * that doubles in size, and each record is copied a few times.
+ */
 const ALLOCATED_BYTES_MAX = 1024 * 1024;
 
 function recorded(layer: string): readonly Uint8Array[] {

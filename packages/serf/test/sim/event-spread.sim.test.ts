@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { SerfCluster } from '../support/serf-cluster.js';
 
 /**
- * Pools for each case. With `SIM_SEEDS` the test runs more than the suite has time for, and prints figures.
+ * `SIM_SEEDS` sets the number of pools that are simulated for each case. Use it for more runs than
+ * the suite has time for; the test then also prints its measurements.
  */
 const seedsWanted = process.env['SIM_SEEDS'];
 const EVENT_COUNT = 10;

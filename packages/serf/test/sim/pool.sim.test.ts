@@ -58,7 +58,7 @@ describe('a pool', () => {
     [12, 0],
     [13, 0],
     [14, 0],
-    // After this time the member is suspected.
+    // After 3 seconds away, the killed member is already suspected.
     [15, 3_000],
     [16, 3_000],
     [17, 3_000],
@@ -78,7 +78,8 @@ describe('a pool', () => {
       expect(holders).toEqual([before]);
       const isMet = (): boolean =>
         [...cluster.nodes.values()].every(({ serf }) => serf.member('n4')?.endpoint.host === host);
-      // Up to five seconds until the former member is dead, and four more until the others see the new one.
+      // Allow up to five seconds until the killed member is declared dead, and four more until the
+      // others see its successor.
       await cluster.until(isMet, 12_000);
       await cluster.settle(cluster.serf('n4').join([place], { onNameHeld }));
       expect(holders).toHaveLength(1);

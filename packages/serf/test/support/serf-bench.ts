@@ -164,7 +164,7 @@ export class SerfBench {
     this.nowMs = untilMs;
   }
 
-  /** Lets the waiting messages run out, and forgets all effects so far. */
+  /** Runs the clock so that the queued broadcasts are sent, then discards all effects so far. */
   quieten(durationMs = 5_000): void {
     this.run(durationMs);
     this.takeSent();

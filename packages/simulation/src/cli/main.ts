@@ -116,7 +116,10 @@ function readCall(args: readonly string[]): Call {
   return { ...call, command };
 }
 
-/** Reads flags before, between and behind other words. Nothing behind `--` is a flag. */
+/**
+ * Splits the arguments into flags and other words. Flags may stand anywhere, but nothing after `--`
+ * is a flag.
+ */
 function readWords(args: readonly string[]): {
   readonly flags: Partial<Record<FlagName, string | undefined>>;
   readonly words: readonly string[];
@@ -142,7 +145,10 @@ function refuse(problem: string): never {
   throw new Error(problem);
 }
 
-/** A checked call. Mistakes are found here, before hours are spent on a run. */
+/**
+ * A command-line call that has been validated, so that mistakes show up before hours are spent on a
+ * run.
+ */
 interface Prepared {
   readonly description: SimulationDescription;
   /** Undefined when `check` needs no protocol, because the file sets none of its options. */
@@ -160,7 +166,7 @@ async function prepare(call: Call): Promise<Prepared> {
   return { description, protocol };
 }
 
-/** Does a part of the work and puts its subject before the message of an error. */
+/** Runs `work`. If it throws, `subject` is put before the error's message. */
 function attempt<Result>(subject: string, work: () => Result): Result {
   try {
     return work();

@@ -3,11 +3,11 @@ import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 
 /**
- * Makes the report folder with its parents and tests that files can be written in it, before
- * hours are spent on a run.
+ * Makes the report folder with its parents and tests that files can be written in it, before hours
+ * are spent on a run.
  *
- * Each level is made by itself: with `recursive`, Node never returns where the system refuses to make
- * directories, such as under `/proc`.
+ * Each directory of the path is made separately: with `recursive`, Node's `mkdirSync` hangs where
+ * the system refuses to make directories, such as under `/proc`.
  */
 export function makeReportFolder(folder: string): void {
   const missing: string[] = [];

@@ -11,7 +11,8 @@ function virtualTime(clock: VirtualClock): (condition: () => boolean) => Promise
     for (let step = 0; step < 100_000; step += 1) {
       await new Promise<void>((resolve) => setImmediate(resolve));
       if (condition()) return;
-      // No event is waiting, so only promises that are still running can make the condition true.
+      // Run the next event. If there is none, only pending promises can make the condition true, so
+      // advance the clock a little and check again.
       if (!clock.runNext()) clock.advanceBy(1);
       if (clock.nowMs() > 600_000) break;
     }

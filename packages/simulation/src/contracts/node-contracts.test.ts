@@ -22,7 +22,7 @@ import { diskContract } from './disk-contract.js';
 
 const HOST = '127.0.0.1';
 
-/** A port that was just free: the kernel gave it to a server that is closed again. */
+/** A port on which nobody listens: a server got it from the kernel and has been closed again. */
 async function refusingEndpoint(): Promise<Endpoint> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, HOST, resolve));

@@ -43,7 +43,7 @@ export type SwimWorldInput =
   /** The stream is closed. `error` is set unless the end was orderly. */
   | { readonly type: 'stream-closed'; readonly streamId: StreamId; readonly error?: string }
   /**
-   * Our datagrams pile up in this machine instead of leaving. Until `datagrams-writable`:
+   * Outgoing datagrams pile up in this machine's send queue. Until `datagrams-writable`:
    *
    * - There is no gossip.
    * - The current probe waits before it asks other members, and no new probe begins. So at most

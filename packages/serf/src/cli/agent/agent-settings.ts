@@ -24,7 +24,10 @@ export interface AgentSettings {
   readonly isReplayingOnJoin: boolean;
   readonly retryJoin: readonly string[];
   readonly retryIntervalMs: number;
-  /** 0 means that the agent never gives up. */
+  /**
+   * Maximum number of retries after a failed background join. 0 means that the agent never gives
+   * up.
+   */
   readonly retryCountMax: number;
   readonly eventHandlers: readonly EventScript[];
   readonly leavesOnTerminate: boolean;

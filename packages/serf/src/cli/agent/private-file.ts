@@ -8,7 +8,7 @@ const PRIVATE_MODE = 0o600;
 const EVERYBODY = 0o007;
 /**
  * Error codes for a file that cannot be replaced by renaming: its directory is not writable, or the
- * file is mounted by itself.
+ * file is a mount point.
  */
 const FIXED_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'EXDEV']);
 
@@ -23,7 +23,10 @@ export async function replacePrivateFile(path: string, text: string): Promise<vo
   await overwrite(path, text);
 }
 
-/** The path of the file itself; undefined for a link whose target does not exist yet. */
+/**
+ * Resolves symbolic links in the path. Returns undefined for a link whose target does not exist
+ * yet.
+ */
 async function targetOf(path: string): Promise<string | undefined> {
   return await realpath(path).catch(() =>
     lstat(path).then(
@@ -44,13 +47,16 @@ async function hasTakenPlace(target: string, text: string): Promise<boolean> {
     if (error instanceof Error && 'code' in error && FIXED_CODES.has(error.code)) return false;
     throw error;
   }
-  // Ignore a failure: the new text is in place, and without the right to open the directory the new
-  // name cannot be made durable.
+  // Ignore a failure to sync the directory. The new text is already in place, and without
+  // permission to open the directory there is no way to make the rename durable.
   await nodeDisk.syncDirectory(dirname(target)).catch(() => undefined);
   return true;
 }
 
-/** @param like - the former file; the new one gets its owner if we may set that. */
+/**
+ * @param like - the stats of the file that is being replaced. The new file gets the same owner, if
+ * this process is allowed to set it.
+ */
 async function create(path: string, text: string, like: Stats | undefined): Promise<void> {
   await using(await open(path, 'wx', PRIVATE_MODE), async (file) => {
     if (like !== undefined) await file.chown(like.uid, like.gid).catch(() => undefined);
@@ -59,8 +65,9 @@ async function create(path: string, text: string, like: Stats | undefined): Prom
 }
 
 /**
- * Overwrites the old text without emptying the file first, because the new text might then not fit on the
- * disk. The rest of a longer old text is replaced by spaces, which JSON ignores, in case truncating fails.
+ * Overwrites the file in place. The file is not emptied first, because on a full disk the new text
+ * might then not fit. If the old text is longer, its rest is overwritten with spaces, so that the
+ * file is valid JSON even if truncating fails.
  */
 async function overwrite(path: string, text: string): Promise<void> {
   const flags = constants.O_WRONLY | constants.O_CREAT;

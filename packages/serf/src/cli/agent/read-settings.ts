@@ -22,8 +22,8 @@ const nameByKey: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * Flags that users may try but that are refused, with the reason. They include the names of settings
- * that exist only in files.
+ * Flags that the agent recognizes only to refuse them, each with the reason. They include the names
+ * of settings that exist only in configuration files.
  */
 const refused: ReadonlyMap<string, RefusedFlag> = new Map([
   ...refusedFlags,

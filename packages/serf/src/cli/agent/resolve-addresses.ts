@@ -8,7 +8,9 @@ import type { AgentSettings } from './agent-settings.js';
 /** The addresses on which an agent listens, and the one that it announces. */
 export interface AgentAddresses {
   readonly bind: Endpoint;
-  /** Port 0 stands for the bound port. */
+  /**
+   * The address that is announced to other members. Port 0 means the port that the agent has bound.
+   */
   readonly advertise: Endpoint | undefined;
   readonly rpc: Endpoint;
 }

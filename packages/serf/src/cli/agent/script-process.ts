@@ -10,7 +10,7 @@ export interface ScriptRequest {
 
 /** The result of a script. */
 export interface ScriptResult {
-  /** The end of its output, of standard output and standard error together. */
+  /** The last bytes that the script wrote to standard output and standard error, combined. */
   readonly output: Uint8Array;
   /** Total number of bytes in its output. */
   readonly outputBytes: number;

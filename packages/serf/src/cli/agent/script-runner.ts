@@ -17,11 +17,11 @@ export interface ScriptRunnerOptions {
   readonly clock: Clock;
   readonly logBook: LogBook;
   readonly self: () => Pick<SerfMember, 'name' | 'tags'>;
-  /** Query scripts that run at the same time. Default 16. */
+  /** Maximum number of query scripts that run at the same time. Default 16. */
   readonly queryScriptCountMax?: number;
   /**
-   * Scripts that may wait, for queries and for other events each. Further ones are
-   * dropped and logged. Default 512.
+   * Maximum number of scripts that wait to run. Queries and other events each have a queue of this
+   * size. Further scripts are dropped and logged. Default 512.
    */
   readonly waitingCountMax?: number;
   /** Time after which a script is killed. Default 600,000. */
@@ -79,8 +79,8 @@ export class ScriptRunner {
   }
 
   /**
-   * Resolves when no script for members or user events is running or waiting, but at
-   * the latest after this time.
+   * Resolves when no script for member events or user events is running or waiting, or after
+   * `withinMs` at the latest.
    */
   async eventsHandled(withinMs: number): Promise<void> {
     if (this.#events.runningCount === 0) return;

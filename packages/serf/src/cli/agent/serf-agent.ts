@@ -40,7 +40,10 @@ interface Prepared extends SerfAgentOptions {
 /** Exit code of an agent that stopped although nobody told it to. */
 const EXIT_FAULT = 1;
 
-/** Time for the scripts that run because we leave. The whole leave must end within three seconds. */
+/**
+ * How long the agent waits for the event scripts that its own leave triggers. The whole leave must
+ * end within three seconds.
+ */
 const FAREWELL_SCRIPTS_MS = 1_000;
 
 /** A member of a Serf pool with a command port and event scripts. */
@@ -55,7 +58,7 @@ export class SerfAgent {
   #scripts: readonly EventScript[];
   /** The tags after the last accepted change; they may still be spreading. */
   #tags: Tags;
-  /** The last change of tags. Never rejects. */
+  /** The promise of the latest change of tags. Never rejects. */
   #tagging: Promise<unknown> = Promise.resolve();
   #onStopped: (exitCode: number) => void = () => undefined;
   #stopping: Promise<void> | undefined;
@@ -245,8 +248,8 @@ export class SerfAgent {
   }
 
   /**
-   * Changes tags one change at a time. If the tags file cannot be written, the other members do
-   * not get the change either.
+   * Applies changes of tags one at a time. If the tags file cannot be written, the change is not
+   * sent to the other members either.
    */
   async #changeTags(change: (tags: Tags) => Tags): Promise<void> {
     const { settings, host } = this.#parts;
@@ -255,8 +258,8 @@ export class SerfAgent {
       checkTagsSize(tags, this.#codec);
       if (settings.tagsFile !== undefined) await saveTagsFile(settings.tagsFile, tags, host);
       this.#tags = tags;
-      // An async function waits for a promise that it returns, but not for one inside an object. So the next
-      // change can begin before this one has spread.
+      // Wrap the promise in an object, so that this async function does not wait for it. The next
+      // change can then begin before this one has spread.
       return { spreading: this.serf.setTags(tags) };
     });
     this.#tagging = accepting.catch(() => undefined);
@@ -265,8 +268,8 @@ export class SerfAgent {
   }
 
   /**
-   * Serf stopped because of a defect, or because another member has our name. The exit code tells a
-   * supervisor that this was not intended.
+   * Handles an unplanned stop of Serf, caused by a defect or by another member that has our name.
+   * The exit code tells a supervisor that the stop was not intended.
    */
   #onSerfStopped(): void {
     if (this.#stopping !== undefined) return;

@@ -26,7 +26,10 @@ export const flagKind: SettingKind<boolean> = {
     typeof value === 'boolean' ? value : fail(where, 'true or false', value),
 };
 
-/** A flag that turns a setting off; in a file, `true` turns it on. */
+/**
+ * A boolean setting with an inverted flag: giving the flag turns the setting off. In a
+ * configuration file the value is not inverted.
+ */
 export const invertedFlagKind: SettingKind<boolean> = {
   ...flagKind,
   fromTexts: (texts) => texts.at(-1) !== 'true',

@@ -85,8 +85,8 @@ export async function runQuery(
 }
 
 /**
- * At the end of a query, Serf's agent may send a few empty acks and responses, because it
- * reads from closed channels.
+ * Whether a record is an empty ack or response. Serf's agent may send a few of these at the end of
+ * a query, because it reads from closed Go channels.
  */
 function isOfNobody(record: IpcRecord): boolean {
   return (record.type === 'ack' || record.type === 'response') && record.from === '';

@@ -18,13 +18,16 @@ interface Vote {
 }
 
 /**
- * Decides which member keeps a name that two members use. We ask the pool which address it knows for our
- * name, and ping the other address.
+ * Decides which member keeps a name that two members use. We ask the pool which address it knows
+ * for our name, and ping the other address.
  *
- * This is stricter than Serf. A vote without answers decides nothing, only votes of live members count, and
- * there is a pause between votes. So a forged announcement can neither stop a member nor make it flood the
- * pool. And a dead member cannot keep a name: after a crash and a restart at another address, most members
- * still know the old address, but the ping there gets no answer, so we go on.
+ * This is stricter than Serf: a vote without answers decides nothing, only votes of live members
+ * count, and there is a pause between votes. So a forged announcement can neither stop a member nor
+ * make it flood the pool.
+ *
+ * The ping ensures that a dead member cannot keep a name. After a crash and a restart at another
+ * address, most members still vote for the old address. But the ping to it gets no answer, so the
+ * restarted member keeps running.
  */
 export class Conflicts {
   readonly #context: SerfContext;
@@ -96,7 +99,10 @@ export class Conflicts {
     }
   }
 
-  /** Called when the votes are counted and when the ping has ended. Decides at the second call. */
+  /**
+   * Decides whether this member has lost its name. Called twice, when the votes are counted and
+   * when the ping has ended; only the second call has both results and can decide.
+   */
   #decide({ responseCount, matchCount, isCounted, isOtherThere }: Vote): void {
     // Decide nothing unless this member is running: one that is leaving gives up its name anyway.
     if (!isCounted || isOtherThere !== true || this.#context.state !== 'running') return;

@@ -8,7 +8,7 @@ import type { Intents } from './intents.js';
 /** A leave message to spread. */
 interface Announcement {
   readonly message: LeaveMessage;
-  /** Called once: with true when the message was sent often enough, with false when the time was over. */
+  /** Called once: with true when the message was sent often enough, with false on a timeout. */
   readonly onEnd: (isSpread: boolean) => void;
 }
 
@@ -57,9 +57,9 @@ export class Departure {
   }
 
   /**
-   * Declares a member gone. If the member may still answer, it is only asked to leave, and pruned
-   * once it is gone; if it refutes, it stays. Serf's own members would forget a live member for good,
-   * and block while it leaves.
+   * Declares that a member has left. A member that may still be running is only asked to leave, and
+   * is pruned once it is gone; if it refutes the leave, it stays. HashiCorp's Serf differs: it
+   * would forget a live member permanently, and block while that member leaves.
    */
   forceLeave(command: {
     readonly commandId: CommandId;

@@ -93,8 +93,8 @@ export class IncomingQueries {
   #deliver(message: QueryMessage): void {
     const { config, deadlines, nowMs } = this.#context;
     if (this.#pending.size >= config.pendingQueryCountMax) {
-      // Drop the oldest query, which had the most time. If new ones were refused instead, queries with a
-      // deadline of a day could block all others for a day.
+      // Drop the oldest query, which has had the most time to be answered. If new queries were
+      // refused instead, queries with a deadline of a day could block all others for a day.
       const [oldest] = this.#pending.keys();
       if (oldest !== undefined) this.#forget(oldest);
       this.#context.reject('serf-query-limit');

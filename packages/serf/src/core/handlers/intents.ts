@@ -4,7 +4,10 @@ import type { MemberRecord } from '../member-table.js';
 import type { JoinMessage, LeaveMessage } from '../messages.js';
 import type { Removals } from './removals.js';
 
-/** Queue name of our own join intents: a new one replaces the last, because only the latest counts. */
+/**
+ * The name of our own join intents in the broadcast queue. They share one name so that a new intent
+ * replaces the previous one: only the latest counts.
+ */
 const OWN_JOIN = 'own join';
 
 /** Handles join and leave intents. Members send them about themselves, and operators about failed members. */
@@ -66,15 +69,16 @@ export class Intents {
   }
 
   /**
-   * Handles a member that a peer lists as left in an exchange. If the member still answers, we show it as
-   * leaving, and send it this leave. The list may be outdated: a member that has come back refutes the
-   * leave, and is shown as alive again. Without our message it would not know of the leave, and might be
-   * shown as leaving for ever. A member that we do not know is ignored: if it appears later, it has come
-   * back.
+   * Handles a member that a peer lists as left in a push-pull exchange. If the member still
+   * answers, we mark it as leaving and send the leave intent to it. The peer's list may be
+   * outdated: a member that has come back then refutes the leave and is marked as alive again.
+   * Without our message it would not know of the leave, and might stay marked as leaving for ever.
+   * A member that we do not know is ignored: if it appears later, it has come back.
    *
-   * @remarks The leave gets the time in the peer's list. Serf always adds one, but the member's next intent
-   * may have exactly that time, and would be ignored as old. We add one only if we know an intent of the
-   * member that is at least as new as the listed time, for example when the member has failed since.
+   * @remarks The leave intent gets the Lamport time from the peer's list. Serf always adds one, but
+   * the member's next intent may have exactly that time, and would be ignored as old. We add one
+   * only if we know an intent of the member that is at least as new as the listed time, for example
+   * when the member has failed since.
    *
    * Extension; see Serf's issue 662.
    */
@@ -100,9 +104,10 @@ export class Intents {
   }
 
   /**
-   * Handles the time of a member's latest intent in an exchange. If it concerns us and is later than all our
-   * own intents, it comes from a leave in an outdated list or from before our restart. The peer may then show
-   * us as leaving while no other member knows of it. A newer join intent corrects that.
+   * Handles the Lamport time of a member's latest intent, as a peer lists it in a push-pull
+   * exchange. If the member is this one and the time is later than all our own intents, the time
+   * stems from an outdated leave or from before our restart. The peer may then list us as leaving
+   * without any other member knowing. We correct that with a newer join intent.
    *
    * Extension; see Serf's issue 662.
    */
@@ -123,9 +128,9 @@ export class Intents {
 }
 
 /**
- * If both sides know of a leave, keeps the later of the two times. Otherwise the next intent about
- * the member, such as a prune or its return, could count as old at peers, because HashiCorp's Serf
- * raises the time in every exchange.
+ * If both we and the peer list a member as left, keeps the later of the two Lamport times.
+ * HashiCorp's Serf raises that time in every push-pull exchange. If we kept ours, peers could
+ * ignore the next intent about the member, such as a prune or its return, as old.
  */
 function confirmLeave(record: MemberRecord, listedTime: number): void {
   if (record.status === 'left') record.statusTime = Math.max(record.statusTime, listedTime);

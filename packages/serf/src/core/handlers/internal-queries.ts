@@ -33,11 +33,14 @@ const EMPTY_KEYRING = 'Keyring is empty (encryption not enabled)';
 const UNREADABLE = 'Failed to decode key request';
 const NO_KEYS = { keys: [], primaryKey: '' } as const;
 
-/** Answers the protocol's own queries. Those without a case here only need an ack. */
+/**
+ * Answers Serf's internal queries. An internal query that this class does not handle needs only an
+ * ack.
+ */
 export class InternalQueries {
   readonly #context: SerfContext;
   readonly #answers: QueryAnswers;
-  /** Requests that have changed the keyring, until it is saved. */
+  /** Queries that have changed the keyring and wait for it to be saved. */
   readonly #unsaved = new Map<number, QueryMessage>();
   #changeIdNext = 1;
 

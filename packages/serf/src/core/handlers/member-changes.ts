@@ -41,7 +41,7 @@ export class MemberChanges {
         break;
       case 'member-suspected':
       case 'member-recovered':
-        // Serf does not show suspicions.
+        // Serf does not report that a member is suspected.
         break;
     }
   }
@@ -59,8 +59,9 @@ export class MemberChanges {
   }
 
   /**
-   * Adds a new member. A join or leave intent may have arrived before it. A leave is sent to the member,
-   * which refutes it if it has come back since. Extension; see Serf's issue 662.
+   * Adds a new member. A join or leave intent about it may have arrived earlier. An early leave
+   * intent is sent to the member, which refutes it if it has come back since. Extension; see Serf's
+   * issue 662.
    */
   #welcome(record: MemberRecord): void {
     const { members, intents, codec } = this.#context;
@@ -77,8 +78,9 @@ export class MemberChanges {
   }
 
   /**
-   * SWIM forgets members that are gone sooner than Serf. Without this limit, a peer that announces more and
-   * more short-lived names could fill our memory.
+   * If the member table is full, forgets the member that has been gone longest. Serf remembers
+   * failed and left members longer than SWIM does, so without this limit a peer that keeps
+   * announcing short-lived names could fill our memory.
    */
   #makeRoom(): void {
     const { members, config } = this.#context;
@@ -104,10 +106,11 @@ export class MemberChanges {
   }
 
   /**
-   * A member that announced its leave has left; any other one has failed.
+   * Records a member's end: as left if it announced its leave, otherwise as failed.
    *
-   * @remarks Serf counts a member as failed if SWIM's own leave message arrives before the leave intent. Only
-   * the member itself can send that message, so here the member counts as left. Extension.
+   * @remarks HashiCorp's Serf counts a member as failed if SWIM's own leave message arrives before
+   * the leave intent. Only the member itself can send that message, so here the member counts as
+   * left. Extension.
    */
   #onEnded(member: Member, how: 'left' | 'failed'): void {
     const { members, nowMs } = this.#context;

@@ -13,14 +13,14 @@ export interface OpenQueryOptions {
   readonly askedNames: readonly string[];
   /** Whether the members should send a response in addition to an ack. */
   readonly wantsResponse: boolean;
-  /** Largest number of acks, and of responses. */
+  /** Maximum number of acks that are accepted. The same limit applies separately to responses. */
   readonly replyCountMax: number;
   readonly onReply: (reply: QueryReply) => void;
   /** Called once. */
   readonly onEnd: () => void;
 }
 
-/** The result of offering a reply. */
+/** Whether a query accepted a reply (`new`), or why it did not. */
 export type ReplyAdmission = 'new' | 'duplicate' | 'over-limit';
 
 /** One of our queries that still accepts replies. */
@@ -41,8 +41,8 @@ export class OpenQuery {
   }
 
   /**
-   * Whether every member that was asked has replied. Never true if we know of no such member,
-   * because unknown ones may reply.
+   * Whether every member that was asked has replied. Never true if the query addresses no member
+   * that we know, because members unknown to us may still reply.
    */
   get isComplete(): boolean {
     return (

@@ -57,8 +57,8 @@ export class OutgoingQueries {
     }
     const message = this.#message(request);
     const bytes = codec.encode(message);
-    // Refuse a query that fits into no packet. It would reach no member, because exchanges of full
-    // state do not carry queries.
+    // Refuse a query that is too large for a packet. It would reach no member, because push-pull
+    // exchanges do not carry queries.
     for (const [bytesMax, what] of [
       [config.queryBytesMax, 'are allowed'],
       [this.#context.swim.broadcastBytesMax, 'fit into a packet'],

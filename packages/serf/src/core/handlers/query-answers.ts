@@ -4,7 +4,7 @@ import type { SerfContext } from '../context.js';
 import type { MemberRecord } from '../member-table.js';
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from '../messages.js';
 
-/** memberlist protocol of members that relay answers. */
+/** The memberlist protocol version that a member needs in order to relay answers. */
 const RELAY_PROTOCOL = 5;
 /** First byte of a relay message. A relay message inside another one is refused. */
 const RELAY_TYPE = 9;
@@ -18,7 +18,7 @@ export interface Answer {
 /** Sends answers to the asking member, directly and through other members. */
 export class QueryAnswers {
   readonly #context: SerfContext;
-  /** Takes answers to our own queries, which need no network. */
+  /** Receives this member's answers to its own queries, which bypass the network. */
   readonly #takeOwn: (message: QueryResponseMessage) => void;
 
   constructor(context: SerfContext, takeOwn: (message: QueryResponseMessage) => void) {
@@ -104,7 +104,9 @@ export class QueryAnswers {
     return shuffle(rng, able).slice(0, count);
   }
 
-  /** Finds the receiver by name, or by address alone, because releases before 0.9 send no name. */
+  /**
+   * Finds the receiver by name, or by address alone, because Serf releases before 0.9 send no name.
+   */
   #findReceiver({ node, address, port }: RelayMessage): MemberRecord | undefined {
     const isThere = (record: MemberRecord | undefined): boolean =>
       record !== undefined &&

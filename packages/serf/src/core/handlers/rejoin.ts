@@ -3,9 +3,9 @@ import type { SerfContext } from '../context.js';
 import type { Intents } from './intents.js';
 
 /**
- * Returns to the pool that the snapshot remembers. Its members are tried one after another, in random
- * order, until one accepts. If none does and we stay alone, they are tried again at about the
- * interval of reconnecting.
+ * Rejoins the pool that is recorded in the snapshot. Its members are tried one after another, in
+ * random order, until one accepts. If none does and this member is still alone, they are tried
+ * again about once per reconnect interval.
  *
  * Source: Serf, which tries only once. Trying again is an extension.
  */

@@ -42,7 +42,8 @@ export class StateExchange {
       events: events.slots().map((slot) => slot && { time: slot.time, events: slot.items }),
       queryTime: queryClock.time,
     });
-    // The peer may raise the time of a listed leave by one, so our next intents must be newer than that.
+    // We list the members that left, and the peer may add one to the Lamport time of each leave.
+    // Advance our clock, so that our next intents are newer than those times.
     for (const { statusTime } of members.left) memberClock.witness(statusTime + 1);
     return bytes;
   }

@@ -9,12 +9,13 @@ export const USER_EVENT_BYTES_MAX = 9_216;
 type UserEventCommand = Extract<SerfCommand, { readonly type: 'user-event' }>;
 
 /**
- * Sends user events and delivers received ones once.
+ * Sends user events, and delivers each received event once.
  *
- * A member remembers only the last `eventBufferCount` Lamport times and rejects older events. So if half as
- * many events are still being gossiped, our own events wait, and `userEvent` resolves later. At least one
- * event per gossip interval is sent in any case, however many events other members send. Our addition to Serf: Serf
- * loses the oldest events of a burst.
+ * A member remembers only the last `eventBufferCount` Lamport times and rejects older events. So
+ * while half that many events are still being gossiped, our own events wait, and `userEvent`
+ * resolves later. At least one event per gossip interval is still sent, however many events other
+ * members send. This backpressure is an extension: HashiCorp's Serf loses the oldest events of a
+ * burst.
  */
 export class UserEvents {
   readonly #context: SerfContext;
@@ -39,7 +40,10 @@ export class UserEvents {
     }
   }
 
-  /** Sends waiting events as far as there is room. If the member is leaving, they fail. */
+  /**
+   * Sends waiting events for as long as `#hasRoom` allows. If this member is leaving, they fail
+   * instead.
+   */
   sendWaiting(): void {
     while (this.#waiting.length > 0 && this.#hasRoom()) {
       const command = this.#waiting.shift() as UserEventCommand;
@@ -49,8 +53,8 @@ export class UserEvents {
   }
 
   /**
-   * Whether an event can be sent at once. True without gossip and while leaving,
-   * because waiting would not help.
+   * Whether an event can be sent at once. Always true when no gossip is running or this member is
+   * leaving, because waiting would not help then.
    */
   #hasRoom(): boolean {
     const { config, state, swim, broadcasts, nowMs } = this.#context;
