@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 
-/** Runs a program of lib/, which npm builds when it installs this package from a repository. */
+/**
+ * Runs a program in lib/. npm builds that folder when it installs this package from a repository.
+ */
 export async function run(path) {
   const program = new URL(`../lib/packages/${path}`, import.meta.url);
   if (existsSync(program)) {

@@ -20,8 +20,8 @@ const HTTPS_PORT = 8501;
 const recorded = join(ownCheckout, 'test-support/authorities');
 
 /**
- * By name: the key that signs, the authority that agents trust, and the certificate between the
- * two.
+ * The kinds of authority under test, by name. `signer` signs the agents' certificates, `trusted` is
+ * the authority that agents trust, and `between` is the certificate that links the two.
  */
 const AUTHORITIES = {
   konsul: {},

@@ -114,7 +114,7 @@ describe('the npm package consul', () => {
       check: { node: 'printer', name: 'paper', checkid: 'paper', status: 'passing' },
     });
     expect(await consul.catalog.datacenters()).toEqual(['dc1']);
-    // The client's type declarations require an argument that its program does not need.
+    // The client's type declarations require an argument that is optional at run time.
     const nodes: { Node: string }[] = await consul.catalog.node.list();
     expect(nodes.map(({ Node }) => Node)).toEqual(['dev', 'printer']);
     expect(await consul.catalog.services()).toEqual({ consul: [], ipp: ['colour'] });

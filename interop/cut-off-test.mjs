@@ -78,8 +78,8 @@ class Datacenters {
 }
 
 /**
- * Checks everything that a datacenter can answer by itself. Each round leaves data for the next one
- * to find.
+ * Checks everything that a datacenter can answer without the primary. Each round writes data that
+ * the next round must still find.
  */
 async function servesItself({ client, servers }, round) {
   for (const agent of [client, ...servers]) {
@@ -105,7 +105,10 @@ async function refusesGlobalWrites(agent) {
   log(`a global write is refused after ${Math.round(tookMs)} ms: ${text.trim()}`);
 }
 
-/** Makes every kind of change at the unreachable primary, and waits until tombstones expire. */
+/**
+ * Makes every kind of change at the primary while dc2 cannot reach it, and waits until the
+ * tombstones expire.
+ */
 async function changeAtPrimary({ primary }, round) {
   const from = 1 + round * 200;
   for (let at = from; at < from + 100; at += 1)

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
 const MODELS = ['lan', 'segments', 'wan', 'areas', 'hub'];
-/** No model may take longer, even on a busy machine. */
+/** The time limit for the demo of one network model, long enough for a busy machine. */
 const TIMEOUT_MS = 60_000;
 const program = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
 

@@ -32,7 +32,7 @@ function runInOwnNamespaces() {
 }
 
 async function checkAll(work) {
-  // This is process 1, which gets only the signals that it handles.
+  // This program runs as PID 1, which receives only those signals for which it has a handler.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
   await createBridge();
   let image;

@@ -68,7 +68,10 @@ async function fillCatalogue() {
   await register({ Service: { Service: 'six', Address: '2001:db8::6', Port: 86 } });
 }
 
-/** Converts a message into a form that both readers share, with the records as sorted lines. */
+/**
+ * Converts a DNS message into a common form for the results of dig and dns-packet, with the records
+ * as sorted lines.
+ */
 function message({ status, flags, answers, additionals }) {
   const lines = (records) => records.map((record) => record.toLowerCase()).sort();
   return {
@@ -171,12 +174,12 @@ async function check(what, action) {
 }
 
 /**
- * Checks that both readers see the same complete message.
+ * Checks that dig and dns-packet read the same complete message.
  *
  * @returns the message.
  */
 async function same(name, type, { isTcp = false } = {}) {
-  // Turn EDNS off, since only one of the readers shows its pseudo record.
+  // Turn EDNS off, since dig and dns-packet do not both list its pseudo record.
   const { text: _, ...seen } = await dig(name, type, '+noedns', ...(isTcp ? ['+tcp'] : []));
   assert.deepEqual(seen, await ask(name, type, { isTcp }));
   return seen;

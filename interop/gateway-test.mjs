@@ -71,7 +71,9 @@ async function startServices(dc1, dc2, upstream) {
   return instances;
 }
 
-/** Makes a new root, and waits until both services have certificates below it. */
+/**
+ * Rotates the root certificate, and waits until both services have certificates under the new root.
+ */
 async function rotateRoot(dc1, dc2) {
   const serials = () =>
     Promise.all(

@@ -24,7 +24,7 @@ const [DB_PORT, GO_PORT, UPSTREAM_PORT] = [5432, 8181, 9191];
 const run = promisify(execFile);
 const env = { ...process.env, CONSUL_HTTP_ADDR: `${HOST}:8500` };
 
-/** Builds the Go program. @returns false if Go or the package cannot be had. */
+/** Builds the Go program. @returns false if Go or the package is not available. */
 async function build(program) {
   const options = { cwd: join(ownCheckout, 'interop/go-connect') };
   // Listing the packages downloads those that the program needs, and no others.

@@ -87,7 +87,7 @@ async function run(directory, old) {
   await Promise.all([dc1, dc2].map((agent) => agent.stop('SIGKILL')));
 }
 
-// Build the release first: that may need the network.
+// Build the old release before entering the isolated network, since the build may need downloads.
 const old = await builtRelease(OLD_RELEASE, console.log);
 if (isInOwnNetwork()) {
   openLoopback();

@@ -79,8 +79,8 @@ class Cluster {
   }
 
   /**
-   * For each server, the time from which its turns count. Turns before the server answers requests
-   * delay no client.
+   * For each server, the time from which its event-loop turns are measured. Earlier turns, before
+   * the server answers requests, delay no client.
    */
   #sinceMs;
 
@@ -101,7 +101,7 @@ class Cluster {
     assert(Healthy && Servers.length === 3 && Servers.every(({ Voter }) => Voter));
   }
 
-  /** The longest turns of all servers since the previous call, in milliseconds. */
+  /** The longest event-loop turns of all servers since the previous call, in milliseconds. */
   async longTurns() {
     const found = [];
     for (const { name, turns } of this.agents) {
@@ -133,9 +133,10 @@ async function fill({ servers, far }, { values, bytes }) {
 }
 
 /**
- * Makes `rounds` leaders go, by a transfer or a kill.
+ * Removes the leader `rounds` times by calling `go`, which transfers leadership or kills the
+ * leader.
  *
- * @returns for each, how long no server accepted writes.
+ * @returns for each round, how long no server accepted writes.
  */
 async function replaceLeaders(cluster, rounds, go) {
   const pauses = [];

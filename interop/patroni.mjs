@@ -143,7 +143,9 @@ class Database {
     if (this.#child !== undefined) await endProgram(this.#child);
   }
 
-  /** Rejects when an agent refused a request of Patroni for any reason but a missing leader. */
+  /**
+   * Rejects if an agent refused one of Patroni's requests for a reason other than a missing leader.
+   */
   async hasHeardNoError() {
     const text = await readFile(this.logPath, 'utf8');
     assert.equal(/ConsulInternalError: 500 (?!No cluster leader).*/.exec(text)?.[0], undefined);

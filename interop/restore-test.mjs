@@ -76,7 +76,7 @@ async function fill([server], clients, { keys, services }) {
   }
 }
 
-/** Checks that a client agent returns all data, without a restart. */
+/** Checks that a client agent, which was not restarted, returns all data. */
 async function holdsEverything(client, { keys, services, early }) {
   assert.equal((await client.get('/v1/kv/filled/?keys')).length, keys);
   assert.equal((await client.http(`/v1/kv/filled/${keys - 1}?raw`)).text, bytesOf(keys - 1));

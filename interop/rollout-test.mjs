@@ -9,7 +9,9 @@ import { federate, konsul, log, runScript } from './rollouts/script.mjs';
 
 const ABORT_COUNT = 6;
 const ABORT_MS_MAX = 1000;
-/** The try in which the bad value kills the server of dc2, in place of breaking the service. */
+/**
+ * The number of the try in which the bad value kills dc2's server, instead of breaking the service.
+ */
 const KILLING_TRY = 7;
 
 const { values } = parseArgs({ options: { tries: { type: 'string', default: '20' } } });
@@ -86,13 +88,18 @@ async function tryBadValue(world, number) {
   assert.equal(State, 'halted');
   if (isKilling) await dc2.start();
   await becomesHealthy(world, 'good');
-  // The index of the key would have risen if the value had been there even for a moment.
+  // The key's index would have risen if the bad value had been there even for a moment.
   assert.deepEqual(await indexes(), before);
   const seconds = ((canary.seen.at(-1).atMs - arrival.atMs) / 1000).toFixed(2);
   log(`${value} stayed in dc2, for ${seconds} s: ${Reason.slice(0, 110)}`);
 }
 
-/** @returns the time from the request until the services of all datacenters have the old value. */
+/**
+ * Aborts a rollout.
+ *
+ * @returns the time from the abort request until the services of all datacenters have the old
+ * value.
+ */
 async function timeAbort(world, number) {
   const value = `harmless${number}`;
   await start(world.agents[0], value, { waves: ['*'], hold: '1h' });

@@ -48,7 +48,10 @@ function becomes(agents, expected) {
   });
 }
 
-/** Checks that a rollout is refused with the names of exactly the servers that are left. */
+/**
+ * Checks that a rollout is refused, and that the error names exactly the servers that still run the
+ * older release.
+ */
 function isRefused(agent, servers, older) {
   return eventually('a rollout is refused', async () => {
     const { status, text } = await start(agent, 'early');
@@ -62,7 +65,7 @@ function isRefused(agent, servers, older) {
   });
 }
 
-/** Takes a rollout through its two waves, and checks that dc2 alone has the value first. */
+/** Runs a rollout through its two waves, and checks that at first only dc2 has the new value. */
 async function rollOut(entries, id, { before, more }) {
   const [dc1] = entries;
   const { status, text } = await start(dc1, id, { Hold: '3s', ...more });
@@ -76,7 +79,7 @@ async function rollOut(entries, id, { before, more }) {
   });
 }
 
-/** Hands the part of the primary from one datacenter to another. */
+/** Transfers the role of primary from one datacenter to another. */
 async function switchPrimary(from, to) {
   await eventually(`${to} becomes the primary`, async () => {
     const { Primary, Epoch } = await from.get('/v1/operator/federation');

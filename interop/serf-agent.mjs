@@ -36,7 +36,7 @@ function ourMember(name, host, options = {}) {
   });
 }
 
-/** The members as one of ours sees them, to explain a failed check. */
+/** Describes the member list of one of our members, to explain a failed check. */
 function viewOf(name, member) {
   const view = () => {
     return member

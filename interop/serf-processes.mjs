@@ -206,7 +206,7 @@ class Trial {
     this.#watched = viewers;
   }
 
-  /** Runs a step and prints what it has shown. */
+  /** Runs a step, and prints `what` with the step's result. */
   async check(what, action) {
     const startMs = Date.now();
     try {

@@ -57,7 +57,8 @@ async function completeIn(shell, options) {
   const [command, setup] = shells[shell];
   const terminal = openTerminal(command, options);
   try {
-    // The quotes keep the echo of the typed line from being taken for its output.
+    // The quotes make the typed command differ from its output, so that the terminal's echo is not
+    // mistaken for `ready`.
     terminal.child.stdin.write(`${setup}; echo 'rea'dy\n`);
     await terminal.shows('ready');
     for (const [keys, line] of completions) {
@@ -69,7 +70,10 @@ async function completeIn(shell, options) {
   }
 }
 
-/** A stand-in for an agent answers late. A terminal shows progress meanwhile, and a pipe gets none. */
+/**
+ * Runs a command against a fake agent that answers late. While it waits, the command must show
+ * progress on a terminal, and none on a pipe.
+ */
 async function showProgress(options) {
   const waiting = [];
   const server = createServer((_request, response) => waiting.push(response));

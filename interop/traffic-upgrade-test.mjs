@@ -22,7 +22,7 @@ import { builtRelease } from './releases/build-release.mjs';
 
 const HOSTS = ['127.0.27.11', '127.0.27.12', '127.0.27.13'];
 const UPSTREAM = { host: HOSTS[0], port: 9191 };
-/** The calls that must succeed while a server is away. */
+/** The number of calls that must succeed while a server is down. */
 const CALLS_WITHOUT_IT = 20;
 const PAUSE_MS = 50;
 
@@ -91,7 +91,8 @@ async function upgrade(directory) {
   await Promise.all(servers.map(leaderOf));
   await startServices(servers, directory);
   await eventually('web reaches db', call);
-  // Both proxies of db must have judged web once: without its agent, a proxy refuses new callers.
+  // Call until both proxies of db have authorized web once: while its agent is down, a proxy
+  // refuses callers that it has not seen before.
   for (let count = 0; count < CALLS_WITHOUT_IT; count += 1) await call();
   const lasting = connect(UPSTREAM).on('error', () => undefined);
   const calls = { answered: 0, failed: 0, isOver: false };

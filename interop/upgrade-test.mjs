@@ -16,7 +16,7 @@ import { UpgradeCluster } from './releases/upgrade-cluster.mjs';
 /** The first release. */
 const FIRST_RELEASE = 'fb859ea';
 const TIME_MS_MAX = 1_200_000;
-/** The number of writes that must succeed while a server is away. */
+/** The number of writes that must succeed while a server is down. */
 const WRITES_WITHOUT_IT = 20;
 
 const { values } = parseArgs({ options: { from: { type: 'string', default: FIRST_RELEASE } } });
@@ -44,9 +44,9 @@ async function replace(agent, checkout, { cluster, loads }) {
 }
 
 /**
- * Checks that a command which the old release cannot read is refused as long as one of its servers
- * is left. The reason must name that server. If such a command entered the log, the server would
- * stop.
+ * Checks that a command that the old release cannot read is refused while any server still runs
+ * that release. The error must name that server. If such a command entered the log, the old server
+ * would stop.
  */
 async function isNewRefused({ cluster }) {
   const [upgraded, , old] = cluster.servers;
@@ -57,7 +57,7 @@ async function isNewRefused({ cluster }) {
     await upgraded.http(path, { method: 'POST' });
     throw new Error('another one still does');
   });
-  // No earlier release knows relay permissions.
+  // Use relay permissions as the new command, since no earlier release knows them.
   const { status, text } = await upgraded.http('/v1/operator/area', {
     method: 'POST',
     body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },

@@ -19,8 +19,8 @@ export function ownAgentCommand() {
 }
 
 /**
- * Agents of one datacenter on loopback: our own, or another program with Consul's flags and
- * configuration files.
+ * A cluster of agents in one datacenter, on loopback. The agents are ours, or those of another
+ * program that accepts Consul's flags and configuration files.
  */
 export class AgentCluster {
   #command;
@@ -32,7 +32,10 @@ export class AgentCluster {
   #children = new Map();
   #lastFailure = '';
 
-  /** Client agents get the numbers after those of the servers. `settings` are added to each file. */
+  /**
+   * Agents are numbered: first the servers, then the client agents. `settings` are added to the
+   * configuration file of each agent.
+   */
   constructor({ command, directory, basePort, size, clientCount = 0, settings = {} }) {
     this.#clientCount = clientCount;
     this.#settings = settings;

@@ -27,7 +27,10 @@ const requests = {
   'find a service': { method: 'GET', path: '/v1/health/service/web' },
 };
 
-/** Sends bytes over a link to a server that returns them. This is the least that a call can take. */
+/**
+ * Sends bytes over a link to an echo server. The round trip is a lower bound for the time of a
+ * call.
+ */
 class Echo {
   #server = createServer({ noDelay: true }, (socket) => socket.pipe(socket));
   #link;

@@ -70,7 +70,8 @@ export class Datacenter {
       client_addr: this.#host,
       advertise_addr_wan: this.outside.host,
       log_level: 'ERROR',
-      // Forget deletions after seconds, so that a short gap has the effect of an hour.
+      // Expire tombstones after seconds, so that a short disconnection has the same effect as one
+      // of an hour.
       tombstone_ttl: '5s',
       limits: { http_max_conns_per_client: 2_000 },
       ports: { https: -1, grpc: -1, serf_wan: -1, dns: -1 },
@@ -86,9 +87,9 @@ export class Datacenter {
   }
 
   /**
-   * Creates this side's network area with another datacenter.
+   * Creates this datacenter's side of a network area with the datacenter `other`.
    *
-   * @param relayTo the datacenters that the other one may reach through this one
+   * @param relayTo the datacenters that `other` may reach through this datacenter
    */
   async meet(other, { isDialling, relayTo = [] }) {
     const RetryJoin = isDialling ? [`${other.outside.host}:${other.outside.port}`] : [];

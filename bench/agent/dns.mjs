@@ -13,7 +13,7 @@ const options = readOptions({ runs: 3, secs: 2, inflight: [1, 100], sockets: 4, 
 const INSTANCE_COUNT = 3;
 const READY_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 200;
-/** Load before the measurement, so that Node has compiled the code. */
+/** The duration of the warm-up load, which lets Node compile the code before the measurement. */
 const WARM_UP_MS = 500;
 
 const questions = {

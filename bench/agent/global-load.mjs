@@ -56,7 +56,8 @@ export async function writeMark(endpoint, mark) {
 }
 
 /**
- * Reports each sequence number that a datacenter shows in the marker key, by blocking queries.
+ * Watches the marker key in a datacenter with blocking queries, and reports each sequence number
+ * that it reads.
  *
  * @returns a function that ends the watch.
  */

@@ -31,7 +31,10 @@ const options = readOptions({
 const GAP_MS = 15_000;
 
 const figures = {};
-/** Prints each figure at once, so that a run that is ended early has shown its first results. */
+/**
+ * Prints each figure at once, so that the first results are visible even if the run is stopped
+ * early.
+ */
 function note(name, value) {
   figures[name] = value;
   console.log(`${name.padEnd(60)} ${value}`);

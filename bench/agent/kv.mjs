@@ -16,10 +16,13 @@ const options = readOptions({
 });
 
 const value = Buffer.alloc(options.bytes, 'x');
-/** This step has no divisor in common with the number of keys, so that every key is used. */
+/**
+ * The step from one key to the next. It is coprime to the number of keys, so that every key is
+ * used.
+ */
 const KEY_STEP = 7;
 let keyNumber = 0;
-/** Load before the measurement, so that Node has compiled the code. */
+/** The duration of the warm-up load, which lets Node compile the code before the measurement. */
 const WARM_UP_MS = 500;
 
 function nextPath() {

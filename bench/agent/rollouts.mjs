@@ -8,7 +8,10 @@ import { HttpConnection, requestJson } from './http-connection.mjs';
 
 const options = readOptions({ runs: 3, reads: 20_000, connections: 16, port: 27_700 });
 const KEY_COUNT = 200;
-/** Count reads, not seconds, so that Node has compiled the same code on a busy machine, too. */
+/**
+ * The warm-up is a number of reads, not a time, so that Node compiles the same code even on a busy
+ * machine.
+ */
 const WARM_UP_READS = 12_000;
 const keys = Array.from({ length: KEY_COUNT }, (_, at) => `global/bench/k${at}`);
 const textOf = (letter) => letter.repeat(256);
@@ -24,7 +27,8 @@ async function measureReads(cluster) {
       connections.map(async (connection) => {
         while (count < total) {
           count += 1;
-          // Give each request another URL, so that no kept answer hides the cost of the read.
+          // Give each request a different URL, so that no cached response hides the cost of the
+          // read.
           const path = `/v1/kv/${keys[count % KEY_COUNT]}?n=${count}`;
           const { status } = await connection.request('GET', path);
           if (status !== 200) throw new Error(`status ${status}`);
@@ -39,7 +43,10 @@ async function measureReads(cluster) {
   return { 'server CPU us/read': (cpuS * 1e6) / options.reads };
 }
 
-/** Rolls a new value of all keys out, and waits until the datacenter shows it. */
+/**
+ * Starts a rollout that gives all keys a new value, and waits until the datacenter returns that
+ * value.
+ */
 async function rollOut(address, letter, { hold, state }) {
   const Changes = keys.map((Key) => ({ Key, Value: btoa(textOf(letter)) }));
   const body = JSON.stringify({ ID: letter, Changes, Waves: ['*'], Hold: hold });
@@ -55,7 +62,10 @@ async function rollOut(address, letter, { hold, state }) {
   }
 }
 
-/** Without `usesRollouts`, both cases measure a federation that never had a rollout. */
+/**
+ * Measures reads before and during a rollout. If `usesRollouts` is false, no rollout is ever
+ * started, and both measurements are a baseline.
+ */
 async function measureCluster(cluster, usesRollouts) {
   const address = cluster.http(0);
   await requestJson(address, 'PUT', '/v1/operator/federation/found');

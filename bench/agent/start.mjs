@@ -125,7 +125,8 @@ export function measureRestart({ instanceCount = 100_000, port = 27_800 } = {}) 
  * @returns the median milliseconds of each from its start to its end, and their ratio.
  */
 export function measureCommand({ runCount = 30, port = 27_800 } = {}) {
-  // With this variable Node 20 reads all certificates at each start, which would flatter the ratio.
+  // Remove this variable: it makes Node 20 read all certificates at each start, which would make
+  // the ratio look better than it is.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const time = async (args) => {
     const atMs = performance.now();

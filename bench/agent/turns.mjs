@@ -93,7 +93,7 @@ class ProbedAgent {
     await this.#tell('watch');
   }
 
-  /** The longest turn since `watch`. */
+  /** The longest turn of the agent's event loop since `watch` was called. */
   longestTurnMs() {
     return this.#tell('tell');
   }
@@ -155,7 +155,7 @@ async function put(connection, path, value) {
   if (status !== 200) throw new Error(`PUT ${path}: ${status} ${body}`);
 }
 
-/** Every writer registers nodes before it sends their coordinates. */
+/** Fills the catalog. Each writer registers its nodes first, and then sends their coordinates. */
 async function fill(endpoint) {
   const writers = Array.from({ length: WRITER_COUNT }, async (_, first) => {
     const connection = new HttpConnection(endpoint);
@@ -172,10 +172,10 @@ async function fill(endpoint) {
 }
 
 /**
- * Requests `path` from the last agent several times.
+ * Requests `path` from the last agent several times, and records each agent's longest turn of the
+ * event loop during each request.
  *
- * @returns for each agent its longest turn of the event loop, in the try in which that was
- * shortest.
+ * @returns for each agent the minimum of these times.
  */
 async function longestTurns(agents, path) {
   const asked = agents.at(-1);

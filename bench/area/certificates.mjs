@@ -6,10 +6,9 @@ import { withDirectory } from '../harness/paths.mjs';
 const NEW_KEY = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2'];
 
 /**
- * Creates certificates of one authority with the `openssl` command, for a server of each
- * datacenter.
+ * Uses the `openssl` command to create an authority and a server certificate for each datacenter.
  *
- * @returns the options of `createTlsCredentials` by datacenter; undefined without the command.
+ * @returns the options of `createTlsCredentials` by datacenter; undefined if `openssl` is missing.
  */
 export function createCertificates(datacenters) {
   return withDirectory((directory) => {

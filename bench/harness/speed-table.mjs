@@ -25,7 +25,8 @@ const OURS_COLUMN = 'ours';
  */
 
 /**
- * Adds to a row its ratio and whether its bounds are met; undefined when that cannot be determined.
+ * Returns the row with its `ratio` and with `isMet`, which says whether its bounds are met. `isMet`
+ * is undefined if no bound can be checked.
  */
 export function judge(row) {
   const { ours, peer = [], ratioMax, ratioMin, worstMax } = row;
@@ -41,7 +42,7 @@ export function judge(row) {
   return { ...row, ratio, isMet };
 }
 
-/** There is no ratio to a peer's value of 0. */
+/** Returns our value divided by the peer's, or NaN if the peer's value is 0. */
 function ratioOf(own, other) {
   return other > 0 ? own / other : Number.NaN;
 }

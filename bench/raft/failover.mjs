@@ -49,7 +49,10 @@ function trickle(group, id) {
   group.tell(id, { cmd: 'trickle', conc, pauseMs, size });
 }
 
-/** The time from the kill until another server reports a commit. This process takes both times. */
+/**
+ * The time from killing the leader until another server reports a commit. Both moments are measured
+ * on this process's clock.
+ */
 async function pauseOfKill(group) {
   const leader = await group.leader();
   const killedAtMs = performance.now();
@@ -62,7 +65,9 @@ async function pauseOfKill(group) {
   return pauseMs;
 }
 
-/** Resolves with the time at which a wanted server next reports a commit. */
+/**
+ * Resolves with the time of the next commit that is reported by a server that `isWanted` accepts.
+ */
 function committedBy(group, isWanted) {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(

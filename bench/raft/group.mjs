@@ -64,7 +64,10 @@ export class Group {
     await this.#servers[id].kill();
   }
 
-  /** Runs a closed loop in the leader. The result includes the CPU time of all servers. */
+  /**
+   * Runs a closed-loop load in the leader's process. The result includes the CPU time of all
+   * servers.
+   */
   async load({ conc, secs, size }) {
     const leader = await this.leader();
     const beforeS = await this.#cpuS();

@@ -25,7 +25,7 @@ const REPORTS = fileURLToPath(new URL('../reports/', import.meta.url));
 const CATCH_UP_TIMEOUT_MS = 120_000;
 const POLL_MS = 50;
 /**
- * After this share of the time a group is warm, and its garbage collector has adapted to the load.
+ * The share of the run that counts as warm-up, in which the garbage collector adapts to the load.
  */
 const WARM_SHARE = 0.25;
 const GROWTH_MAX = 1.2;

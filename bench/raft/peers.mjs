@@ -16,7 +16,9 @@ import { nodeCommand } from '../harness/paths.mjs';
 
 const RAFT = 'github.com/hashicorp/raft';
 const HASHICORP = 'hashicorp-raft';
-/** The release that Debian packages, with the raft-boltdb of that time. */
+/**
+ * The old release of HashiCorp's Raft that Debian packages, with the raft-boltdb of the same time.
+ */
 const HASHICORP_OLD = 'hashicorp-raft-1.1';
 const ownCommand = nodeCommand('raft-node.mjs', import.meta.url);
 
@@ -46,7 +48,10 @@ export function raftSides(peer) {
   };
 }
 
-/** The available sides in their present release, with default settings and a log on disk. */
+/**
+ * The available implementations ("sides"), each in its current release, with default settings and a
+ * log on disk.
+ */
 export function presentSides(peer) {
   const old = `hashicorp/raft ${moduleVersion(HASHICORP_OLD, RAFT)}`;
   return raftSides(peer).disk.filter(({ name, store }) => store === 'disk' && name !== old);

@@ -45,7 +45,7 @@ const raft = createRaft({
     address,
     clusterId,
   }),
-  // Where only the log is measured, no side takes snapshots.
+  // Turn snapshots off in runs that measure only the log, as the other implementations do.
   config: snapshots ? {} : { snapshotThresholdEntries: 0 },
 });
 
@@ -68,8 +68,8 @@ emit({ ev: 'up', id });
 const SAID_INTERVAL_MS = 500;
 
 /**
- * Writes with a pause after each write while this server leads. Reports the first committed write,
- * and afterwards one twice a second.
+ * Writes while this server is the leader, with a pause after each write. Reports the first
+ * committed write, and after that one commit every half second.
  */
 function trickle({ conc, size, pauseMs }) {
   const command = new Uint8Array(size);

@@ -22,8 +22,9 @@ const options = readOptions({
 const PORTS_PER_GROUP = 3;
 
 /**
- * Starts all groups of a store at once, and puts each level of load on one group after the other,
- * so that compared values are measured within seconds.
+ * Measures all sides with one kind of log store. Starts all their groups at once, and runs each
+ * number of callers on one group after the other, so that compared values are measured within
+ * seconds of each other.
  *
  * @returns samples by side, number of callers and metric.
  */
@@ -49,7 +50,10 @@ async function measureStore(store, sides) {
   return samples;
 }
 
-/** Runs long enough for both compilers of Node, and for the garbage collectors of all sides. */
+/**
+ * Warms up a group, long enough for both of Node's JIT compilers to run and for the garbage
+ * collector of any side to adapt.
+ */
 async function warm(group) {
   const size = options.bytes;
   await group.load({ conc: 64, secs: options.warm, size });

@@ -3,7 +3,8 @@ import { createNetwork, noiseOf, set, startDatacenter } from './datacenters.mjs'
 const BATCH = 1_000;
 const TIMEOUT_MS = 600_000;
 /**
- * The replicator must notice the cut before the cut ends; otherwise there is nothing to measure.
+ * Short timeouts: the replicator must notice a cut link before it is restored, or there is nothing
+ * to measure.
  */
 const config = { beatIntervalMs: 200, waitMs: 200, callTimeoutMs: 400 };
 
@@ -36,8 +37,8 @@ export async function measureGap({ keys, bytes, writes }) {
     await new Promise((resolve) => setTimeout(resolve, 2_000));
     for (const operation of operations) version = await home.replicator.write([operation]);
     if (isReaped) {
-      // Without the tombstone the primary cannot list the changes since the cut, so both sides
-      // compare their keys.
+      // Delete a key and remove its tombstone. The primary then cannot list the changes since the
+      // link was cut, so both datacenters must compare their keys.
       await home.replicator.write([{ type: 'delete', key: 'global/0' }]);
       await home.replicator.propose({ type: 'reap', keys: ['global/0'] });
     }

@@ -9,8 +9,8 @@ import { readOptions } from '../harness/options.mjs';
 import { tell } from '../harness/pairs.mjs';
 
 /**
- * 27 of the 36 settings of the experiment's quick grid, each run once, since the runs take real
- * time.
+ * A grid with 27 of the 36 settings of the experiment's quick grid. Each is run only once, since
+ * the runs take real time.
  */
 const GRID = {
   configurations: ['SWIM', 'Lifeguard'],

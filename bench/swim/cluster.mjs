@@ -12,7 +12,7 @@ const SAME_SUSPICION_MS = 5_000;
  */
 const BROADCAST_OVER_MS = 3_000;
 
-/** Controls a cluster of one side, which runs in one process. */
+/** Controls a cluster of one implementation. All its members run in one process. */
 export class Cluster {
   #process;
   #n;

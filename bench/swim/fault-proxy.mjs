@@ -53,7 +53,8 @@ async function listen(member) {
   socket.on('message', (bytes, sender) => {
     if (random() < faults.loss) return;
     const from = sockets[sender.port - basePort] ?? socket;
-    // A killed member refuses packets. The sender only sees a lost packet.
+    // Ignore send errors: a killed member refuses packets, and the sender must only see a lost
+    // packet.
     later(waitMs(member), () => from.send(bytes, to.port, host, () => undefined));
   });
   socket.bind(port, host);
@@ -82,8 +83,8 @@ function pipe(incoming, to) {
 }
 
 /**
- * Stalls one random member after the other. Messages to a stalled member are delivered when its
- * stall ends.
+ * Stalls one random member after another. Messages to a stalled member are delivered when its stall
+ * ends.
  */
 function stallAgain(own) {
   if (own !== generation) return;

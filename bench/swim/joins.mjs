@@ -2,7 +2,9 @@ import { takePairs, tell } from '../harness/pairs.mjs';
 import { Cluster } from './cluster.mjs';
 import { mapSides } from './life.mjs';
 
-/** A join that is not complete after this time counts as this long. */
+/**
+ * The time limit of a join. A join that is still incomplete then is recorded with this duration.
+ */
 const GIVEN_UP_MS = 15_000;
 
 /** Measures how long clusters of several sizes take until all members know each other. */

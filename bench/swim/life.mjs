@@ -6,7 +6,9 @@ const SETTLE_MS = 5_000;
 /** The duration of the idle phase: long enough to count the datagrams of probes. */
 const QUIET_MS = 5_000;
 
-/** Measures a cluster from its start over joins and broadcasts to the first deaths. */
+/**
+ * Measures the life of a cluster: its start, joins, broadcasts, and the first failures of members.
+ */
 export async function measureLife({ sides, n, settings }) {
   const samples = await takePairs({
     name: `life of ${n} members`,

@@ -116,8 +116,8 @@ for (const part of options.parts) {
   }
 }
 
-// The documentation shows only complete comparisons. Write the results of a short run, or of one
-// without a peer, to a temporary folder.
+// The documentation shows only complete comparisons. After a short run, or a run without a peer,
+// write the results to a temporary folder.
 const isShown = !options.quick && [sides, codecs, agents].every(({ peer }) => peer !== undefined);
 const isWhole = options.parts.length === PARTS.length;
 const judged = writeSpeedTable({

@@ -1,5 +1,5 @@
-// Compares `konsul connect proxy` and `konsul gateway` with HAProxy, as work for each second of CPU; see
-// ../README.md.
+// Compares `konsul connect proxy` and `konsul gateway` with HAProxy by their throughput per CPU
+// second; see ../README.md.
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { commitOf } from '../harness/commit.mjs';
@@ -11,7 +11,10 @@ import { withDirectory } from '../harness/paths.mjs';
 import { speedTableText, writeSpeedTable } from '../harness/speed-table.mjs';
 import { Stage } from './stage.mjs';
 
-/** The three ways through a proxy, with the lowest accepted ratios for bytes and for new connections. */
+/**
+ * The three kinds of proxying that are measured. Each has the lowest accepted ratio of our rate to
+ * HAProxy's, for bytes and for new connections.
+ */
 const WAYS = {
   gateway: { title: 'The gateway passes TLS on', bytesMin: 0.9, connectionsMin: 0.4 },
   inbound: { title: 'The proxy of the service ends TLS', bytesMin: 0.7, connectionsMin: 0.65 },
@@ -25,7 +28,9 @@ const JOBS = {
 const ALL_CASES = Object.keys(WAYS).flatMap((way) =>
   Object.keys(JOBS).map((job) => `${way}-${job}`),
 );
-/** Callers that open one connection after the other. */
+/**
+ * The number of concurrent callers in the `connect` job. Each opens one connection after another.
+ */
 const CONNECTING_COUNT = 8;
 /** Time for Node to compile the code of a case before it is measured, as a multiple of `secs`. */
 const WARM_UP = { get: 0.5, put: 0.5, connect: 6 };
@@ -42,7 +47,11 @@ if (!load || options.cases.some((name) => !ALL_CASES.includes(name))) {
   process.exit(1);
 }
 
-/** Sends traffic through one side. @returns its work for each second of its CPU time. */
+/**
+ * Sends traffic through one side's proxy.
+ *
+ * @returns the megabytes or connections that it handled per CPU second.
+ */
 async function measure(stage, { side, way, job, secs }) {
   const { address, pid } = stage.ways[side][way];
   const { certificate, serverName } = stage.caller;
@@ -107,7 +116,7 @@ const before = machineTimes();
 const sections = await withDirectory(measureAll);
 const machine = machineReport(before);
 for (const { title, rows } of sections) console.log([title, ...speedTableText(rows)].join('\n  '));
-// A part of the cases, or a run under the profiler, must not replace the report.
+// Write the report only after a run of all cases without the profiler.
 if (options.cases.length === ALL_CASES.length && !options.profile) {
   const title = 'Service traffic beside HAProxy';
   writeSpeedTable({ name: 'traffic', title, intro: introduction(), sections, machine });

@@ -11,9 +11,12 @@ const KONSUL = fileURLToPath(new URL('../../packages/agent/bin/konsul.mjs', impo
 const HOST = '127.0.27.20';
 const AGENT = `${HOST}:8500`;
 
-/** Runs `db` with and without TLS, and gives each side three ways to it: `inbound`, `upstream` and `gateway`. */
+/**
+ * Runs the service `db` with and without TLS. For both Konsul and HAProxy, it runs three proxies
+ * that lead to `db`: `inbound`, `upstream` and `gateway`.
+ */
 export class Stage {
-  /** The processes and their addresses, by side and way. */
+  /** The proxy processes and their addresses, by side and kind of proxy. */
   ways = { konsul: {}, haproxy: {} };
   /** The file with the certificate of the caller, and the name that it puts into its TLS hello. */
   caller = { certificate: '', serverName: '' };
@@ -54,7 +57,7 @@ export class Stage {
   }
 
   async stop() {
-    // The agent ends last, since the gateway removes its registration there.
+    // Stop the agent last, since the gateway deregisters itself at the agent when it stops.
     for (const child of this.#children.splice(0).reverse()) {
       if (child.kill()) await once(child, 'exit');
     }

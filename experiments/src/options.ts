@@ -3,7 +3,10 @@ import { parseArgs } from 'node:util';
 /** The options of the command line. */
 export interface Options {
   readonly experiment: string;
-  /** The number of runs. `sample` differs from `quick` in the Lifeguard experiment only. */
+  /**
+   * The size of the grid of settings, which determines the number of runs. `sample` differs from
+   * `quick` only in the Lifeguard experiment.
+   */
   readonly grid: 'quick' | 'sample' | 'full';
   readonly firstSeed: number;
   readonly workerCount: number;

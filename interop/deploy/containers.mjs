@@ -109,7 +109,10 @@ function makeMountPoint(path, isDirectory) {
   if (!existsSync(path)) writeFileSync(path, '');
 }
 
-/** Calls the API of an agent. Resolves with the JSON of the response; undefined: the call failed. */
+/**
+ * Calls the API of an agent. Resolves with the JSON of the response, or with undefined if the call
+ * failed.
+ */
 export async function api({ address }, path, init = {}) {
   const signal = AbortSignal.timeout(10_000);
   const url = `http://${address}:8500${path}`;

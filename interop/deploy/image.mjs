@@ -52,7 +52,8 @@ export async function checkEntrypoint(image, work) {
   const { Config, Member } = await api(network, '/v1/agent/self');
   assert.deepEqual([Config.Datacenter, Member.Addr], ['west', network.address]);
   assert.match(readFileSync(`/proc/${first.pid}/status`, 'utf8'), /^Uid:(\s+4242){4}$/m);
-  // The lock of the killed agent names process 1, which is also the id of the next one.
+  // The killed agent leaves a lock that names PID 1. The next agent is PID 1 too, and must start
+  // anyway.
   await first.stop('SIGKILL');
   const second = new Container(image, options);
   await until('the key', async () => (await api(network, '/v1/kv/kept?raw')) === 7);

@@ -13,10 +13,10 @@ const objects = paths.flatMap((path) =>
 const find = (kind, name) => objects.find((one) => one.kind === kind && one.metadata.name === name);
 
 export async function checkSchemas() {
-  // Without --strict, misspelt fields pass.
+  // Without --strict, the validator accepts misspelt fields.
   const { stdout } = await run(['kubernetes-validate', '--strict', '-k', '1.36', ...paths]);
   assert.equal(stdout.match(/ passed for resource /g)?.length, objects.length, stdout);
-  // A schema cannot tell whether a selector finds anything.
+  // Check that every selector matches a pod, which a schema cannot do.
   const labels = objects.flatMap(({ spec }) => spec?.template?.metadata.labels.app ?? []);
   for (const { kind, metadata, spec } of objects.filter((one) => one.spec !== undefined)) {
     const { app } = spec.selector.matchLabels ?? spec.selector;
@@ -108,7 +108,7 @@ class Cluster {
     }
     const { containerPort } = ports.find(({ name }) => name === (httpGet ?? tcpSocket).port);
     const url = `http://${options.network.address}:${containerPort}${httpGet?.path ?? ''}`;
-    // An open port counts for tcpSocket, even if it does not speak HTTP.
+    // A tcpSocket probe passes if the port is open, even if it does not speak HTTP.
     const isOpen = (error) => tcpSocket !== undefined && error.cause?.code !== 'ECONNREFUSED';
     return await fetch(url).then(({ ok }) => ok, isOpen);
   }

@@ -3,16 +3,19 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { EXECUTABLE, ROOT, run } from './containers.mjs';
 
-/** The highest exposure that is accepted, of 100. A unit without any protection has about 90. */
+/**
+ * The highest accepted exposure score from systemd-analyze, out of 100. A unit without any
+ * protection scores about 90.
+ */
 const EXPOSURE_MAX = 20;
 
 export async function checkUnit(work) {
   const folder = `${ROOT}deploy/systemd`;
   const unit = `${work}/konsul.service`;
-  // systemd-analyze wants the programs of a unit to exist.
+  // systemd-analyze requires that the programs named in a unit exist.
   const text = readFileSync(`${folder}/konsul.service`, 'utf8');
   writeFileSync(unit, text.replaceAll('/usr/bin/konsul', EXECUTABLE));
-  // An unknown key only gives a line of output, and exit code 0.
+  // Check the output too: for an unknown key, systemd-analyze prints a line but still exits with 0.
   const { stdout, stderr } = await run(['systemd-analyze', 'verify', unit]);
   assert.equal(stdout + stderr, '');
   await run(['systemd-analyze', 'security', '--offline=true', `--threshold=${EXPOSURE_MAX}`, unit]);

@@ -1,6 +1,9 @@
 // Shifts the clock of a program that Node runs.
 
-/** The command that runs a program whose clock is ahead by this time; negative: behind. */
+/**
+ * The command prefix that runs a program with its clock ahead by `ms`, or behind if `ms` is
+ * negative.
+ */
 export function shiftedClock(ms) {
   const script = `const now = Date.now; Date.now = () => now() + ${ms};
     const Real = Date; globalThis.Date = class extends Real {

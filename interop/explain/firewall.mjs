@@ -1,4 +1,5 @@
-// A firewall in the own network of a test, made of IPsec policies: they need no further program.
+// A firewall inside a test's own network namespace. It is made of IPsec policies, because they need
+// no program other than `ip`.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 
@@ -7,7 +8,7 @@ function ip(...words) {
   if (status !== 0) throw new Error(`ip ${words.join(' ')}: ${error?.message ?? stderr.trim()}`);
 }
 
-/** Makes loopback work, and lets policies apply to it. */
+/** Brings the loopback interface up, and makes IPsec policies apply to it. */
 export function openLoopback() {
   ip('link', 'set', 'lo', 'up');
   writeFileSync('/proc/sys/net/ipv4/conf/lo/disable_policy', '0');

@@ -41,9 +41,10 @@ export class Judge {
   }
 
   /**
-   * Asks about a name at an agent. The first cause must be the expected one and have a cure.
+   * Asks an agent to explain a name. The first cause must be the expected one and must come with a
+   * remedy.
    *
-   * @param expected - the name of the cause; undefined: none.
+   * @param expected - the name of the cause, or undefined if no cause is expected.
    */
   async expect(fault, expected, { at, name = '', flags = [] }) {
     const { causes, tookMs, text } = await explain([`-http-addr=${at}`, ...flags, name]);

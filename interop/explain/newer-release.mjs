@@ -1,8 +1,11 @@
-// Makes an agent look like one of a release that no longer speaks the present protocol.
+// Makes an agent appear to run a future release that does not speak the current protocol.
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
-/** The fields `version_min` and `version_max` of a hello with the value 1, and the same with 9. */
+/**
+ * The encoded fields `version_min` and `version_max` of a hello message. Both are 1 in `PRESENT`,
+ * and 9 in `LATER`.
+ */
 const PRESENT = Buffer.from([0x10, 1, 0x18, 1]);
 const LATER = Buffer.from([0x10, 9, 0x18, 9]);
 

@@ -118,7 +118,11 @@ async function konsul(directory, words, entry = []) {
   await promisify(execFile)(command, rest, { cwd: directory });
 }
 
-/** Issues a server certificate by the authority in a folder. @returns the settings of its server. */
+/**
+ * Issues a server certificate with the authority whose files are in `directory`.
+ *
+ * @returns the settings for a server that uses the certificate.
+ */
 async function issue(directory, datacenter, entry) {
   const words = ['tls', 'cert', 'create', '-server', `-dc=${datacenter}`, '-days=30'];
   await konsul(directory, words, entry);
@@ -173,7 +177,7 @@ async function certificates(directory, judge) {
   await stop(agents);
 }
 
-/** The command that runs a program for which this folder is a small disk of its own. */
+/** The command prefix that runs a program with a small disk of its own mounted at `path`. */
 function onSmallDisk(path) {
   const script = `mount -t tmpfs -o size=${DISK_MIB}m tmpfs ${path} && exec "$@"`;
   return ['unshare', '--mount', 'sh', '-c', script, 'sh'];
@@ -289,7 +293,10 @@ async function services(directory, judge) {
   await stop([server, one]);
 }
 
-/** A caller without rights, and a datacenter behind another one. */
+/**
+ * Faults of permissions: a caller without rights, and a datacenter that is reachable only through
+ * another one.
+ */
 async function policies(directory, judge) {
   const acl = { enabled: true, default_policy: 'deny' };
   const tokens = { initial_management: TOKEN };

@@ -9,7 +9,10 @@ class Link {
   #delayMs;
   #state = 'up';
   #connections = new Set();
-  /** Steps that wait for the end of a black hole, in order. */
+  /**
+   * Actions that are held back while the link is a black hole. They run in order when it is
+   * restored.
+   */
   #held = [];
 
   constructor(delayMs) {
@@ -50,7 +53,7 @@ class Link {
     for (const step of this.#held.splice(0)) step();
   }
 
-  /** Carries a connection to a server. */
+  /** Forwards a connection over this link to a server. */
   carry(near, server) {
     near.on('error', () => undefined);
     if (this.#state === 'refused') {

@@ -1,8 +1,8 @@
 // Federations in which not all datacenters have a link with each other.
 
 /**
- * The datacenters of a federation, the links between them, and the datacenters that each one lets its
- * neighbours reach: `relays.hub.dc1` lists those that dc1 reaches through `hub`.
+ * The topologies under test. Each has its datacenters, the links between them, and the relay
+ * permissions: `relays.hub.dc1` lists the datacenters that dc1 may reach through `hub`.
  */
 export const topologies = {
   // dc3 and dc4 cannot be dialled. Three pairs may talk through the hub.
@@ -14,7 +14,8 @@ export const topologies = {
       hub: { dc1: ['dc2', 'dc3'], dc2: ['dc1'], dc3: ['dc1', 'dc4'], dc4: ['dc3'] },
     },
   },
-  // dc2 cannot be dialled. Only dc1 and dc3 may not talk, whichever way round.
+  // dc2 cannot be dialled. All pairs may talk except dc1 and dc3, which are blocked in both
+  // directions around the ring.
   ring: {
     datacenters: ['dc1', 'dc2', 'dc3', 'dc4', 'dc5'],
     hidden: ['dc2'],

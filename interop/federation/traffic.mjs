@@ -1,4 +1,4 @@
-// Reads and writes between all datacenters of a topology, and a judgement of every answer.
+// Sends reads and writes between all datacenters of a topology, and checks every response.
 import { setTimeout as delay } from 'node:timers/promises';
 import { isReachable } from './topologies.mjs';
 
@@ -7,14 +7,14 @@ const PAUSE_MS = 100;
 const SETTLE_MS = 4_000;
 const READ_MS_MAX = 2_000;
 /**
- * The time limit of a read if the only remaining route has silently lost its connections, which the
- * servers must first notice.
+ * The longer time limit of a read for when the only remaining route has silently lost its
+ * connections. The servers need time to notice that.
  */
 const RENEWED_READ_MS_MAX = 5_000;
 const TIMEOUT_MS = 20_000;
 const PROBLEMS_SHOWN = 20;
 
-/** One datacenter that calls another one all the time. */
+/** An ordered pair of datacenters, in which the first calls the second continuously. */
 class Pair {
   isAllowed;
   /** The time since which there has been a route; infinite while there is none. */
@@ -67,10 +67,10 @@ export class Traffic {
   }
 
   /**
-   * Notes that links change.
+   * Records that the state of the links has changed.
    *
    * @param isUp - whether a link works.
-   * @param isKept - whether a link keeps its connections; the default is that those which work do.
+   * @param isKept - whether a link keeps its open connections. By default, every working link does.
    */
   linksChange(isUp, isKept = isUp) {
     this.#changedAtMs = performance.now();
@@ -142,7 +142,10 @@ export class Traffic {
     if (pair.hasSpare) this.#slowestReadMs = Math.max(this.#slowestReadMs, tookMs);
   }
 
-  /** Writes a fresh key only if it does not exist, so a write that is sent twice is refused. */
+  /**
+   * Writes a new key with `cas=0`. If the write is delivered twice, the second one is refused,
+   * which reveals the duplicate.
+   */
   async #write(pair) {
     const { from, to } = pair;
     pair.writeCount += 1;

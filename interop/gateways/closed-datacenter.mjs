@@ -46,7 +46,8 @@ export class ClosedDatacenter {
           security_file: join(directory, `konsul-${role}-security.json`),
           retry_join: SERVERS_AT.map((server) => site.host(server)),
           retry_interval: '1s',
-          // Some twenty processes share this machine. An election must come from a kill, not from them.
+          // Use long Raft timeouts. About twenty processes share this machine, and only a killed
+          // server, not their load, may cause an election.
           performance: { raft_multiplier: 5 },
           ...config,
         },

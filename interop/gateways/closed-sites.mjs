@@ -54,7 +54,9 @@ class Site {
     return Number(/packets (\d+)/.exec(this.run(['nft', 'list', 'counters']))[1]);
   }
 
-  /** The ports of a host of the other site that take a connection from here. */
+  /**
+   * Returns those of `ports` on a host of the other site that accept a connection from this site.
+   */
   openPorts(host, ports) {
     const program = `for (const port of ${JSON.stringify(ports)})
       require('node:net').connect(port, '${host}', () => console.log(port)).on('error', () => {});

@@ -1,4 +1,4 @@
-// Calls that go on during faults, and the judgement of their results.
+// Calls that continue during faults, and the checks on their results.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -27,7 +27,7 @@ export async function openEcho({ host, port }) {
   return { ask, close: () => socket.destroy() };
 }
 
-/** Repeats several kinds of calls, each by itself. */
+/** Repeats several kinds of calls, each kind in its own loop. */
 export class SteadyCalls {
   #isRunning = true;
   #kinds;

@@ -10,8 +10,9 @@ export function memberEvent(event, { name, host, tags }) {
 }
 
 /**
- * True when HashiCorp's agent has repeated the latest update of a member. That agent repeats it
- * with every later member event, even within the same step.
+ * True if the line is a duplicate `member-update` event from one of HashiCorp's agents. These
+ * agents repeat a member's latest update with every later member event, even within the same step
+ * of the test.
  */
 function isToldAgain(line, index, lines, { kind, heard }) {
   if (kind !== 'go' || !line.startsWith('member-update ')) return false;
@@ -138,7 +139,7 @@ export class Cluster {
     for (const viewer of viewers) viewer.seenCount += (await viewer.newLines()).length;
   }
 
-  /** Messages that some agents may miss. */
+  /** The messages that some agents are allowed to miss. */
   get optional() {
     return this.#optional;
   }
@@ -161,7 +162,7 @@ export class Cluster {
   }
 }
 
-/** The agents whose report differs, with the differences. */
+/** The agents whose report differs from the expected one, with the differences. */
 async function amissWith(viewers, find) {
   const found = await Promise.all(
     viewers.map(async (viewer) => ({ viewer, amiss: await find(viewer) })),

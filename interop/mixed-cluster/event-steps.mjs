@@ -15,8 +15,8 @@ export async function tell(cluster) {
       for (const count of [1, 2, 3])
         await teller.tell('event', `restart-${teller.name}`, `${count}`);
     }
-    // A full exchange of state delivers events one by one, since it does not say which of them
-    // coalesce.
+    // The older events may arrive too, although they should be coalesced: a full state exchange
+    // does not say which events coalesce, so it delivers each of them.
     const older = ['1', '2'].flatMap((count) => tellers.map(({ name }) => heard(name, count)));
     await cluster.hear(
       tellers.map(({ name }) => heard(name, '3')),

@@ -73,8 +73,9 @@ export class LinkProxy {
   }
 
   /**
-   * Finds the agent whose process has the other end of a connection; its port does not tell. The
-   * result is undefined when that process has closed the connection or has ended.
+   * Finds the agent whose process owns the other end of a connection, since the source port does
+   * not identify the agent. Returns undefined if that process has closed the connection or has
+   * ended.
    */
   async #dialler({ remoteAddress, remotePort, localAddress, localPort }) {
     const isOwner = await isConnectionOf(

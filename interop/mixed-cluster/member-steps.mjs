@@ -68,11 +68,11 @@ export async function leave(cluster) {
 }
 
 /**
- * Works around a fault of real agents: they may show a returned member as leaving. They hear of its
- * departure from an agent that has not seen its return (hashicorp/serf#662), and treat that as
- * newer than the member's own messages. They do accept a still newer message. Such a member
- * therefore joins that very agent, and learns from it how new its message must be. Our agents show
- * all members as alive without this.
+ * Works around a bug in HashiCorp's agents: they may list a member that has rejoined as leaving.
+ * They hear of its leave from an agent that has not seen it return (hashicorp/serf#662), and treat
+ * that leave as newer than the member's own messages. They do accept a still newer message. So the
+ * member joins the agent that lists it as leaving, and learns from that agent how new its message
+ * must be. Our agents list all members as alive without this workaround.
  */
 async function endLeaving(cluster, back) {
   const real = cluster.live.filter(({ kind }) => kind === 'go');
@@ -137,8 +137,8 @@ async function fail(cluster, agents) {
 }
 
 /**
- * Checks the events of a return: the returned agents hear of all members, the others only of those
- * that returned.
+ * Checks the join events after agents have returned: the returned agents get one for every member,
+ * and the other agents get one for each returned agent.
  */
 async function comeBack(cluster, back) {
   await cluster.answering(back);
@@ -165,7 +165,10 @@ async function prune(cluster, removed) {
   }
 }
 
-/** Lets one of ours remove a real agent, and a real agent remove one of ours. */
+/**
+ * Has one of our agents remove each of HashiCorp's agents in `removed`, and one of HashiCorp's
+ * remove each of ours.
+ */
 async function askOthers(cluster, removed, status, [verb, ...words]) {
   const [go, ts] = cluster.pick('go-1', 'ts-1');
   for (const agent of removed) {

@@ -1,6 +1,6 @@
 import { untilNothing } from '../serf-processes.mjs';
 
-/** `serf monitor` of several agents, which must show the same. */
+/** Runs `serf monitor` on several agents, and checks that all show the same output. */
 export class Monitors {
   #watched;
 

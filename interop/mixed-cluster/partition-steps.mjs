@@ -2,7 +2,10 @@ import { memberEvent } from './cluster.mjs';
 
 const HALF = ['go-1', 'go-2', 'go-3', 'ts-1', 'ts-2'];
 
-/** Splits the cluster into two halves of both kinds, changes each half, and reconnects them. */
+/**
+ * Splits the cluster into two halves, each with both kinds of agents. Then makes changes in each
+ * half, and reconnects them.
+ */
 export async function partAndHeal(cluster) {
   const one = cluster.pick(...HALF);
   const other = cluster.agents.filter((agent) => !one.includes(agent));

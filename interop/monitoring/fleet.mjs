@@ -42,7 +42,8 @@ export async function startFleet(directory) {
       flags: ['-server', ...flags],
       config: { ...shared, ...config },
     });
-  // The authority is not used for connections. It gives the agent a certificate to watch.
+  // This CA file is not used for connections. It only gives the agent a certificate whose expiry it
+  // monitors.
   const tls = { internal_rpc: { ca_file: join(directory, 'consul-agent-ca.pem') } };
   const sidecar = { sidecar_service: { checks: [{ name: 'up', ttl: '1h', status: 'passing' }] } };
   const service = { name: 'echo', port: ECHO_PORT, connect: sidecar };
@@ -58,7 +59,8 @@ export async function startFleet(directory) {
   );
   await Promise.all(agents.map((agent) => agent.start()));
   await Promise.all(agents.map(leaderOf));
-  // Found and join by request: the servers would wait ten seconds before they do it themselves.
+  // Create and join the federation through the API, since the servers would wait ten seconds before
+  // doing so automatically.
   await eventually('dc2 joins the federation', async () => {
     await first.http('/v1/operator/federation/found', { method: 'PUT' });
     await far.http('/v1/operator/federation/join?name=dc1', { method: 'PUT' });
@@ -83,7 +85,7 @@ export async function startFleet(directory) {
   return { agents, far, gateway, work: () => work(first) };
 }
 
-/** Sends one request of each kind that a dashboard shows. */
+/** Sends one request of each kind that appears on a dashboard. */
 async function work(agent) {
   await agent.put('/v1/kv/global/motd?dc=dc2', 'hello');
   assert.equal((await agent.http('/v1/kv/missing')).status, 404);

@@ -1,4 +1,4 @@
-// A service that follows a global key, and breaks in the way that the key's value names.
+// A service that watches a global key. The key's value tells the service how to break.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -8,9 +8,15 @@ const DISTURBED_SHARE = 1 / 3;
 const PAUSE_BETWEEN_S = [1, 5];
 const STOPPED_S = [0.5, 25];
 const KILLED_S = [0.5, 45];
-/** In a short soak, no disturbance takes more than this share of the time. */
+/**
+ * No disturbance may last longer than this share of the whole soak. The limit matters in short
+ * soaks.
+ */
 const LENGTH_SHARE_MAX = 1 / 4;
-/** After its return, a process is left alone for at least this long. */
+/**
+ * After a process has returned from a disturbance, it is not disturbed again for at least this
+ * long.
+ */
 const REST_S = 5;
 
 /**

@@ -1,6 +1,9 @@
 import { median, rounded } from '../../bench/harness/statistics.mjs';
 
-/** Members need not notice a shorter kill, so its detection is not measured. */
+/**
+ * Detection time is measured only for processes that stay dead at least this long. Members may miss
+ * a shorter outage.
+ */
 const NOTICED_KILL_S = 30;
 const THIRD = 1 / 3;
 
@@ -34,7 +37,10 @@ function isLongKill({ type, atS, endS }) {
   return type === 'kill' && endS - atS >= NOTICED_KILL_S;
 }
 
-/** The time from each long kill until an untouched process first reported it. */
+/**
+ * For each process that was killed for a long time, the time until an undisturbed process first
+ * reported it as failed.
+ */
 function noticeTimes({ done, heard }) {
   return done.filter(isLongKill).map(({ name, beganS, endedS }) => {
     const news = heard.find(({ node, atS }) => node === name && atS >= beganS && atS <= endedS);

@@ -9,7 +9,10 @@ const FORM_TIMEOUT_MS = 120_000;
 const AGREE_TIMEOUT_MS = 120_000;
 const ANSWER_TIMEOUT_MS = 5_000;
 const POLL_PAUSE_MS = 250;
-/** The members that later ones join. They are never disturbed, so they are always available. */
+/**
+ * The number of members that the other members join through. They are never disturbed, so they are
+ * always available.
+ */
 const CONTACT_COUNT = 3;
 
 /**

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import { ROOT } from './cluster.mjs';
 import { MARKUP } from './outage-steps.mjs';
 
-/** Two people edit a key: the second one is warned, and neither saving nor undoing loses the other's work. */
+/**
+ * Two people edit the same key. The one on the page is warned, and neither saving nor undoing loses
+ * the other person's work.
+ */
 export async function editAgainstOther(visitor, { servers: [agent] }) {
   const { page } = visitor;
   const shows = (text) => page.locator('.value', { hasText: text }).waitFor();
@@ -45,7 +48,7 @@ export async function searchByKeyboard(visitor, { servers: [agent] }) {
   await page.locator('.value').waitFor();
 }
 
-/** A locked key leads to its session, which is ended. */
+/** The visitor follows the link from a locked key to its session, and ends the session. */
 export async function endSession(visitor, { servers: [agent] }) {
   const create = async (Name) => JSON.parse(await agent.put('/v1/session/create', { Name })).ID;
   await create('scheduler');
@@ -58,7 +61,7 @@ export async function endSession(visitor, { servers: [agent] }) {
   assert.equal((await agent.get('/v1/kv/jobs/backup'))[0].Session, undefined);
 }
 
-/** A refused connection is allowed. */
+/** The visitor checks a connection that is denied, and allows it on the intentions page. */
 export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.turnTo('intentions');
   await visitor.fill('Source', 'web');
@@ -71,7 +74,10 @@ export async function allowConnection(visitor, { servers: [agent] }) {
   assert.deepEqual([SourceName, Action], ['web', 'allow']);
 }
 
-/** A token for one service is created on the page. It shows only this service, until it is revoked. */
+/**
+ * The visitor creates a token for one service. With that token the pages show only this service,
+ * until the token is revoked.
+ */
 export async function useNarrowToken(visitor, { servers: [agent] }) {
   const { page } = visitor;
   await agent.put('/v1/agent/service/register', { Name: 'hidden' });
@@ -99,7 +105,7 @@ export async function useNarrowToken(visitor, { servers: [agent] }) {
   await visitor.sees('2 tokens.');
 }
 
-/** The same views show another datacenter. */
+/** The visitor selects another datacenter, and the same views show its data. */
 export async function visitOtherDatacenter(visitor, { far: [, dc3] }) {
   await dc3.put('/v1/kv/only-in-dc3', 'x');
   await visitor.visit('dc3');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { ROOT } from './cluster.mjs';
 
-/** A text that would start a script if the page took it for HTML. */
+/** A text that would run a script if the page treated it as HTML. */
 export const MARKUP = '<img src="x" onerror="document.title=1">';
 const OUTPUT = 'HTTP GET http://10.0.0.7/health: 503 Service Unavailable';
 
@@ -52,7 +52,7 @@ export async function noticeCertificate(visitor, { client }) {
   await visitor.sees('A certificate of edge-1 expires in 3 days');
 }
 
-/** A node dies, is explained, and is removed. */
+/** A node dies. The page explains why it is unhealthy, and the visitor removes it. */
 export async function loseNode(visitor, { client }) {
   await visitor.turnTo('now');
   await client.stop('SIGKILL');
@@ -62,7 +62,10 @@ export async function loseNode(visitor, { client }) {
   await visitor.sees('No node of this name is visible.');
 }
 
-/** Another datacenter is shown, and then lost. The map gives the reason, and the changes the time. */
+/**
+ * Another datacenter is reachable, and then its server dies. The map view gives the reason, and the
+ * changes view says when the link broke.
+ */
 export async function loseDatacenter(visitor, { far }) {
   await visitor.turnTo('map');
   await visitor.sees('dc1 reaches 2 of 2 other datacenters.');
@@ -79,7 +82,10 @@ export async function loseDatacenter(visitor, { far }) {
   await visitor.takePicture('web-servers');
 }
 
-/** Two of three servers die. The page of the last one says so and what to do, and keys can still be read. */
+/**
+ * Two of three servers die. The remaining server's page says so and says what to do, and keys can
+ * still be read.
+ */
 export async function loseMajority(visitor, { servers: [, ...others] }) {
   await visitor.turnTo('now');
   await visitor.sees('survives the loss of 1 server.');

@@ -16,11 +16,14 @@ export async function checkLooks(visitor) {
   for (const view of VIEWS) await checkView(visitor, view);
 }
 
-/** A view passes the rules of axe in light and in dark, fits on a phone, and explains its red marks. */
+/**
+ * Checks that a view passes axe's accessibility rules in light and dark mode, fits on a phone, and
+ * explains its red status marks.
+ */
 export async function checkView(visitor, view) {
   const { page } = visitor;
   if (await page.evaluate(() => globalThis.axe === undefined)) {
-    // The page's own policy does not hold for this call.
+    // Inject axe with `evaluate`, to which the page's Content Security Policy does not apply.
     await page.evaluate(
       await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
     );
@@ -49,9 +52,9 @@ function waitingCount({ pending }) {
   return [...pending].filter((request) => request.url().includes('wait=')).length;
 }
 
-/** A hidden tab ends its waiting request, and catches up when it is shown again. */
+/** A hidden tab cancels its blocking query, and catches up when it is shown again. */
 export async function hideTab(visitor, { servers: [agent] }) {
-  // A browser without a window never hides a tab by itself.
+  // A headless browser never hides a tab, so simulate it.
   const setHidden = (value) =>
     visitor.page.evaluate((hidden) => {
       Object.defineProperty(document, 'hidden', { value: hidden, configurable: true });
@@ -66,7 +69,10 @@ export async function hideTab(visitor, { servers: [agent] }) {
   await visitor.sees('while-hidden');
 }
 
-/** A service grows to 10,000 instances while its page is open. The page stays small, and asks once a second. */
+/**
+ * A service grows to 10,000 instances while its page is open. The page must stay small, and send
+ * only one request per second.
+ */
 export async function showManyInstances(visitor, { servers: [agent] }) {
   const { page } = visitor;
   let readCount = 0;

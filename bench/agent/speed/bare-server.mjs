@@ -11,5 +11,5 @@ createServer({ keepAliveTimeout: 120_000 }, (request, response) => {
   response.end(body, 'latin1');
 }).listen(port, '127.0.0.1', () => console.log(JSON.stringify({ ev: 'up', pid: process.pid })));
 
-// End with the bench, and at its command to stop.
+// Exit when the bench sends its stop command, or when the bench ends and stdin closes.
 process.stdin.on('data', () => process.exit()).on('end', () => process.exit());

@@ -1,4 +1,4 @@
-// The data that all rows read, and the requests for it.
+// The test data that all rows of the speed table read, and the requests that read it.
 import { withDirectory } from '../../harness/paths.mjs';
 import { ownAgentCommand, withCluster } from '../agent-cluster.mjs';
 import { requestJson } from '../http-connection.mjs';

@@ -1,4 +1,5 @@
-// The row about DNS, beside unbound. dnsperf makes the load: Node could not keep unbound busy.
+// Measures the DNS row of the speed table, compared with unbound. dnsperf generates the load,
+// because Node could not keep unbound busy.
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';

@@ -1,4 +1,4 @@
-// The row about gets and puts, beside one member of etcd.
+// Measures the row of the speed table that compares gets and puts with a single etcd member.
 import { goModulePeer } from '../../harness/go-module.mjs';
 import { JsonLinesProcess } from '../../harness/json-lines-process.mjs';
 import { READS, VALUE_BYTES, withData } from './data.mjs';

@@ -1,6 +1,9 @@
 import { connect } from 'node:net';
 
-/** All connections read into this buffer, and are done with it before the next read. */
+/**
+ * The receive buffer that all connections share. Each connection is done with it before the next
+ * read.
+ */
 const received = Buffer.allocUnsafe(65_536);
 const HEAD_BYTES_MAX = 1024;
 
@@ -15,9 +18,9 @@ export function requestText({ method = 'GET', path, body = '', token = '' }) {
 }
 
 /**
- * Opens a connection that only counts the bytes of bodies, so that the load takes less CPU than a bare
- * server. It calls `onResponse` with the head of each complete response, and `onFailure` when the
- * connection breaks or a status is not 200.
+ * Opens an HTTP connection that counts the bytes of response bodies without parsing them, so that
+ * the load generator uses less CPU than a bare server. It calls `onResponse` with the head of each
+ * complete response, and `onFailure` when the connection breaks or a status is not 200.
  */
 export function openLean(endpoint, { onResponse, onFailure }) {
   let head = '';

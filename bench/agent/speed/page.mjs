@@ -8,7 +8,10 @@ const LINE_LENGTH_MAX = 120;
 
 const number = (value) => rounded(value)?.toLocaleString('en', { maximumFractionDigits: 4 }) ?? '?';
 
-/** The target of a line as text, and whether it is met; undefined: the line has none. */
+/**
+ * Returns the target of a table line as text, and whether it is met. Returns undefined if the line
+ * has no target.
+ */
 function verdictOf({ ours, peer, unit, ratioMax, ratioMin, max, min }) {
   if (ratioMax !== undefined)
     return { text: `at most ${ratioMax}`, isMet: ours / peer <= ratioMax };

@@ -1,4 +1,5 @@
-// The rows about reads over HTTP: at a server, with a token, and at a client agent.
+// Measures the rows of the speed table about HTTP reads: at a server, with a token, and at a client
+// agent.
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { JsonLinesProcess } from '../../harness/json-lines-process.mjs';
@@ -8,9 +9,9 @@ import { HttpConnection, requestJson } from '../http-connection.mjs';
 import { READS, withData } from './data.mjs';
 import { httpLoad, inTurns } from './sides.mjs';
 
-/** One request in so many is a write. */
+/** One of this many requests is a write. */
 const WRITE_EVERY = 100;
-/** Node adds these headers by itself. */
+/** The headers that Node adds to a response automatically. */
 const OWN_HEADERS = /^(Date|Connection|Keep-Alive):/;
 const BARE_PORT_OFFSET = 90;
 

@@ -1,4 +1,4 @@
-// Puts load on several sides in turns, and measures the CPU time of each.
+// Puts load on each of the compared programs ("sides") in turn, and measures the CPU time of each.
 import { randomBelow, seededRng } from '@konsul/runtime';
 import { median } from '../../harness/statistics.mjs';
 import { range } from './data.mjs';

@@ -1,4 +1,4 @@
-// The row about open blocking queries.
+// Measures the row of the speed table about open blocking queries.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quantile, sorted } from '../../harness/statistics.mjs';
 import { READS, range, SERVICE_COUNT, serviceChange, withData } from './data.mjs';
@@ -7,15 +7,15 @@ import { openLean, requestText } from './lean-connection.mjs';
 const CHANGES_PER_SECOND = 100;
 const WRITER_COUNT = 16;
 const WARM_UP_S = 4;
-/** The time in which the last wakes of a measurement may still arrive. */
+/** How long to wait at the end of a measurement for the last blocking queries to return. */
 const TAIL_MS = 1000;
 const OPENED_AT_ONCE = 250;
 
 /** Blocking queries on all services, and the writes that wake them. */
 class Watchers {
-  /** The times from the moments at which writes were due until their wakes. */
+  /** For each woken query, the time from when the write was scheduled until the query returned. */
   delaysMs = [];
-  /** How many wakes the writes so far should cause. */
+  /** How many blocking queries the writes so far should have woken. */
   dueCount = 0;
   /** @type {Error | undefined} */
   failure;
@@ -75,7 +75,10 @@ class Watchers {
     if (this.#unsent.length > 0) this.#idleWriters.shift()?.write(this.#unsent.shift());
   }
 
-  /** Resolves when the first response has come, after which the query waits. */
+  /**
+   * Starts a loop of blocking queries on one service. Resolves at the first response, after which
+   * the query blocks.
+   */
   #watch(number) {
     const service = this.#serviceOf(number);
     const path = READS.health.paths[number];

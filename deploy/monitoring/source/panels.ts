@@ -45,7 +45,7 @@ function targetsOf({ queries }: PanelSpec): DataqueryBuilder[] {
   );
 }
 
-/** Values over time, a third of the dashboard wide. */
+/** A graph of values over time. It takes a third of the dashboard's width. */
 export function graph(spec: PanelSpec): Panel {
   return new timeseries.PanelBuilder()
     .title(spec.title)
@@ -64,7 +64,10 @@ export function graph(spec: PanelSpec): Panel {
     .height(8);
 }
 
-/** Present values as coloured numbers, a quarter of the dashboard wide. */
+/**
+ * A panel that shows current values as coloured numbers. It takes a quarter of the dashboard's
+ * width.
+ */
 export function figure(spec: PanelSpec, [lowest, ...steps]: Colours): Panel {
   const thresholds = new dashboard.ThresholdsConfigBuilder()
     .mode(dashboard.ThresholdsMode.Absolute)
@@ -83,7 +86,10 @@ export function figure(spec: PanelSpec, [lowest, ...steps]: Colours): Panel {
     .height(5);
 }
 
-/** A dashboard with rows of panels by their titles. The viewer chooses the Prometheus. */
+/**
+ * Builds a dashboard. `rows` has the panels of each row, by the row's title. The viewer chooses the
+ * Prometheus data source.
+ */
 export function board(
   name: string,
   rows: Readonly<Record<string, readonly Panel[]>>,
@@ -110,7 +116,7 @@ export function board(
   return builder;
 }
 
-/** The choice of datacenters that {@link IN_DC} refers to. */
+/** The dashboard variable with which the viewer chooses datacenters. {@link IN_DC} refers to it. */
 export function datacenterChoice(): dashboard.QueryVariableBuilder {
   return new dashboard.QueryVariableBuilder('dc')
     .label('Datacenter')

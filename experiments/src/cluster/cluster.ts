@@ -23,8 +23,8 @@ export interface ClusterOptions {
   readonly link: LinkOptions;
   readonly linkBetween?: (from: string, to: string) => LinkOptions;
   /**
-   * The machine affects members only after they were blocked. Default is that of the Lifeguard
-   * paper.
+   * The simulated machine that the members run on. It matters only when a member that was blocked
+   * reads its backlog. Default: the machine of the Lifeguard paper.
    */
   readonly machine?: Machine;
   /**
@@ -111,8 +111,9 @@ export class Cluster {
   }
 
   /**
-   * Blocks a member before it sends and after it has received. The member's core is told that
-   * datagrams are blocked, as a process notices when a send does not return.
+   * Blocks a member by closing its gate, which holds back all messages that it sends or receives.
+   * Also tells the member's core that datagrams are blocked, as a real process notices when a send
+   * does not return.
    */
   block(index: number): void {
     const member = this.members[index];
@@ -187,8 +188,8 @@ export class Cluster {
   }
 
   /**
-   * Joins again while the member is alone. Like memberlist, a seed accepts only a limited number of
-   * joins at a time.
+   * Retries the join while the member knows no other member. A join can fail because a seed, like
+   * one of memberlist, accepts only a limited number of joins at a time.
    */
   #joinAgain(member: ClusterMember, index: number, peers: readonly Endpoint[]): void {
     const stepMs = REJOIN_MS / REJOIN_STEP_COUNT;

@@ -7,8 +7,8 @@ export interface SplitCell {
 }
 
 /**
- * The probability of a split first round of votes: so many servers time out before the first
- * server's request reaches them that the remaining ones cannot form a majority.
+ * The probability that the first round of votes is split. That happens when so many servers time
+ * out before the first candidate's request reaches them that the rest cannot form a majority.
  *
  * Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), chapter 9: the spacing of order
  * statistics of uniform timeouts has a beta distribution, here written as a binomial sum.
@@ -35,8 +35,9 @@ const TAIL_RATIO = 0.001_35;
 const FEW_EXPECTED = 30;
 
 /**
- * The range in which the number of splits should be: within three standard errors of the expected
- * number. When few splits are expected, the exact binomial limits for the same probability.
+ * The accepted range for the number of split votes: within three standard errors of the expected
+ * number. When few splits are expected, the exact binomial limits for the same probability are used
+ * instead.
  */
 export function splitLimits(ratio: number, electionCount: number): { min: number; max: number } {
   const expected = ratio * electionCount;
@@ -44,7 +45,7 @@ export function splitLimits(ratio: number, electionCount: number): { min: number
     const error = STANDARD_ERRORS * Math.sqrt(expected * (1 - ratio));
     return { min: expected - error, max: expected + error };
   }
-  // Compute the probability of exactly `count` splits from that of one split fewer.
+  // Compute the probability of exactly `count` splits from the probability of `count - 1` splits.
   let exactly = (1 - ratio) ** electionCount;
   let atMost = exactly;
   let min = atMost > TAIL_RATIO ? 0 : undefined;

@@ -9,7 +9,10 @@ import { type SplitCell, splitLimits, splitRatio } from './elections-model.js';
 import type { ElectionsJob, ElectionsOutcome } from './elections-run.js';
 
 const ELECTION_COUNT = 10_000;
-/** The number of elections of one job. Several jobs make up a cell. */
+/**
+ * The number of elections in one job. Each combination of settings (a cell) is measured by several
+ * jobs.
+ */
 const JOB_ELECTION_COUNT = 2_500;
 const TIMEOUT_MIN_MS = 1_000;
 const TIMEOUT_RANGE_MS = 1_000;
@@ -25,7 +28,7 @@ const WAN_PUBLISHED = [
 const WANS = WAN_PUBLISHED.flatMap((published) =>
   [true, false].map((isPreVoteFree) => ({ ...published, isPreVoteFree })),
 );
-/** The published means are approximate. */
+/** The relative tolerance around the published means, which are only approximate. */
 const READING_RATIO = 0.1;
 const LATE_QUANTILE = 0.999;
 
@@ -178,7 +181,10 @@ function splitCheck(cell: MeasuredCell): Check {
   };
 }
 
-/** The published times do not include pre-votes, which add up to two round trips. */
+/**
+ * Checks our election times against the published ones. Those do not include pre-votes, which add
+ * at most two round trips.
+ */
 function wanChecks(wan: MeasuredWan): Check[] {
   const { failedCount, isPreVoteFree, durationsMs, publishedMeanMs, publishedLateMs } = wan;
   const own = `mean until a leader, ${wayOf(wan)}, ${failedCount} failed`;
@@ -284,7 +290,7 @@ function wanPlot(wans: readonly MeasuredWan[]): string {
   });
 }
 
-/** Selects enough values to draw the same curve. */
+/** Thins out the values, keeping enough of them to draw the same curve. */
 function thinned(values: readonly number[]): readonly number[] {
   const ordered = [...values].sort((left, right) => left - right);
   const step = Math.max(1, Math.floor(ordered.length / 300));

@@ -11,7 +11,7 @@ export interface Check {
 
 type Verdict = 'pass' | 'fail' | 'too rare';
 
-/** A value that could not be measured fails. */
+/** The verdict on a check. A value that could not be measured (NaN) fails. */
 function verdictOf({ value, min, max, isTooRare = false }: Check): Verdict {
   if (isTooRare) return 'too rare';
   return value >= min && value <= max ? 'pass' : 'fail';
@@ -26,14 +26,14 @@ export function summary(checks: readonly Check[]): string {
   return rare === 0 ? hold : `${hold}, ${rare} cannot be told: what they compare hardly happens`;
 }
 
-/** A line for a terminal. */
+/** Formats a check as a line for a terminal. */
 export function checkLine(check: Check): string {
   const { what, unit } = check;
   const verdict = verdictOf(check);
   return `${verdict === 'fail' ? 'FAIL' : verdict}  ${what}: ${shown(check.value)} ${unit}, ${bounds(check)}`;
 }
 
-/** A table for a report. */
+/** Formats checks as a table for a report. */
 export function checkTable(checks: readonly Check[]): string {
   const rows = checks.map((check) => {
     const verdict = verdictOf(check);

@@ -33,7 +33,8 @@ const PROGRESS_EVERY_MS = 10_000;
 /**
  * Runs jobs on worker threads, except those whose outcome is stored already.
  *
- * @returns the outcomes in the order of the jobs, without those for which there was no time.
+ * @returns the outcomes in the order of the jobs. Jobs that were not started within the time budget
+ * are left out.
  */
 export async function runJobs<Job extends object, Outcome>(
   options: RunJobsOptions<Job>,
@@ -57,7 +58,8 @@ export async function runJobs<Job extends object, Outcome>(
   say();
   const queue = [...missing];
   const work = async (): Promise<void> => {
-    // Most objects of a simulation are short-lived. More memory for them saves a tenth of the time.
+    // Most objects of a simulation are short-lived, so a larger young generation saves a tenth of
+    // the run time.
     const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB };
     const worker = new Worker(options.workerFile, { resourceLimits });
     try {

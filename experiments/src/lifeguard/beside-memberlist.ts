@@ -12,7 +12,8 @@ const CONFIGURATIONS = ['SWIM', 'Lifeguard'] as const;
 function memberlistRuns(): readonly IntervalRun[] {
   const runs = readTable('lifeguard-memberlist.csv').map(toRun);
   const settings = runs.map(({ job }) => settingOf(job));
-  // Leave out settings that have only one configuration because the bench was stopped early.
+  // Leave out settings that were not run with every configuration, which happens when the bench is
+  // stopped early.
   return runs.filter(
     ({ job }) =>
       settings.filter((setting) => setting === settingOf(job)).length === CONFIGURATIONS.length,
@@ -58,8 +59,8 @@ export function loadPercent(runs: readonly IntervalRun[]): number {
 }
 
 /**
- * Compares both sides by the number of members with an anomaly (blocked members), and by the
- * duration of the anomaly.
+ * Compares our runs with memberlist's, by the number of blocked members and by how long they are
+ * blocked.
  */
 export function besideMemberlist(ours: readonly IntervalRun[]): string {
   const theirs = memberlistRuns();

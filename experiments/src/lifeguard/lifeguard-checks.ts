@@ -2,7 +2,10 @@ import type { Check } from '../jobs/check.js';
 import type { ConfigurationName } from './settings.js';
 import type { IntervalRow, LatencyRow } from './tables.js';
 
-/** Rows of the same configurations, from different sets of anomalies. */
+/**
+ * The table rows that the checks read. All lists cover the same configurations, but come from runs
+ * with different anomalies.
+ */
 export interface LifeguardRows {
   readonly intervals: readonly IntervalRow[];
   readonly latencies: readonly LatencyRow[];
@@ -23,8 +26,8 @@ interface Bounds {
 
 const EVENT_COUNT_MIN = 10;
 /**
- * False positives raised by healthy members occur either singly or some hundred at a time, so more
- * events are needed for a verdict.
+ * The smallest number of false positives by healthy members that allows a verdict. It is high
+ * because these events occur either singly or some hundred at a time.
  */
 const HEALTHY_COUNT_MIN = 500;
 const AT_MOST = Number.NEGATIVE_INFINITY;
@@ -32,7 +35,10 @@ const AT_MOST = Number.NEGATIVE_INFINITY;
 const all: Figure = ({ falsePositives }) => falsePositives;
 const healthyOnly: Figure = ({ healthyFalsePositives }) => healthyFalsePositives;
 
-/** The bounds are ratios, since a grid is only a sample of the paper's runs. */
+/**
+ * Checks our results against the paper's. Counts are compared as ratios between configurations,
+ * since a grid is only a sample of the paper's runs.
+ */
 export function lifeguardChecks(rows: LifeguardRows): readonly Check[] {
   const { intervals, latencies, healthy } = rows;
   const median = (name: ConfigurationName, key: 'first' | 'full'): number =>
@@ -74,7 +80,10 @@ export function lifeguardChecks(rows: LifeguardRows): readonly Check[] {
   ];
 }
 
-/** The text includes the counts, since a ratio of few events says little. */
+/**
+ * A check on the ratio of two event counts. Its text includes both counts, since a ratio of few
+ * events says little.
+ */
 function events(what: string, rows: readonly IntervalRow[], figure: Figure, bounds: Bounds): Check {
   const counts = bounds.pair.map((name) => figureOf(rows, name, figure));
   const check = percent(what, rows, figure, bounds);
@@ -95,7 +104,7 @@ function percent(
   return { what: `${what}, ${name} of ${of}`, value, min, max, unit: '%' };
 }
 
-/** NaN while there is no such row. */
+/** A figure from the row of a configuration; NaN if that configuration has no row yet. */
 function figureOf(rows: readonly IntervalRow[], name: ConfigurationName, figure: Figure): number {
   const row = rows.find((candidate) => candidate.name === name);
   return row === undefined ? Number.NaN : figure(row);

@@ -26,13 +26,17 @@ export interface LifeguardJobs {
   readonly tuning: readonly LifeguardJob[];
   /** Jobs for comparing the false positives that healthy members raise. */
   readonly healthy: readonly LifeguardJob[];
-  /** The anomalies that memberlist went through, on a similar machine. */
+  /**
+   * Jobs with the same anomalies as the recorded runs of memberlist, on a similar simulated
+   * machine.
+   */
   readonly besideMemberlist: readonly LifeguardJob[];
 }
 
 /**
- * The quick grid has too few false positives raised by healthy members, so it needs extra jobs for
- * them. Only the quick grid is compared with memberlist.
+ * Builds the jobs of the report. The quick grid gets extra jobs for false positives raised by
+ * healthy members, because it produces too few of them. Only the quick grid is compared with
+ * memberlist.
  */
 export function lifeguardJobs(options: Options): LifeguardJobs {
   const isQuick = options.grid === 'quick';
@@ -45,9 +49,9 @@ export function lifeguardJobs(options: Options): LifeguardJobs {
 }
 
 /**
- * Sorts jobs by their value for a run that is stopped early: with the first seed the paper's rows,
- * then our defaults, then other α and β; then the comparison with memberlist; then the false
- * positives of healthy members; then more seeds.
+ * Sorts jobs by priority, in case the run is stopped early. The jobs with the first seed come
+ * first: the paper's configurations, our defaults, and other values of α and β. They are followed
+ * by the comparison with memberlist, the false positives of healthy members, and the other seeds.
  */
 export function byWorth(
   { main, tuning, healthy, besideMemberlist }: LifeguardJobs,

@@ -79,7 +79,7 @@ function concurrencyPlot({ intervals, grid }: PictureData): string {
         .map(({ outcome }) => outcome.falsePositiveCount);
       return [count, mean(counts)];
     });
-    // A logarithmic axis has no place for 0.
+    // A logarithmic axis cannot show 0, so the label says when all counts are 0.
     const hasSome = points.some(([, count]) => count > 0);
     return { label: `${name}, ${hasSome ? 'ours' : 'none'}`, points };
   };

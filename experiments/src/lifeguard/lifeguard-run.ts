@@ -11,8 +11,8 @@ export interface LifeguardOutcome {
   /** FP-: the part of FP that was raised by healthy members. */
   readonly healthyFalsePositiveCount: number;
   /**
-   * The part of FP- in which at least half of the healthy members raised the same false positive
-   * together.
+   * The part of FP- (false positives raised by healthy members) that at least half of the healthy
+   * members raised together.
    */
   readonly sharedFalsePositiveCount: number;
   /**

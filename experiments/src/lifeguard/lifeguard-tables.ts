@@ -100,8 +100,8 @@ function loadTable(rows: readonly IntervalRow[]): string {
 }
 
 /**
- * The table of false positives raised by healthy members, where there are enough of them to
- * compare.
+ * The table of false positives raised by healthy members, from the runs that produce enough of them
+ * for a comparison.
  */
 export function healthyTable(rows: readonly IntervalRow[]): string {
   const [swim] = rows;

@@ -1,6 +1,6 @@
 /**
- * Failure events about one member that are at most this far apart have the same cause, since gossip
- * reaches all members within seconds.
+ * Failure events about one member count as having the same cause if they are at most this far
+ * apart, since gossip reaches all members within seconds.
  */
 const APART_MS_MAX = 5_000;
 
@@ -17,7 +17,7 @@ interface Wave {
 export class Mistakes {
   readonly #waves = new Map<number, Wave[]>();
 
-  /** Calls must be in the order of time. */
+  /** Records a false positive about a member. Calls must be in chronological order. */
   add(member: number, atMs: number): void {
     const waves = this.#waves.get(member) ?? [];
     this.#waves.set(member, waves);

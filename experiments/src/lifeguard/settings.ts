@@ -61,13 +61,16 @@ export interface Grid {
   readonly concurrentCounts: readonly number[];
   readonly durationsMs: readonly number[];
   readonly intervalsMs: readonly number[];
-  /** Only these durations exceed a suspicion at α = 5, so that an anomaly can be detected. */
+  /**
+   * The durations for the Threshold experiment. Only these are longer than the suspicion timeout at
+   * α = 5, so only with these can a blocked member be detected.
+   */
   readonly thresholdDurationsMs: readonly number[];
   readonly seedCount: number;
   /**
-   * One in `settingsPerRun` of all settings of the Interval experiment is run, chosen so that every
-   * D is combined with every I once. That many consecutive seeds cover all settings. 1 runs all
-   * settings.
+   * Each seed runs only one in this many settings of the Interval experiment, chosen so that every
+   * duration D is combined with every interval I once. This many consecutive seeds cover all
+   * settings. With 1, every seed runs all settings.
    */
   readonly settingsPerRun: number;
 }
@@ -85,8 +88,9 @@ const DURATIONS_MS = [128, 512, 2_048, 8_192, 16_384, 32_768];
 const INTERVALS_MS = [1, 4, 16, 64, 256, 1_024, 4_096, 16_384];
 
 /**
- * Source: Lifeguard, Tables II and III. The sample combines every duration with every interval, so
- * that it has the paper's false positives in their proportions.
+ * The grids of settings. Source: Lifeguard, Tables II and III. The `sample` grid combines every
+ * duration with every interval, so that its false positives have the same proportions as the
+ * paper's.
  */
 export const GRIDS: Readonly<Record<GridName, Grid>> = {
   quick: {
@@ -120,9 +124,9 @@ export const GRIDS: Readonly<Record<GridName, Grid>> = {
 
 /**
  * Settings for comparing the false positives that healthy members raise. These happen when gossip
- * misses a member, which is rare in the paper's cluster, so updates are sent half as often here.
- * The other settings are the part of the quick grid with most of these false positives: the most
- * blocked members, for longer than a suspicion lasts.
+ * misses a member. That is rare in the paper's cluster, so updates are sent half as often here. The
+ * other settings are those of the quick grid that cause most of these false positives: the largest
+ * number of blocked members, blocked for longer than the suspicion timeout.
  */
 export const HEALTHY_GRID: Grid = {
   ...GRIDS.quick,
@@ -134,7 +138,8 @@ export const HEALTHY_GRID: Grid = {
 };
 
 /**
- * The settings that memberlist itself went through in real time, by `node bench/run.mjs anomalies`.
+ * The settings with which the real memberlist was run, in real time, by `node bench/run.mjs
+ * anomalies`.
  */
 export const MEMBERLIST_GRID: Grid = {
   ...GRIDS.quick,
@@ -196,9 +201,10 @@ export const TEST_MS = 120_000;
  * IV.
  */
 const PAPER_CONSTANTS: Partial<SwimConfig> = {
-  // S = 8, so an interval of one second grows to nine.
+  // The paper's limit of the local health multiplier is S = 8, so a probe interval of one second
+  // can grow to nine.
   healthMultiplierMax: 9,
-  // K = 3 at every α.
+  // The paper uses K = 3 confirmations for every value of α.
   suspicionConfirmations: 3,
   isProbeTimeoutScaled: true,
 };
@@ -262,8 +268,9 @@ function thresholds({ concurrentCounts, thresholdDurationsMs }: Grid): Anomaly[]
 }
 
 /**
- * The settings are ordered like the squares of a chessboard, all of one colour first, so that the
- * first half of them is a fair sample too.
+ * The anomalies of the Interval experiment for one seed. Durations and intervals form a chessboard,
+ * and all squares of one colour come first, so that the first half of the list is a fair sample
+ * too.
  */
 function intervals(grid: Grid, seed: number): Anomaly[] {
   const { concurrentCounts, durationsMs, intervalsMs, settingsPerRun } = grid;

@@ -99,8 +99,8 @@ function healthyBySeed(runs: readonly LifeguardRun[]): readonly number[] {
 }
 
 /**
- * The standard error of the ratio of two sums whose parts belong together in pairs, such as the
- * results of one seed.
+ * The standard error of the ratio of two sums. The terms of the sums are paired, for example by
+ * coming from the same seed.
  *
  * Source: Cochran, Sampling Techniques, 2.11.
  */

@@ -26,8 +26,8 @@ interface Cell {
   readonly isEager: boolean;
   readonly spreads: readonly Spread[];
   /**
-   * The medians over all news: the milliseconds until half, 99 % and all of the audience have
-   * received it; NaN for never.
+   * The milliseconds until half (`halfMs`), 99 % (`mostMs`) and all (`allMs`) of the members have
+   * received a piece of news, as medians over all pieces. NaN means never.
    */
   readonly halfMs: number;
   readonly mostMs: number;

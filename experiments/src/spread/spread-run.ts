@@ -13,7 +13,7 @@ export interface SpreadJob {
 /** The spread of one piece of news. */
 export interface Spread {
   /**
-   * For each member that received the news, the time from its beginning in milliseconds, in
+   * For each member that received the news, the milliseconds since the news began to spread, in
    * ascending order.
    */
   readonly heardMs: readonly number[];
@@ -31,7 +31,10 @@ export interface SpreadOutcome {
   readonly durationMs: number;
 }
 
-/** Gossip alone: no probes that carry news, and no full exchanges that repair gaps. */
+/**
+ * Settings under which news spreads only by gossip. Probes, which also carry news, and full state
+ * exchanges, which repair gaps, are turned off.
+ */
 const GOSSIP_ONLY: Partial<SwimConfig> = {
   probeIntervalMs: 0,
   pushPullIntervalMs: 0,

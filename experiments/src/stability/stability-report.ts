@@ -87,7 +87,7 @@ function of(
     .map(({ outcome }) => outcome);
 }
 
-/** The seconds from the beginning until all views were equal for good. */
+/** The seconds from the start of the scenario until all members had the same view and kept it. */
 function settledS({ lastUnequalAtMs, beganAtMs }: StabilityOutcome): number {
   return Math.max(0, (lastUnequalAtMs - beganAtMs) / 1_000);
 }

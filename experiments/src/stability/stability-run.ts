@@ -17,7 +17,9 @@ export interface StabilityOutcome extends ViewLog {
   /** The start of the scenario. All times count from the beginning of the run. */
   readonly beganAtMs: number;
   readonly durationMs: number;
-  /** The number of faulty members that are in no watched member's view at the end. */
+  /**
+   * The number of faulty members that all watched members have removed from their views by the end.
+   */
   readonly removedCount: number;
   readonly troubledCount: number;
   readonly bytesPerMemberSecond: number;

@@ -10,8 +10,8 @@ export interface ViewLog {
   readonly viewsPerMemberMean: number;
   readonly viewsPerMemberMax: number;
   /**
-   * The last time at which the views of all watched members differed; NaN when they differ at the
-   * end.
+   * The last time at which the watched members did not all have the same view; NaN if their views
+   * still differ at the end.
    */
   readonly lastUnequalAtMs: number;
   /** The sizes of the watched members' views over time. */
@@ -27,7 +27,7 @@ interface View {
   readonly distinct: Set<number>;
 }
 
-/** Follows the views of all members by their changes. */
+/** Tracks the view of every member by applying the changes that the member reports. */
 export class ViewWatch {
   readonly #rng: Rng = seededRng(7);
   readonly #digests: number[];

@@ -139,7 +139,10 @@ longest time.`,
   console.log(file);
 }
 
-/** (1 - q²)(1 - q⁴)^k */
+/**
+ * The probability that a probe of a live member fails: (1 - q²)(1 - q⁴)^k, where q is the
+ * probability that a packet arrives and k is the number of helpers.
+ */
 function failedProbeRatio(lossRatio: number, helperCount: number): number {
   const q = 1 - lossRatio;
   return (1 - q ** 2) * (1 - q ** 4) ** helperCount;
@@ -166,7 +169,10 @@ function detectionCheck(one: { memberCount: number; values: readonly number[] })
   };
 }
 
-/** Source: memberlist's defaults for a LAN, computed with its formulas. */
+/**
+ * Checks the timers. Source of the expected values: memberlist's defaults for a LAN, computed with
+ * its formulas.
+ */
 function timerChecks(): Check[] {
   const expected = [
     { memberCount: 10, suspicionS: 4, transmits: 8 },

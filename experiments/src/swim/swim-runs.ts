@@ -58,7 +58,8 @@ export async function runSuspicion(job: SuspicionJob): Promise<SuspicionOutcome>
     });
     await cluster.run(SETTLE_MS);
     cluster.world.degrade({ lossRatio: job.lossRatio });
-    // Do not count probes that began before the loss. The first probe that can fail ends later.
+    // Count probes only from now on: those that began before the packet loss was turned on do not
+    // count. The first probe that can fail ends after this time.
     const fromMs = cluster.nowMs;
     while (suspectedAtMs === undefined && cluster.nowMs < PATIENCE_MS) {
       await cluster.run(cluster.nowMs + PERIOD_MS);
@@ -76,7 +77,7 @@ export async function runSuspicion(job: SuspicionJob): Promise<SuspicionOutcome>
   return { failedProbeCount, probeCount };
 }
 
-/** Measures the time until the end of a member is noticed. */
+/** Measures the time until a stopped member is detected. */
 export interface DetectionJob {
   readonly memberCount: number;
   readonly seed: number;
@@ -89,7 +90,7 @@ export interface DetectionOutcome {
 
 const VICTIM_COUNT = 6;
 
-/** Ends one member after the other, and waits each time for the first suspicion. */
+/** Stops one member after another, and waits each time for the first suspicion. */
 export async function runDetection({ memberCount, seed }: DetectionJob): Promise<DetectionOutcome> {
   let suspected: (() => void) | undefined;
   let victim = -1;

@@ -122,8 +122,8 @@ function vivaldiChecks(results: readonly MatrixResult[]): readonly Check[] {
   return [
     percent(0, 15),
     percent(1, 10),
-    // These coordinates have no quality target. They must only stay finite and be better than
-    // chance.
+    // The third matrix has no quality target. Its coordinates only have to stay finite and be
+    // better than chance.
     percent(2, 100),
     ...results.map(({ matrix, choices }) => ({
       what: `round trip to the peer that looks nearest, of a random one's, ${matrix.name}`,
@@ -186,7 +186,7 @@ function errorPlot(results: readonly MatrixResult[]): string {
   });
 }
 
-/** Selects enough values to draw the same curve. */
+/** Thins out the values, keeping enough of them to draw the same curve. */
 function thinned(values: readonly number[]): readonly number[] {
   const ordered = [...values].sort((left, right) => left - right);
   const step = Math.max(1, Math.floor(ordered.length / 400));

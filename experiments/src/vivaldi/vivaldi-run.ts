@@ -45,8 +45,9 @@ export function embed(matrix: RttMatrix, cycleCounts: readonly number[], seed: n
 }
 
 /**
- * Compares the round trip to the peer that the coordinates predict to be nearest with the best
- * round trip and with that to a random peer, as averages over all nodes.
+ * Measures how well coordinates choose the nearest peer. Compares three round-trip times, each
+ * averaged over all nodes: to the peer that the coordinates predict to be nearest, to the peer that
+ * really is nearest, and to a random peer.
  */
 export function nearestChoice(matrix: RttMatrix, clients: readonly VivaldiClient[]): NearestChoice {
   let [best, chosen, random, count] = [0, 0, 0, 0];
