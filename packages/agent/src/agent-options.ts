@@ -4,7 +4,7 @@ import type { ClientCertificate } from './own-certificate/client-certificate.js'
 import type { RequestGateway } from './request/gateway.js';
 import type { AgentLogger } from './telemetry/agent-logger.js';
 
-/** Functions and objects that the program around an agent provides. */
+/** Functions and objects that the program which embeds an agent provides. */
 export interface AgentOptions {
   readonly logger: AgentLogger;
   /**
@@ -19,7 +19,7 @@ export interface AgentOptions {
   readonly onPhase?: (phase: AgentPhase) => void;
 }
 
-/** The options of an agent, and the functions of the program around it. */
+/** The options of an agent, plus functions of the program that embeds it. */
 export interface RunOptions extends AgentOptions {
   /** Reads the agent's configuration files again and applies them. */
   readonly reloadAnew: (options: ReloadOptions) => Promise<void>;
@@ -58,7 +58,7 @@ export interface Agent {
    * stops.
    */
   leave(): Promise<void>;
-  /** Stops without telling the other members, who take it for a crash. */
+  /** Stops without announcing a leave, so the other members treat it as a crash. */
   stop(): Promise<void>;
   /**
    * Applies the settings that may change at run time: services and checks, node metadata, limits, the
@@ -69,8 +69,8 @@ export interface Agent {
    */
   reload(config: AgentConfig, options?: ReloadOptions): Promise<void>;
   /**
-   * Resolves with an exit code if the agent stops by itself: after a leave over HTTP, or because of
-   * a fault.
+   * Resolves with an exit code if the agent stops on its own: after a leave requested over HTTP, or
+   * because of a fault.
    */
   readonly stopped: Promise<number>;
 }

@@ -15,8 +15,9 @@ export interface ProxyParts {
 }
 
 /**
- * Starts the proxies that an agent runs by itself. They use its HTTP API without a connection, each
- * with the token of its registration, so they have the same rights as `konsul connect proxy`.
+ * Starts the proxies that run inside the agent. They call its HTTP API directly, without a network
+ * connection. Each uses the token of its registration, so they have the same rights as `konsul
+ * connect proxy`.
  */
 export function startOwnProxies(
   context: PoolContext,

@@ -76,8 +76,8 @@ function remoteAuthorizer(
 }
 
 /**
- * A connection to a server is tested after this much silence. A call on a dead connection therefore
- * fails after at most this time, plus the 10 s for the answer to the test.
+ * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead
+ * connection therefore fails after at most this time plus the ping's timeout of 10 s.
  */
 const KEEP_ALIVE_INTERVAL_MS = 5000;
 /**
@@ -105,17 +105,23 @@ export function createAgentConnections(
   });
 }
 
-/** The objects that the path of a request consists of. */
+/** The objects from which an agent's request path is built. */
 export interface RequestPathParts {
   readonly connections: ConnectionPool;
   readonly router: FederationRouter;
   readonly member: Server | Client;
   readonly usesTls: boolean;
-  /** The certificate from the servers; only on clients that get theirs in this way. */
+  /**
+   * Provides the certificate that the servers issued. Set only on clients that get their
+   * certificate from the servers.
+   */
   readonly admission?: Admission | undefined;
 }
 
-/** The path that every request of an agent takes, with the limits of its configuration. */
+/**
+ * Creates the request path, through which all of an agent's requests go, with the limits from the
+ * agent's configuration.
+ */
 export function createRequestPath(
   context: PoolContext,
   { connections, router, member, usesTls, admission }: RequestPathParts,
@@ -157,7 +163,9 @@ export function createRequestPath(
   });
 }
 
-/** Decides what callers may do, by the replicated state of a server. */
+/**
+ * Creates a server's authorizer, which decides what callers may do based on the replicated state.
+ */
 export function serverAuthorizer({ config, clock }: PoolContext, server: Server): Authorizer {
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
@@ -279,10 +287,10 @@ export interface HealthParts {
 }
 
 /**
- * Shows the state of certificates as a check of this node, and on servers also those of backups and
- * of the federation. Makes the backups, too.
+ * Reports the state of the certificates as a health check of this node. On a server, it also runs
+ * the backups, and reports the state of the backups and of the federation as checks.
  *
- * @returns functions that stop this.
+ * @returns functions that stop these activities.
  */
 export function reportOwnHealth(
   context: PoolContext,

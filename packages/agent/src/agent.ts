@@ -161,7 +161,8 @@ class RunningAgent implements Agent {
     });
     const http = createHttpListeners({ config, gateway, local: shown, context: this.#context });
     this.#parts = { ...this.#parts, http };
-    // A server that was part of a cluster may need seconds to load its state. Tell callers so.
+    // A server that was already part of a cluster may need seconds to load its state. Start HTTP
+    // early in that case, to tell callers that the agent is starting.
     const loading = member instanceof Server && dataDirectory?.clusterId ? member.group : undefined;
     if (loading !== undefined)
       await http.start(() => `the agent is starting: ${loading.progress()}`);
@@ -264,7 +265,8 @@ class RunningAgent implements Agent {
   async #stopAll(): Promise<void> {
     const { connections, router, member, local, http, dns, watches } = this.#parts;
     for (const cancel of this.#cancellations) cancel();
-    // Proxies drain first, and within their own time limit: they need the other parts until then.
+    // Drain the proxies first, since they need the other parts while they drain. They have their
+    // own time limit.
     await this.#parts.proxies?.stop();
     const unfinished = await stopInSteps(
       [

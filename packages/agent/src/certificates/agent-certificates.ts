@@ -11,7 +11,9 @@ export interface KeyedCertificate {
   readonly privateKeyPem: string;
 }
 
-/** When a certificate becomes valid, and for how many days. */
+/**
+ * The time at which a certificate becomes valid, and the number of days for which it stays valid.
+ */
 export interface Days {
   readonly nowMs: number;
   readonly days: number;

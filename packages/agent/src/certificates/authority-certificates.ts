@@ -36,8 +36,8 @@ export async function createRoot(
 }
 
 /**
- * Issues the intermediate certificate with which a datacenter signs certificates of services if
- * another datacenter has the root.
+ * Issues the intermediate certificate with which a datacenter signs service certificates when the
+ * root belongs to another datacenter.
  */
 export async function issueIntermediate(
   identity: { readonly trustDomain: string; readonly datacenter: string },

@@ -2,9 +2,9 @@ const DAY_MS = 86_400_000;
 const ALLOWANCE_MIN_MS = 60_000;
 const ALLOWANCE_MAX_MS = DAY_MS;
 /**
- * The fraction of a certificate's lifetime by which its start is backdated. It must be small:
- * agents of older releases measure the lifetime from the backdated start and renew after up to nine
- * tenths of it, which must still be before the expiry.
+ * The fraction of a certificate's lifetime by which its start is backdated. It must be small,
+ * because agents of older releases count the lifetime from the backdated start and may renew as
+ * late as nine tenths into it. That moment must still be before the expiry.
  */
 const ALLOWANCE_RATIO = 1 / 10;
 

@@ -34,7 +34,7 @@ export interface CertificateForm {
 /** The key and certificate that sign another certificate. */
 export interface Signer {
   readonly privateKeyPem: string;
-  /** The signer's certificate; absent: the new certificate is signed by its own key. */
+  /** The signer's certificate. If it is absent, the new certificate is self-signed. */
   readonly certificatePem?: string;
 }
 
@@ -55,8 +55,9 @@ export async function issueCertificate(
 }
 
 /**
- * Signs a root certificate with another authority's key. A program that trusts only that other
- * authority then accepts certificates of the new root, if the result is sent along with them.
+ * Cross-signs a root certificate with another authority's key. A program that trusts only that
+ * other authority then accepts certificates under the new root, if the cross-signed certificate is
+ * sent along with them.
  */
 export async function crossSign(
   rootPem: string,
@@ -110,10 +111,10 @@ async function sign({
 }
 
 /**
- * The identifier of the key that signs a certificate. Copy it from the issuer's own certificate:
- * each authority computes it in another way, and OpenSSL does not find the issuer by a different
- * identifier. Source: RFC 5280, section 4.2.1.2. An issuer without an identifier is found by its
- * name.
+ * The extension that identifies the issuer's key. The identifier is copied from the issuer's own
+ * certificate, because authorities compute it in different ways, and OpenSSL does not find the
+ * issuer if it differs. Source: RFC 5280, section 4.2.1.2. An issuer without an identifier is found
+ * by its name.
  */
 function issuerKeyId(ofIssuer: readonly x509.Extension[]): x509.Extension[] {
   return ofIssuer.flatMap((extension) =>
@@ -179,8 +180,8 @@ export function isSameKey(one: string, other: string): boolean {
 }
 
 /**
- * How many authorities may stand between this one and the certificate of a service; Infinity if the
- * certificate sets no limit.
+ * The maximum number of intermediate authorities between this authority and a service's
+ * certificate; Infinity if the authority's certificate sets no limit.
  */
 export function pathLengthOf(authorityPem: string): number {
   const authority = new x509.X509Certificate(authorityPem);

@@ -15,7 +15,7 @@ export const CURVES: Readonly<Record<number, string>> = {
 };
 const RSA_BITS: readonly number[] = [2048, 4096];
 
-/** The reason why keys of this kind cannot be made; undefined: they can. */
+/** Returns the reason why keys of this kind cannot be generated, or undefined if they can. */
 export function keyKindProblem({ type, bits }: KeyKind): string | undefined {
   if (type === 'ec') {
     return bits in CURVES ? undefined : `EC key length must be one of (256, 384, 521), got ${bits}`;

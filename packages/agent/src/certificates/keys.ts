@@ -39,7 +39,7 @@ export function kindOfKey(key: KeyObject): KeyKind | undefined {
   return key.asymmetricKeyType === 'ec' && bits !== undefined ? { type: 'ec', bits } : undefined;
 }
 
-/** A key in the form that the library for certificates needs, and its signing algorithm. */
+/** A key in the form that the X.509 library needs, and its signing algorithm. */
 export interface SigningKey {
   readonly key: webcrypto.CryptoKey;
   readonly algorithm: {

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module';
 
 const LIBRARY = '@peculiar/x509';
 
-/** The modules of the library for certificates. Each comes after the modules that it needs. */
+/** The modules of the X.509 library. Each comes after the modules that it needs. */
 const PARTS = [
   'pvtsutils',
   'tsyringe',
@@ -17,11 +17,11 @@ const PARTS = [
 ];
 
 /**
- * Returns a function for each part of the library for certificates, which loads that part. The list
+ * Returns one function for each part of the X.509 library; the function loads that part. The list
  * is empty if the library is loaded already.
  *
- * The single executable has no files to load. `tools/executable/bundle.mjs` replaces this module
- * there, and reads `PARTS` for that.
+ * The single executable has no files to load. When it is built, `tools/executable/bundle.mjs`
+ * replaces this module, and reads `PARTS` to do so.
  */
 export function unloadedParts(): readonly (() => unknown)[] {
   const own = createRequire(import.meta.url);

@@ -27,7 +27,8 @@ test('the library for certificates is loaded over several turns of the event loo
   const { x509 } = await withLibrary(() => import('./x509.js'));
   isOver = true;
   expect(x509.X509Certificate).toBeDefined();
-  // Some turns of the event loop must have seen only a part of the library loaded.
+  // The library must have been loaded in steps: in several turns of the event loop, only a part of
+  // it was loaded.
   const between = [...counts].filter((count) => count > before && count < loaded());
   expect(between.length).toBeGreaterThan(4);
 });

@@ -21,8 +21,9 @@ export interface WantedNames {
 }
 
 /**
- * The reason why an authority may not sign for these names; undefined: it may. With a forbidden
- * name, programs would refuse the whole certificate. Source: RFC 5280, section 4.2.1.10.
+ * Returns the reason why an authority may not sign for these names, or undefined if it may. One
+ * forbidden name would make programs refuse the whole certificate. Source: RFC 5280, section
+ * 4.2.1.10.
  */
 export function constraintProblem(
   authorityPem: string,

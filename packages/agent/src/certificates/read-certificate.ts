@@ -1,6 +1,6 @@
 import { createHash, X509Certificate } from 'node:crypto';
 
-/** The properties of a certificate that can be read without the library for certificates. */
+/** The properties of a certificate that can be read without loading the X.509 library. */
 export interface CertificateFacts {
   /** SHA-1 of the certificate, by which Consul names roots. */
   readonly fingerprint: string;

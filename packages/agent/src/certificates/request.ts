@@ -1,7 +1,10 @@
 import { publicKeyOf, signingKeyOf } from './keys.js';
 import { x509 } from './x509.js';
 
-/** The contents of a certificate request. Issued certificates only use its key and names. */
+/**
+ * The contents of a certificate signing request. Only its key and its names are copied into the
+ * issued certificate.
+ */
 export interface ReadRequest {
   readonly publicKeyPem: string;
   readonly dns: readonly string[];

@@ -12,10 +12,10 @@ export interface ClientIssuer {
 }
 
 /**
- * The reason why the certificates of a caller do not prove that it is a client agent of this
- * datacenter; undefined: they do.
+ * Checks that a caller's certificates prove that it is a client agent of this datacenter. Returns
+ * the reason if they do not, and undefined if they do.
  *
- * @param shown - in DER, the caller's own certificate first.
+ * @param shown - the certificates in DER, the caller's own first.
  */
 export function clientObjection(
   shown: readonly Uint8Array[],
@@ -71,7 +71,8 @@ function isCurrent({ validFrom, validTo }: X509Certificate, nowMs: number): bool
 
 /** The only URI in a certificate; undefined if there are several, or none. */
 export function uriOf({ subjectAltName = '' }: X509Certificate): string | undefined {
-  // Node puts names in quotation marks if they contain characters that separate names.
+  // Split into names. Node puts a name in quotation marks if it contains a separator, such as a
+  // comma.
   const names = subjectAltName.match(/[A-Za-z ]+:(?:"(?:[^"\\]|\\.)*"|[^,]*)/g) ?? [];
   const uris = names.map((name) => /^ ?URI:([^"]*)$/.exec(name)?.[1]).filter((uri) => uri);
   return uris.length === 1 ? uris[0] : undefined;

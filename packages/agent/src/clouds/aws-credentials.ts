@@ -10,7 +10,7 @@ export interface AwsKeys {
   readonly sessionToken?: string;
 }
 
-/** Keys in the form of the metadata services. */
+/** AWS keys in the format that the metadata services return. */
 interface RoleKeys {
   readonly AccessKeyId?: string;
   readonly SecretAccessKey?: string;
@@ -22,7 +22,10 @@ type Found = readonly (string | undefined)[];
 const INSTANCE_METADATA = 'http://169.254.169.254';
 const CONTAINER_METADATA = 'http://169.254.170.2';
 
-/** The URL of an AWS service in a region, unless a variable names another. Source: the AWS SDKs. */
+/**
+ * The URL of an AWS service in a region. An environment variable can override it. Source: the AWS
+ * SDKs.
+ */
 export function awsEndpoint({ env }: CloudClient, service: string, region: string): string {
   const given = env[`AWS_ENDPOINT_URL_${service.toUpperCase()}`] || env['AWS_ENDPOINT_URL'];
   return baseUrl(
@@ -30,7 +33,10 @@ export function awsEndpoint({ env }: CloudClient, service: string, region: strin
   );
 }
 
-/** The region: the given one, that of the environment, or that in which the task or instance runs. */
+/**
+ * The AWS region: the one in the parameters, else the one in the environment, else the one in which
+ * the task or instance runs.
+ */
 export async function awsRegion({ region }: JoinParameters, client: CloudClient): Promise<string> {
   const { AWS_REGION, AWS_DEFAULT_REGION, ECS_CONTAINER_METADATA_URI_V4: ofTask } = client.env;
   const given = region || AWS_REGION || AWS_DEFAULT_REGION;
@@ -44,7 +50,10 @@ export async function awsRegion({ region }: JoinParameters, client: CloudClient)
   return TaskARN.split(':')[3] ?? '';
 }
 
-/** Finds keys in the order of the AWS SDKs: given, variables, web identity, profile, container, instance. */
+/**
+ * Looks for keys in the same order as the AWS SDKs: parameters, environment variables, web
+ * identity, profile, container, instance.
+ */
 export async function awsKeys(
   given: JoinParameters,
   client: CloudClient,
@@ -70,7 +79,7 @@ export async function awsKeys(
   throw new Error('the role of this instance has no keys');
 }
 
-/** The role of a pod on EKS. */
+/** Gets the keys for the IAM role of a pod on EKS, by its web identity token. */
 async function ofWebIdentity(client: CloudClient, region: string): Promise<Found> {
   const {
     AWS_WEB_IDENTITY_TOKEN_FILE: path,
@@ -93,7 +102,8 @@ async function ofWebIdentity(client: CloudClient, region: string): Promise<Found
 async function ofProfile(client: CloudClient): Promise<Found> {
   const { AWS_SHARED_CREDENTIALS_FILE: given, AWS_PROFILE: profile, HOME } = client.env;
   const path = given || (HOME && join(HOME, '.aws/credentials'));
-  // A service often has a home that it may not read, and takes its keys from the instance.
+  // Ignore an unreadable file: a service often cannot read its home directory, and gets its keys
+  // from the instance instead.
   const text = path ? await client.file(path).catch(() => '') : '';
   const section = text
     .split(/^\s*\[/m)
@@ -105,7 +115,7 @@ async function ofProfile(client: CloudClient): Promise<Found> {
   return keys;
 }
 
-/** The role of a task on ECS, or the pod identity of EKS. */
+/** Gets the keys for the IAM role of an ECS task, or for an EKS pod identity. */
 async function ofContainer(client: CloudClient): Promise<Found> {
   const { env } = client;
   const relative = env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'];

@@ -15,16 +15,22 @@ interface Task {
   }[];
 }
 
-/** The place of each kind of address within an instance. Its network interfaces have elements of the same names. */
+/**
+ * The XML path of each kind of address within an instance. The full path is needed, because an
+ * instance's network interfaces have elements with the same names.
+ */
 const ADDRESS_PATHS: Readonly<Record<string, string>> = {
   private_v4: 'privateIpAddress',
   public_v4: 'ipAddress',
   public_v6: 'networkInterfaceSet/item/ipv6AddressesSet/item/ipv6Address',
 };
-/** The most tasks that ECS describes at once. It also keeps a page of instances below a megabyte. */
+/**
+ * The page size: the most tasks that ECS describes in one call. It also keeps a page of EC2
+ * instances below a megabyte.
+ */
 const PAGE_SIZE = 100;
 
-/** Finds the running instances of EC2, or the tasks of ECS, that have a tag. */
+/** Finds the running EC2 instances or ECS tasks that have a given tag. */
 export async function findOnAws(
   given: JoinParameters,
   client: CloudClient,

@@ -103,7 +103,10 @@ async function proofOf(
   };
 }
 
-/** A variable under the name that Consul reads, or under that of Azure's own tools. */
+/**
+ * Reads an environment variable with Consul's prefix `ARM_`, or else with the prefix `AZURE_` of
+ * Azure's own tools.
+ */
 function variable({ env }: CloudClient, name: string): string | undefined {
   return env[`ARM_${name}`] || env[`AZURE_${name}`] || undefined;
 }

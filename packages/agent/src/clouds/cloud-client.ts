@@ -6,17 +6,17 @@ const REASON_LENGTH_MAX = 300;
 /** A request to a cloud. */
 export interface CloudCall {
   readonly url: string;
-  /** Default: POST with a body, else GET. */
+  /** The HTTP method. Default: POST if there is a body, else GET. */
   readonly method?: 'PUT';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | URLSearchParams;
   /** True for the metadata service of the machine, which is never reached through a proxy. */
   readonly isMetadata?: boolean;
-  /** Default: the authorities that the machine trusts. */
+  /** The TLS options. By default, the machine's trusted authorities are used. */
   readonly tls?: ConnectionOptions;
 }
 
-/** The machine on which addresses are searched. */
+/** The environment, files and network of the machine that searches for addresses. */
 export interface CloudMachine {
   readonly env: ProxyEnvironment;
   /** Reads a file as text. */
@@ -28,7 +28,10 @@ export interface CloudMachine {
   ) => Promise<{ status: number; text: string }>;
 }
 
-/** The requests and files of one search. It keeps all secrets that the search meets out of its errors. */
+/**
+ * Sends the requests and reads the files for one search for addresses. It remembers the secrets
+ * that it sees, and removes them from error messages.
+ */
 export class CloudClient {
   readonly env: ProxyEnvironment;
   /** Ends the search. */
@@ -42,14 +45,18 @@ export class CloudClient {
     this.#machine = machine;
   }
 
-  /** Notes a secret, since a server may quote it in a refusal. @returns the secret without surrounding spaces. */
+  /**
+   * Remembers a secret, so that it can be hidden if a server quotes it in an error.
+   *
+   * @returns the secret without surrounding spaces.
+   */
   secret(value: string): string {
     const bare = value.trim();
     if (bare !== '') this.#secrets.push(bare, encodeURIComponent(bare));
     return bare;
   }
 
-  /** A text without the noted secrets. */
+  /** Returns the text with all remembered secrets hidden. */
   shown(text: string): string {
     return this.#secrets.reduce((rest, secret) => rest.replaceAll(secret, 'hidden'), text);
   }
@@ -79,7 +86,8 @@ export class CloudClient {
       throw new Error(`${place}: ${error.message}`);
     });
     if (status === 200) return text;
-    // Hide secrets first: the cut could leave half of one.
+    // Hide secrets before truncating the text, since truncation could leave half of a secret
+    // visible.
     const reason = reasonIn(this.shown(text)).slice(0, REASON_LENGTH_MAX);
     throw new Error(`${place} answers ${status}: ${reason}`);
   }
@@ -96,7 +104,10 @@ export class CloudClient {
   }
 }
 
-/** Parses JSON. Unlike the error of `JSON.parse`, this one quotes nothing: the text may hold a key. */
+/**
+ * Parses JSON. Unlike `JSON.parse`, it does not quote the text in its error, because the text may
+ * contain a key.
+ */
 export function jsonOf<T>(text: string, name: string): T {
   try {
     return JSON.parse(text) as T;
@@ -110,7 +121,10 @@ export function baseUrl(given: string, scheme: string = 'https'): string {
   return (given.includes('://') ? given : `${scheme}://${given}`).replace(/\/+$/, '');
 }
 
-/** The message in an error of AWS (XML), of OAuth, or of the other clouds (JSON); else the whole text. */
+/**
+ * Extracts the message from an error response of AWS (XML), or of OAuth or the other clouds (JSON).
+ * Returns the whole text if it finds none.
+ */
 function reasonIn(text: string): string {
   const [, xml, json] =
     /<Message>([^<]*)|"(?:[mM]essage|error_description)"\s*:\s*"((?:[^"\\]|\\.){1,2000})/.exec(

@@ -26,7 +26,10 @@ const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
   k8s: findOnKubernetes,
 };
 
-/** The time for all requests of a search. It also ends an API that offers one more page for ever. */
+/**
+ * The time limit for all requests of a search. It also ends a search in which an API keeps offering
+ * more pages.
+ */
 const SEARCH_MS_MAX = 60_000;
 
 /**
@@ -64,7 +67,10 @@ export async function findAddresses(
   }
 }
 
-/** A port that the provider has found wins. Without any, the pool that is joined takes its own. */
+/**
+ * Adds the default `port` to an address, unless the provider has found a port. If there is neither,
+ * the address stays without one, and the gossip pool that is joined uses its own port.
+ */
 function withPort(address: string, port: number): string {
   const endpoint = parseEndpoint(address, port);
   if (endpoint === undefined) throw new Error(`${JSON.stringify(address)} is no address`);

@@ -22,13 +22,16 @@ interface Instance {
 }
 
 interface Page {
-  /** By scope, such as `zones/europe-west1-b`. */
+  /** The instances, grouped by scope, such as `zones/europe-west1-b`. */
   readonly items?: Readonly<Record<string, { readonly instances?: readonly Instance[] }>>;
   readonly nextPageToken?: string;
 }
 
 const SCOPE = 'https://www.googleapis.com/auth/compute.readonly';
-/** Only these fields are requested: a whole instance has kilobytes, its startup script included. */
+/**
+ * Only these fields are requested, because the full record of an instance, with its startup script,
+ * takes kilobytes.
+ */
 const FIELDS =
   'nextPageToken,items/*/instances(status,tags/items,labels,networkInterfaces/networkIP)';
 

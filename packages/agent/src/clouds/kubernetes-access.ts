@@ -4,7 +4,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { formatEndpoint, trustAnchors } from '@konsul/runtime';
 import { baseUrl, type CloudClient } from './cloud-client.js';
 
-/** The API server of a cluster, and the proof of the caller. */
+/** The API server of a Kubernetes cluster, and the credentials for calling it. */
 export interface KubernetesAccess {
   readonly server: string;
   /** The namespace for queries that name none. */
@@ -21,7 +21,11 @@ type Kind = 'cluster' | 'context' | 'user';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Finds the cluster: by the given kubeconfig, by that of the environment or the user, or as a pod of it. */
+/**
+ * Finds the API server and the credentials. Tries, in order: the given kubeconfig, those in
+ * `KUBECONFIG`, the user's kubeconfig, and the service account of the pod that this process runs
+ * in.
+ */
 export async function kubernetesAccess(
   given: string | undefined,
   client: CloudClient,
@@ -33,7 +37,7 @@ export async function kubernetesAccess(
     KUBERNETES_SERVICE_PORT: port,
   } = client.env;
   if (given !== undefined) return await ofKubeconfig(given, await client.file(given), client);
-  // A pod does not look into its home, which it often may not read.
+  // In a pod, skip the kubeconfig in the home directory, which is often unreadable there.
   const ofUser = HOME && !host ? [join(HOME, '.kube/config')] : [];
   for (const path of [...KUBECONFIG.split(delimiter).filter(Boolean), ...ofUser]) {
     const text = await client.fileIfAny(path);
@@ -63,7 +67,7 @@ async function ofKubeconfig(
   if (user['exec'] || user['auth-provider']) {
     throw new Error(`${path} logs in by a program; give its user a token or a client certificate`);
   }
-  /** A value that stands in the file as Base64, or in a file beside it. */
+  /** Reads a value that the kubeconfig holds inline as Base64, or in another file that it names. */
   const read = async (section: Section, key: string): Promise<string | undefined> => {
     const { [`${key}-data`]: data, [key]: file } = section;
     if (data) return Buffer.from(data, 'base64').toString();
@@ -88,7 +92,8 @@ async function ofKubeconfig(
 async function parseKubeconfig(path: string, text: string): Promise<Kubeconfig> {
   const { parse } = await import('yaml');
   try {
-    // Read every value as a text, so that a token or a name of digits stays as it is.
+    // Read every YAML value as a string, so that a token or a name that consists of digits stays
+    // unchanged.
     return (
       parse(text, (_, value) => (value === 'null' ? undefined : value), {
         schema: 'failsafe',
@@ -96,7 +101,7 @@ async function parseKubeconfig(path: string, text: string): Promise<Kubeconfig> 
       }) ?? {}
     );
   } catch {
-    // The parser's message quotes lines, which may hold a key.
+    // Do not pass on the parser's message: it quotes lines of the file, which may contain a key.
     throw new Error(`${path} is no YAML`);
   }
 }

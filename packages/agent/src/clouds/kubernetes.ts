@@ -27,8 +27,8 @@ const PORT_ANNOTATION = 'consul.hashicorp.com/auto-join-port';
 const PAGE_SIZE = '100';
 
 /**
- * Finds the running pods that selectors match. Unlike Consul, it takes pods that are not ready: servers that become
- * ready by joining would otherwise never find each other.
+ * Finds the running pods that match the selectors. Unlike Consul, it includes pods that are not
+ * ready: servers that become ready by joining would otherwise never find each other.
  */
 export async function findOnKubernetes(
   given: JoinParameters,
@@ -57,7 +57,8 @@ function addressOf({ metadata, spec, status }: Pod, isOfHost: boolean): string |
     ?.flatMap(({ ports = [] }) => ports)
     .find(({ name }) => name === wanted);
   const port = (isOfHost && named?.hostPort) || named?.containerPort || Number(wanted);
-  // One pod with a wrong annotation must not hide the others.
+  // Skip a pod with an invalid port annotation instead of throwing, so that the other pods are
+  // still found.
   return Number.isInteger(port) && port > 0 && port <= 65_535
     ? formatEndpoint({ host, port })
     : undefined;

@@ -11,7 +11,10 @@ import type { CloudCall, CloudMachine } from './cloud-client.js';
 
 const BYTES_MAX = 16 * 1024 * 1024;
 const REQUEST_MS_MAX = 15_000;
-/** A metadata service answers at once. Outside of its cloud, its address is silent. */
+/**
+ * The short time limit for a metadata service. It answers at once inside its cloud, and never
+ * outside.
+ */
 const METADATA_MS_MAX = 3000;
 
 /** The machine that this process runs on. */

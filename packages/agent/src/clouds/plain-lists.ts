@@ -4,8 +4,8 @@ import type { JoinParameters } from '../config/join-query.js';
 import { type CloudClient, jsonOf } from './cloud-client.js';
 
 /**
- * Finds all addresses of a name in DNS. A name that begins with an underscore, such as `_serf._tcp.example.com`,
- * stands for its SRV records, which bring their ports.
+ * Finds all addresses of a name in DNS. For a name that begins with an underscore, such as
+ * `_serf._tcp.example.com`, it looks up SRV records, which include ports.
  */
 export async function findInDns(
   { name = '', server }: JoinParameters,
@@ -25,7 +25,7 @@ export async function findInDns(
   );
 }
 
-/** Joins the lists that could be read. Rejects only if none could. */
+/** Concatenates the lists that could be read. Rejects only if none could be read. */
 async function anyOf(lists: readonly Promise<string[]>[]): Promise<string[]> {
   const results = await Promise.allSettled(lists);
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
@@ -40,7 +40,8 @@ export async function findInFile(
   client: CloudClient,
 ): Promise<readonly string[]> {
   const text = await client.file(path);
-  // A plain list may begin with a bracket, too: that of an IPv6 address.
+  // A leading bracket alone does not mean JSON: a plain list may begin with an IPv6 address in
+  // brackets.
   const words = /^\s*\[\s*["\]]/.test(text)
     ? jsonOf<readonly unknown[]>(text, path).map(String)
     : text.replace(/#.*/g, '').split(/[\s,;]+/);

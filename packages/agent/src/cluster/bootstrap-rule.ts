@@ -4,7 +4,7 @@ import { withoutFormerNames } from './gossip/former-names.js';
 import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
-/** A server that may found the cluster. */
+/** A server that may take part in bootstrapping the cluster. */
 export interface FoundingServer {
   readonly id: string;
   readonly address: string;
@@ -16,7 +16,7 @@ export type BootstrapDecision =
       readonly type: 'found';
       readonly servers: readonly FoundingServer[];
       /**
-       * Names of servers that cannot be reached. Until they answer, no server may found the
+       * Names of servers that cannot be reached. Until they answer, no server may bootstrap the
        * cluster.
        */
       readonly lostNames: readonly string[];
@@ -25,11 +25,12 @@ export type BootstrapDecision =
   | { readonly type: 'refuse'; readonly reason: string };
 
 /**
- * Decides whether the servers that know each other by gossip may found a cluster.
+ * Decides whether the servers that know each other by gossip may bootstrap a cluster.
  *
- * Every server applies this rule to the same members, and so writes the same first configuration.
- * Two different first configurations would be two clusters. So if one server expects another number
- * of servers, or is configured to found alone, no server founds the cluster.
+ * Every server applies this rule to the same members, and so writes the same first Raft
+ * configuration. Two different first configurations would be two clusters. So if one server expects
+ * a different number of servers, or is configured to bootstrap alone, no server bootstraps the
+ * cluster.
  */
 export function decideBootstrap(
   members: readonly PoolMember[],

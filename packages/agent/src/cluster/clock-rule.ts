@@ -7,7 +7,7 @@ const APART_MS_MIN = 3000;
 /** A machine whose clock differs from those of the others. */
 export interface DeviantClock {
   readonly node: string;
-  /** How far the clock is ahead; negative: it is behind. */
+  /** How far the clock is ahead. Negative if it is behind. */
   readonly aheadMs: number;
   /**
    * Whether the majority of clocks disagrees with this one. With only two clocks, it is unknown

@@ -8,17 +8,20 @@ const RETRY_DELAY_MS = 1000;
 
 /** Called when this server becomes the leader and when it stops being the leader. */
 export interface LeadershipHandlers {
-  /** This server is the leader, and has applied everything that earlier leaders committed. */
+  /**
+   * Called when this server is the leader and has applied everything that earlier leaders
+   * committed.
+   */
   readonly established: () => void;
-  /** This server is no longer the leader. Only called after `established`. */
+  /** Called when this server has lost the leadership, and only after `established`. */
   readonly lost: () => void;
 }
 
 /**
- * This server's access to its Raft group, for the request path and the leader's duties.
+ * This server's access to its Raft group, used by the request path and by the leader's duties.
  *
- * The class listens to Raft's events, so it always knows whether this server is the leader, without
- * a request. A leader is ready as soon as it has applied a first entry of its own term.
+ * The class follows Raft's events, so it knows whether this server is the leader without asking
+ * Raft. A leader is ready as soon as it has applied the first entry of its own term.
  */
 export class Consensus {
   readonly raft: Raft<CommandResult>;
@@ -38,7 +41,10 @@ export class Consensus {
     readonly logger: Logger;
     readonly clock: Clock;
     readonly handlers: LeadershipHandlers;
-    /** The reason why a command must not be written yet. Default: every command may be written. */
+    /**
+     * Returns the reason why a command must not be written yet, or undefined if it may be. By
+     * default, every command may be written.
+     */
     readonly objectionTo?: (command: Uint8Array) => string | undefined;
   }) {
     this.raft = options.raft;
@@ -109,8 +115,8 @@ export class Consensus {
   }
 
   /**
-   * Starts the duties of a leader. A leader that does not fulfil them is worse than no leader, so
-   * this server tries until they have started or another server leads.
+   * Starts the duties of a leader. A leader that does not perform them is worse than no leader, so
+   * this server retries until they have started or another server leads.
    */
   async #establish(term: number): Promise<void> {
     while (!this.#isReady && this.#leadsIn(term)) {
@@ -136,8 +142,8 @@ export class Consensus {
   }
 
   /**
-   * Stops the duties, and hands the leadership to another server. If there is none, waits before
-   * the next attempt.
+   * Stops the leader's duties, and transfers the leadership to another server. If there is no other
+   * server, waits before the next attempt.
    */
   async #stepBack(): Promise<void> {
     const wasReady = this.#isReady;

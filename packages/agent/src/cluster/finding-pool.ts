@@ -3,7 +3,10 @@ import { shuffle } from '@konsul/runtime/core';
 import type { Serf } from '@konsul/serf';
 import { isJoinQuery, withoutSecrets } from '../config/join-query.js';
 
-/** The most addresses of one query that are joined. Gossip brings all other members. */
+/**
+ * The maximum number of addresses to join from one query's result. The other members are then
+ * discovered by gossip.
+ */
 const ADDRESS_COUNT_MAX = 32;
 
 /** The error of a join that had no address to try, since its providers found none. */
@@ -12,10 +15,10 @@ export class NothingFound extends Error {
 }
 
 /**
- * Wraps a pool so that `join` also takes queries such as `provider=aws ...`. Each join asks the provider again, since
- * machines come and go. The code of the providers is loaded by the first query.
+ * Wraps a pool so that `join` also accepts queries such as `provider=aws ...`. Each join asks the
+ * provider again, since machines come and go. The providers' code is loaded at the first query.
  *
- * @param signal - ends the searches that are running.
+ * @param signal - aborts the searches that are running.
  */
 export function findingPool(
   pool: Pick<Serf, 'join'>,

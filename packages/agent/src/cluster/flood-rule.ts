@@ -3,16 +3,17 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * The port at which a server of another pool is joined: its WAN port, or its server port for areas.
+ * Which port of a server is joined: its WAN gossip port for the WAN pool, or its server port for an
+ * area.
  */
 export type FloodPort = 'wan' | 'rpc';
 
 /**
- * The servers of this datacenter that are missing in a pool between datacenters, as addresses to
- * join.
+ * Returns the join addresses of this datacenter's servers that are missing from a cross-datacenter
+ * pool (the WAN pool or an area).
  *
- * Each server adds the servers of its own datacenter in this way, so one join by one server is
- * enough to connect all of them. In pools between datacenters a server is called `name.datacenter`.
+ * Every server joins its datacenter's other servers into the pool in this way, so one join by one
+ * server is enough to connect all of them. In these pools a server is called `name.datacenter`.
  */
 export function serversToFlood(
   lanMembers: readonly PoolMember[],

@@ -9,11 +9,11 @@ export type ServerFormats = ReadonlyMap<string, { readonly name: string; readonl
 
 /**
  * Records the log formats that members announce. A server that has left keeps its last format: if
- * it returns, it must read everything that was written meanwhile.
+ * it returns, it must be able to read everything that was written meanwhile.
  *
- * For a server that is already known, an announcement only counts if it comes from a credible
- * living member, or from a member that is not alive and has the server's last name. Otherwise
- * anybody in the pool could change the format of others.
+ * For a server that is already known, an announcement counts only if it comes from an alive member
+ * that `isCredible` accepts, or from a member that is not alive and has the name last recorded for
+ * the server. Otherwise anybody in the pool could change the recorded format of other servers.
  */
 export function learnFormats(
   known: ServerFormats,
@@ -48,10 +48,10 @@ export function entryObjection(entry: Uint8Array, readers: LogReaders): string |
 }
 
 /**
- * The reason why nothing in this log format may be written yet, neither an entry nor a whole state.
- * A format that the log already contains is always allowed: servers that cannot read it are useless
- * to the group anyway. So after a restart, the others need not wait for a server that never
- * returns.
+ * Returns the reason why no entry or restored backup in this log format may be written yet, or
+ * undefined if it may. A format that the log already contains is always allowed, since servers that
+ * cannot read it are useless to the group anyway. So after a restart, the group need not wait to
+ * hear from a server that never returns.
  */
 export function formatObjection(
   needed: number,

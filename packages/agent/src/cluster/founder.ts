@@ -27,7 +27,7 @@ export interface FounderOptions {
   readonly countPeers: CountPeers;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Called when this server has founded the group with these servers. */
+  /** Called when this server has bootstrapped the group with these servers. */
   readonly onFounded: (serverIds: readonly string[]) => Promise<void>;
 }
 
@@ -35,8 +35,8 @@ const LOST_SERVERS =
   'waiting for servers that do not answer, since their cluster may live on without this one: "konsul force-leave NAME" for each that is gone for good';
 
 /**
- * Founds the Raft group once, in the way that the configuration demands, or notices that the group
- * already exists.
+ * Bootstraps ("founds") the Raft group once, as the configuration demands, or detects that the
+ * group already exists.
  */
 export class Founder {
   readonly #options: FounderOptions;
@@ -52,16 +52,14 @@ export class Founder {
     this.#isDone = !config.isBootstrap && !config.isDev && config.bootstrapExpect === 0;
   }
 
-  /**
-   * Whether there is nothing more to found: the group exists, or this server must not found one.
-   */
+  /** Whether bootstrapping is finished: the group exists, or this server must not bootstrap one. */
   get isDone(): boolean {
     return this.#isDone;
   }
 
   /**
-   * Founds the group with this server alone, if the configuration says so. Call it once, when Raft has
-   * started.
+   * Bootstraps the group with this server alone, if the configuration says so. Call it once, when
+   * Raft has started.
    */
   async foundAlone(): Promise<void> {
     const { config, raft, address, logger } = this.#options;
@@ -77,7 +75,10 @@ export class Founder {
     await this.#bootstrap([{ id: raft.id, address }]);
   }
 
-  /** Decides again whether to found the group, because gossip reports other servers than before. */
+  /**
+   * Decides again whether to bootstrap the group. Call it when the servers that gossip reports have
+   * changed.
+   */
   async consider(members: () => readonly PoolMember[]): Promise<void> {
     this.#isWanted = true;
     if (this.#isDeciding) return;

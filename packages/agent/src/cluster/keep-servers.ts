@@ -17,10 +17,10 @@ export interface KeepServersOptions {
 }
 
 /**
- * Joins the configured addresses again if a reload changed them, and as long as no other server is
- * alive. Gossip itself only retries failed members at their old address. So it finds neither a
- * server that left and came back, nor one that has moved. It also finds no other server if at the
- * start only the agent's own address answered.
+ * Joins the configured addresses again when a reload has changed them, and repeatedly while no
+ * other server is alive. This is needed because gossip only retries failed members at their old
+ * address. Gossip alone would not find a server that left and came back, a server that has moved,
+ * or any server if only the agent's own address answered at the start.
  *
  * @returns a function that stops the checks.
  */

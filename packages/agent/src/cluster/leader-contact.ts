@@ -12,7 +12,9 @@ export interface LeaderContactOptions {
   readonly contactMs: () => number | undefined;
   /** Whether this process has applied all entries that were committed before its start. */
   readonly isRecovered: () => boolean;
-  /** The data directory; absent: the time of the last contact is lost when the process ends. */
+  /**
+   * The data directory. Without one, the time of the last contact is lost when the process ends.
+   */
   readonly directory: { readonly path: string; readonly disk: Disk } | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -52,8 +54,9 @@ export class LeaderContact {
   }
 
   /**
-   * Reads the time of the last contact from disk. `hasState`: an earlier process had a leader, even
-   * if it wrote no time.
+   * Reads the time of the last contact with a leader from disk.
+   *
+   * @param hasState - whether an earlier process had a leader, even if it stored no time.
    */
   async start(hasState: boolean): Promise<void> {
     const { clock, rng, logger } = this.#options;
@@ -72,8 +75,8 @@ export class LeaderContact {
   }
 
   /**
-   * Writes the time of the last contact to disk: rarely while there is a leader, and exactly when
-   * the contact has ended.
+   * Writes the time of the last contact to disk. While there is a leader, it is written only
+   * rarely. Once contact is lost, the exact time is written.
    */
   async #look(): Promise<void> {
     const isThere = (this.#options.contactMs() ?? Number.POSITIVE_INFINITY) < LOOK_INTERVAL_MS;

@@ -17,13 +17,14 @@ export class LeaderWork {
         if (this.#isLeading) await options.task();
       },
       onError: (error) => {
-        // A server that has lost the leadership cannot finish its work. The next leader does it.
+        // Ignore errors after the leadership is lost: the work is then expected to fail, and the
+        // next leader does it.
         if (this.#isLeading) options.onError(error);
       },
     });
   }
 
-  /** A long task stops when this turns false. */
+  /** Whether this server leads. A long task should stop when this turns false. */
   get isLeading(): boolean {
     return this.#isLeading;
   }

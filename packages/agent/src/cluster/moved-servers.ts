@@ -5,9 +5,9 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * The present address of a server whose old address is stored in the Raft group. Only a leader can
- * store new addresses. If all servers move at once, as containers do, they need the new addresses
- * to elect a leader. So those of living servers are taken from gossip.
+ * Translates a server's address in the Raft configuration to its current address, as gossip reports
+ * it for alive servers. Only a leader can store new addresses in the configuration. If all servers
+ * move at once, as containers do, they need this translation to elect a leader.
  */
 export function presentEndpoint(
   endpoint: Endpoint,

@@ -23,14 +23,14 @@ import { ReplicatedState, type StateRules } from './replicated-state.js';
 import { SnapshotSchedule } from './snapshot-schedule.js';
 
 const ENTRY_OVERHEAD_BYTES = 64 * 1024;
-/** Time between two checks whether the log is replayed. Raft has no event for that. */
+/** The time between two checks whether the log has been replayed. Raft has no event for that. */
 const POLL_MS = 10;
 
 /** The Raft group as one of its servers sees it, and the state that the group replicates. */
 export interface RaftGroup {
   readonly raft: Raft<CommandResult>;
   readonly replicated: ReplicatedState;
-  /** Knows the age of the state. */
+  /** Tracks the last contact with a leader, which gives the age of the state. */
   readonly contact: LeaderContact;
   /** The address at which other members reach this server. */
   readonly address: string;
@@ -41,7 +41,7 @@ export interface RaftGroup {
    * fails before.
    */
   replayed(): Promise<void>;
-  /** Says how far the start is, as a text for callers. */
+  /** Describes the progress of the start, as a text for callers. */
   progress(): string;
   /** Takes the snapshot before a stop, if it shortens the next start. Never rejects. */
   lastSnapshot(): Promise<void>;
@@ -54,7 +54,9 @@ export interface RaftGroupOptions {
   readonly listener: PortListener;
   readonly pool: ConnectionPool;
   readonly lanMembers: () => readonly PoolMember[];
-  /** The data directory; absent: everything is in memory, and lost when the process ends. */
+  /**
+   * The data directory. Without one, everything is in memory, and is lost when the process ends.
+   */
   readonly dataDirectory: DataDirectory | undefined;
 }
 
@@ -151,7 +153,7 @@ function lifeOf(
       }
       if (fault !== undefined) throw fault;
       if (dataDirectory === undefined) return;
-      // Take no snapshots earlier: they would slow down the replay.
+      // Schedule snapshots only after the replay, since they would slow it down.
       const schedule = new SnapshotSchedule({ raft, cost: replicated, clock, logger });
       replicated.holder.onChanged(() => schedule.consider());
       snapshots = schedule;

@@ -28,13 +28,16 @@ export const STEPS_PER_TURN = 128;
 export interface StateRules {
   readonly schema: StateSchema;
   /**
-   * Called step by step after a restored backup has replaced the state, with the state before it,
-   * to keep the data that a backup must not remove.
+   * Called after a restored backup has replaced the state, to carry over the data that a backup
+   * must not remove. `before` is the state before the restore. The work is done in steps, one for
+   * each yielded value.
    */
   readonly afterBackup: (transaction: StateTransaction, before: State) => Iterable<undefined>;
 }
 
-/** The number of bytes that a step has read or written; undefined: hardly any. */
+/**
+ * The number of bytes that a step has read or written, or undefined if the number is negligible.
+ */
 type Step = number | undefined;
 
 /**
@@ -46,7 +49,10 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   readonly holder: StateHolder;
   replayMs = 0;
   snapshotMs = 0;
-  /** The share of a snapshot that has been restored, from 0 to 1; undefined: none is being read. */
+  /**
+   * The share of a snapshot that has been restored, from 0 to 1. Undefined while no snapshot is
+   * being read.
+   */
   restoredShare: number | undefined;
   readonly #nowMs: () => number;
   readonly #rules: StateRules;
@@ -54,8 +60,8 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   readonly #budget: TurnBudget;
 
   /**
-   * @param nowMs - the clock that also limits each turn by time; absent: only steps and bytes limit
-   * it.
+   * @param nowMs - a clock with which each turn is also limited by time. Without it, turns are
+   * limited only by steps and bytes.
    */
   constructor(
     rules: StateRules,
@@ -126,8 +132,8 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   }
 
   /**
-   * Runs `afterBackup`. Since all servers had the same state before the backup, they have the same
-   * state afterwards, too.
+   * Runs `afterBackup` on a restored state. The result is the same on all servers, since they all
+   * had the same state before the restore.
    */
   *#withDelays(restored: State, index: number): Generator<undefined, State> {
     const transaction = new StateTransaction(restored, index);

@@ -16,8 +16,8 @@ export interface RetryJoinOptions {
   /** The longest pause between two attempts. */
   readonly intervalMs: number;
   /**
-   * Maximum number of attempts; 0: no maximum. Only the first attempt and those after a whole
-   * interval count.
+   * The maximum number of attempts, or 0 for no limit. The quick retries at the beginning do not
+   * count: only the first attempt and those that follow a pause of a whole interval do.
    */
   readonly attemptCountMax: number;
   readonly clock: Clock;

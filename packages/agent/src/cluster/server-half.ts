@@ -17,7 +17,7 @@ import type { RaftGroup } from './raft-group.js';
 /** The parts of a server that its features use. */
 export interface ServerParts {
   readonly context: PoolContext;
-  /** The data directory; absent: nothing is stored on disk. */
+  /** The data directory. Without one, nothing is stored on disk. */
   readonly dataDirectory: DataDirectory | undefined;
   readonly connections: ConnectionPool;
   readonly listener: PortListener;
@@ -44,7 +44,10 @@ export interface ServerParts {
   readonly isBelieved: (member: PoolMember) => boolean;
   /** The id of this server's cluster; undefined until the server belongs to one. */
   readonly clusterId: () => string | undefined;
-  /** The reason why no entry of this log format may be written yet; undefined: it may. */
+  /**
+   * Returns the reason why no entry of this log format may be written yet, or undefined if it may
+   * be written.
+   */
   readonly objectionToFormat: (format: number) => string | undefined;
   /**
    * Sends requests to leaders and other datacenters. @throws RequestError `NOT_READY` while the
@@ -52,8 +55,9 @@ export interface ServerParts {
    */
   readonly gateway: () => RequestGateway;
   /**
-   * Returns the server half of another feature, and creates it at the first call. Two halves that
-   * need each other must call this when they work, not while they are created.
+   * Returns the server half (the server-only part) of another feature, and creates it at the first
+   * call. Two halves that need each other must not call this while they are being created, only
+   * later.
    */
   readonly use: <Half extends ServerHalf>(create: CreateHalf<Half>) => Half;
 }
@@ -70,9 +74,7 @@ export interface ServerHalf {
    * checks, limits and forwarding of a request.
    */
   readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[];
-  /**
-   * Called when the half can send requests and may receive some. The gossip pools do not run yet.
-   */
+  /** Called once the feature can send and receive requests, before the gossip pools run. */
   connect?(requests: RequestPath): void;
   /** Called when the gossip pools run. */
   start?(): Promise<void> | void;
@@ -94,11 +96,11 @@ export interface ServerHalf {
   /** Whether new servers of the Raft group first wait without a vote. */
   readonly isProbationWanted?: boolean;
   /**
-   * The reason to refuse a caller whose certificates come from no configured authority; undefined:
-   * it is accepted.
+   * Checks a caller whose certificates come from no configured authority. Returns the reason to
+   * refuse the caller, or undefined to accept it.
    */
   strangerObjection?(shown: readonly Uint8Array[]): string | undefined;
-  /** Lets the primary datacenter write data that all datacenters share. */
+  /** Has the primary datacenter write global data, which all datacenters share. */
   write?(operations: readonly WriteOperation[], token?: string): Promise<GlobalWriteReceipt>;
   /** Applies the limits on global data to a write that does not go through `write`. */
   readonly withinBounds?: ServerRole['withinBounds'];

@@ -39,11 +39,11 @@ export function createServerPort(
   });
 }
 
-/** The parts of features that take calls from the port. */
+/** The hooks through which features handle callers and calls on the server port. */
 export interface CallTakers {
   /**
-   * Returns the reason to refuse a caller whose certificates come from no configured authority;
-   * undefined: it is accepted.
+   * Checks a caller whose certificates come from no configured authority. Returns the reason to
+   * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
   /** Methods that do not belong to the request path. */

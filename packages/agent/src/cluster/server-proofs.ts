@@ -6,8 +6,8 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * Time before a server that failed to prove its identity is tested again. It is shorter than
- * restarting that server with the right certificates takes.
+ * The time before a server that failed to prove its identity is tested again. It is shorter than a
+ * restart of that server with the right certificates.
  */
 const RETRY_MS = 5000;
 const DIAL_TIMEOUT_MS = 5000;
@@ -28,8 +28,8 @@ export interface ServerProofsOptions {
 }
 
 /**
- * Tests whether members that claim to be servers of this datacenter really are. In gossip, any
- * holder of the gossip key can claim that. So connect to the member's server port, which shows its
+ * Verifies that members which claim to be servers of this datacenter really are. Any holder of the
+ * gossip key can make that claim, so this class connects to the member's server port and checks its
  * certificate.
  *
  * If agents do not use certificates, every member is trusted.
@@ -102,8 +102,8 @@ export class ServerProofs {
 }
 
 /**
- * Makes a function that says whether a member is a trusted server. `onProven` is called when a
- * further member has become one.
+ * Makes a function that says whether a member is a trusted server. `onProven` is called each time
+ * that a member has proven to be one.
  */
 export function askingServers(
   context: Omit<ServerProofsOptions, 'connections' | 'onProven'>,

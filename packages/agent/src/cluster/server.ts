@@ -258,7 +258,10 @@ export class Server {
     await allDone([...goodbyes, ...this.pools.map((pool) => pool.leave())]);
   }
 
-  /** Hands over the leadership, so that the others get a new leader without a timeout. */
+  /**
+   * Transfers the leadership, so that the other servers get a new leader without waiting for an
+   * election timeout.
+   */
   async #handOverLeadership(): Promise<void> {
     const { raft } = this.group;
     if (!this.#consensus.isReadyLeader || raft.configuration().voters.length < 2) return;

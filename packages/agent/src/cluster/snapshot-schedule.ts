@@ -1,7 +1,9 @@
 import { isRaftError, type Raft } from '@konsul/raft';
 import type { Clock, Logger } from '@konsul/runtime';
 
-/** A log that takes less time than this to replay is no reason for a snapshot while running. */
+/**
+ * A running server takes no snapshot as long as replaying its log would take less than this time.
+ */
 const REPLAY_MS_MIN = 500;
 
 /**

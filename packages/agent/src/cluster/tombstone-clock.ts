@@ -1,13 +1,13 @@
 /**
- * Maximum time between two calls of `mark`. If tombstones are kept for a short time only, it must
- * be shorter.
+ * The upper bound for the interval between two calls of `mark`. The interval is shorter if
+ * tombstones have a short TTL.
  */
 const GRANULARITY_MS_MAX = 30_000;
 
 /**
- * Remembers when each log index was reached. Tombstones contain an index but no time, so their age
- * is known only from this. Only a leader uses the class. A new leader remembers nothing, so it
- * keeps tombstones a little longer.
+ * Remembers when each log index was reached. Tombstones contain an index but no time, so this is
+ * the only way to know their age. Only a leader uses the class. A new leader starts with no
+ * records, so it keeps tombstones a little longer.
  */
 export class TombstoneClock {
   readonly granularityMs: number;
@@ -25,8 +25,8 @@ export class TombstoneClock {
   }
 
   /**
-   * Returns the highest index that is old enough, each index only once; undefined: there is no new
-   * one.
+   * Returns the highest index that has become older than the TTL since the previous call, or
+   * undefined if there is none.
    */
   expire(nowMs: number): number | undefined {
     let expired: number | undefined;

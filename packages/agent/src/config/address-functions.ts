@@ -153,7 +153,8 @@ function sorted(input: readonly HostAddress[], by: string): readonly HostAddress
   return [...input].sort((one, other) => {
     for (const order of orders) {
       const name = order.replace(/^[+-]/, '');
-      // Skip these orders: the interface with the default route is first already.
+      // Ignore these sort orders: the addresses already begin with the interface that has the
+      // default route.
       if (name === 'default' || name === 'size' || name === 'private') continue;
       const [left, right] = [attribute(one, name), attribute(other, name)];
       const difference = left.localeCompare(right, 'en', { numeric: true });

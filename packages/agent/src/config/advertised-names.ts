@@ -10,8 +10,8 @@ export type NameLookup = { readonly address: string } | { readonly problem: stri
 export type NameLookups = ReadonlyMap<string, NameLookup>;
 
 /**
- * Labels of letters, digits, `-` and `_`, with a letter in the last one. Any other text is a misspelled
- * address.
+ * Matches a host name: labels of letters, digits, `-` and `_`, of which the last begins with a
+ * letter. Any other text is treated as a misspelled IP address.
  */
 const HOST_NAME = /^([\w-]+\.)*[a-z][\w-]*\.?$/i;
 

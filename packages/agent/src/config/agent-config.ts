@@ -35,9 +35,11 @@ export interface AgentConfig extends Readonly<Omit<AgentSettings, Worked>> {
   readonly advertiseAddress: string;
   /** The IP address at which servers of other datacenters reach the agent. */
   readonly advertiseAddressWan: string;
-  /** The port of WAN gossip at `advertiseAddressWan`; 0: `ports.serfWan`. */
+  /** The port of WAN gossip at `advertiseAddressWan`. 0 means `ports.serfWan`. */
   readonly advertisePortWan: number;
-  /** The gateways through which other datacenters reach this server; none: they dial it. */
+  /**
+   * The gateways through which other datacenters reach this server. Empty if they dial it directly.
+   */
   readonly wanGateways: readonly Endpoint[];
   readonly serfLanBindAddress: string;
   readonly serfWanBindAddress: string;
@@ -65,7 +67,7 @@ export interface ClientListeners {
   readonly https: readonly Endpoint[];
   /** Paths of unix sockets that serve HTTP. */
   readonly httpSockets: readonly string[];
-  /** Each address serves UDP and TCP. */
+  /** The DNS listeners. Each serves both UDP and TCP. */
   readonly dns: readonly Endpoint[];
 }
 

@@ -110,7 +110,8 @@ export function flagDocument(
       case 'boolean':
         return last === 'true';
       case 'number':
-        // Pass a text that is no number on: the key's own rule rejects it and names the bound.
+        // If the text is not a number, pass it on unchanged: the key's own validation rejects it
+        // and names the allowed range.
         return /^-?\d+$/.test(last) ? Number(last) : last;
       case 'list':
         return values;

@@ -8,8 +8,9 @@ import type { AgentSettings } from './settings.js';
 type Source = Pick<AgentSettings, 'autoEncrypt' | 'isServer' | 'securityFile' | 'dataDirectory'>;
 
 /**
- * The file in which a client keeps the certificate that it gets from the servers. Undefined when
- * `auto_encrypt` does not fetch one. With a security file, the certificate comes another way.
+ * The file in which a client stores the certificate that it gets from the servers through
+ * `auto_encrypt`. Undefined if `auto_encrypt` fetches none. An agent with a security file gets its
+ * certificate by another mechanism.
  */
 export function fetchedCertificate(settings: Source): string | undefined {
   const { autoEncrypt, isServer, securityFile, dataDirectory } = settings;
@@ -31,7 +32,10 @@ export function withFetchedCertificate(tls: TlsConfig, settings: Source): TlsCon
   };
 }
 
-/** Removes the files that are written only while the agent runs, so that the others can be checked. */
+/**
+ * Removes the fetched certificate's file from the TLS settings, so that the other files can be
+ * checked. That file is only written once the agent runs.
+ */
 export function withoutFetchedCertificate(tls: TlsConfig, settings: Source): TlsConfig {
   const file = fetchedCertificate(settings);
   const strip = (listener: TlsListenerSettings): TlsListenerSettings =>

@@ -4,7 +4,10 @@ import type { AgentSettings } from './settings.js';
 
 /** Id of the check that receives the reports about backups. */
 export const BACKUP_CHECK_ID: string = `service:${BACKUP_SERVICE}`;
-/** Greatest age of the newest good backup, in intervals. An older one is reported as a fault. */
+/**
+ * The maximum age of the newest good backup, as a multiple of the backup interval. An older backup
+ * is reported as a fault.
+ */
 export const BACKUP_INTERVALS_MAX = 3;
 
 /**

@@ -149,8 +149,8 @@ export function checkCertificateFiles(tls: TlsConfig, host: FileHost, findings: 
       'no authority of ca_file has issued the certificate; agents that know no other refuse it';
     findings.warning('tls', 'cert_file', problem);
   }
-  // Do not compare HTTPS certificate and authority: callers may trust another authority than the one
-  // that issues their own certificates.
+  // For HTTPS, do not check that `ca_file` has issued the certificate. The authority that callers
+  // trust may differ from the one that issues the callers' own certificates.
   checkListenerFiles(tls.https, host, findings);
 }
 
@@ -169,7 +169,7 @@ function checkListenerFiles(
   return pem;
 }
 
-/** Whether one of the authorities has issued the certificate, or another one in the certificate's file. */
+/** Whether any certificate in `cert` was issued by one of the authorities in `ca`. */
 function isIssued(cert: string, ca: string): boolean {
   try {
     const [own, issuers] = [cert, ca].map((text) =>

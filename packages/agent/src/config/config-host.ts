@@ -39,8 +39,8 @@ export interface ConfigHost {
 }
 
 /**
- * Makes a directory and its parents, one by one. Node's recursive call never ends in file systems such
- * as /proc, which report a missing path when asked to make a directory.
+ * Makes a directory and its parents, one by one. Node's recursive `mkdir` loops forever in file
+ * systems such as /proc, which answer every `mkdir` with "no such file or directory".
  */
 function makeDirectory(directory: string): void {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true) return;

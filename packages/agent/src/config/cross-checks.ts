@@ -169,7 +169,7 @@ function checkTelemetry({ telemetry }: AgentSettings, findings: Findings): void 
   ] as const;
   for (const [key, address] of receivers) {
     if (address === undefined || receiverEndpoint(address) !== undefined) continue;
-    // Only warn: a wrong address for measurements must not keep the agent from starting.
+    // Only warn: a wrong address for metrics must not keep the agent from starting.
     const text = `has no effect, because only host or host:port is sent to, got ${JSON.stringify(address)}`;
     findings.warning('telemetry', `telemetry.${key}`, text);
   }

@@ -4,7 +4,7 @@ import { type Disk, type DiskLock, nodeDisk, writeFileAtomically } from '@konsul
 import { AgentError } from '../errors.js';
 import { CERTIFICATE_DIRECTORY } from './security-file.js';
 
-/** Version of the directory's layout. A directory of a later version is refused, never guessed at. */
+/** The version of the directory's layout. A directory with a later version is refused. */
 const FORMAT_VERSION = 1;
 const IDENTITY_FILE = 'konsul.json';
 /** A directory with only these entries counts as empty. The last three are made by file systems. */
@@ -34,9 +34,9 @@ export interface DataDirectory {
   /** The cluster that the data belongs to; undefined while there is none. */
   readonly clusterId: string | undefined;
   readonly disk: Disk;
-  /** Stores the cluster's id for good. */
+  /** Stores the cluster's id permanently. */
   keepClusterId(clusterId: string): Promise<void>;
-  /** Changes that are allowed but seldom intended, one line each, to be logged. */
+  /** Warnings to log, one line each, about changes that are allowed but seldom intended. */
   readonly warnings: readonly string[];
   release(): Promise<void>;
 }
@@ -46,7 +46,10 @@ export interface DataDirectoryOptions {
   readonly datacenter: string;
   readonly nodeName: string;
   readonly isServer: boolean;
-  /** The configured id; absent: the id in the directory, or a new one. */
+  /**
+   * The configured node id. Without one, the id in the directory is used, or a new one is
+   * generated.
+   */
   readonly nodeId: string | undefined;
   readonly disk?: Disk;
 }
@@ -185,8 +188,8 @@ async function writeIdentity(
 }
 
 /**
- * Warnings about a changed name or role. Both may change, but more often the configured directory is
- * the wrong one.
+ * Warnings about a node name or role that differs from the stored one. Such a change is allowed,
+ * but more often it means that `data_dir` names the wrong directory.
  */
 function changesOf(
   identity: Identity,
@@ -206,8 +209,8 @@ function changesOf(
 }
 
 /**
- * Files that similar programs read and this agent does not. They lead to a warning, because an
- * operator who puts one here expects an effect.
+ * Finds files that similar programs read but this agent does not. They cause a warning, because an
+ * operator who puts such a file here expects an effect.
  */
 async function unreadFiles(
   disk: Disk,

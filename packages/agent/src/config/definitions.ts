@@ -26,7 +26,7 @@ export interface ConfiguredService extends Partial<ServiceFields> {
   readonly datacenter?: string;
 }
 
-/** A datacenter that takes over for a service, from a file. */
+/** A failover datacenter of a service, as a configuration file gives it. */
 export interface ConfiguredFailover {
   readonly datacenter?: string;
   readonly instanceCount?: number;
@@ -58,7 +58,10 @@ export interface ConfiguredServiceAddress {
 /** The status of a check's subject. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/** A health check, from a file. If it has several probes, the first one in the order of `PROBES` counts. */
+/**
+ * A health check from a configuration file. If it has several probes, only the one that comes first
+ * in `PROBES` is used.
+ */
 export interface CheckRegistration extends Partial<CheckFields> {
   readonly id?: string;
   /** Default critical. */

@@ -98,8 +98,8 @@ export async function parseConfigText(
     document = await parse(input);
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message.split('\n')[0] : String(cause);
-    // Remove a colon at the end: it announces the following lines, which show the place of the
-    // error.
+    // Remove a trailing colon. It introduced the further lines of the parser's message, which are
+    // dropped here.
     const told = `${input.source}: ${reason?.replace(/:$/, '')}`;
     throw new AgentError('INVALID_CONFIG', told, { cause });
   }

@@ -6,9 +6,9 @@ import { CERTIFICATE_DIRECTORY, CERTIFICATE_FILE } from './security-file.js';
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
 /**
- * The reason why the security file of a configuration belongs to another cluster: none of its roots has
- * signed the certificate in this agent's data directory. Undefined when a root has, and when there is
- * no valid certificate to compare with.
+ * Checks whether the configured security file belongs to another cluster. Returns an error text if
+ * none of its roots has signed the certificate in this agent's data directory. Returns undefined if
+ * one has, or if there is no valid certificate to compare with.
  */
 export function foreignSecurity(
   { securityFile, security, dataDirectory }: AgentConfig,

@@ -4,7 +4,10 @@ import { type Endpoint, parseEndpoint } from '@konsul/runtime/core';
 export const GATEWAY_PORT = 8443;
 const HOST = /^[\w.:-]+$/;
 
-/** Reads addresses that are separated by commas or spaces. Undefined stands for a text that is none. */
+/**
+ * Parses addresses that are separated by commas or spaces. An invalid address becomes undefined in
+ * the result.
+ */
 export function parseGateways(text: string): readonly (Endpoint | undefined)[] {
   return [...new Set(text.toLowerCase().split(/[\s,]+/))]
     .filter((word) => word !== '')

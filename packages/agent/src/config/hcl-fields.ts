@@ -56,7 +56,10 @@ function typeOf({ type, text }: HclToken): FieldType {
   return type === 'string' || type === 'boolean' ? type : 'list';
 }
 
-/** The value of a key that is given again; undefined if its type does not match the former one. */
+/**
+ * The resulting value when a key is assigned again; undefined if the new value's type does not fit
+ * the former one.
+ */
 function again(former: Field, value: HclValue, first: HclToken): HclValue | undefined {
   const type = typeOf(first);
   switch (former.type) {
@@ -74,8 +77,8 @@ function again(former: Field, value: HclValue, first: HclToken): HclValue | unde
       return type === 'string' ? readInteger(String(value)) : undefined;
     case 'float':
       if (type !== 'integer') return type === 'float' ? value : undefined;
-      // Accept decimal digits only, like the reference: octal numbers are read as decimal, hexadecimal
-      // ones are refused.
+      // Accept decimal digits only, like HashiCorp's decoder: octal numbers are read as decimal,
+      // and hexadecimal ones are refused.
       return /^-?\d+$/.test(first.text) ? Number(first.text) : undefined;
   }
 }

@@ -6,8 +6,8 @@ import type { HclObject, HclValue } from './hcl-fields.js';
 import { HclSyntaxError } from './hcl-lexer.js';
 
 /**
- * Errors of the reference for mixtures of lists, and of blocks with and without labels. Our parser may
- * accept them.
+ * The errors that the reference parser gives for a mixture of lists, and of blocks with and without
+ * labels. Our parser may accept such input.
  */
 const MIXED_BLOCKS =
   /map must have string keys|cannot decode into interface|not an object type for map/;

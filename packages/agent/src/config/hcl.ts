@@ -5,10 +5,10 @@ import { HclLexer, HclSyntaxError, type HclToken } from './hcl-lexer.js';
 const DEPTH_MAX = 64;
 
 /**
- * Reads HCL 1, the language of Consul's configuration files. Blocks of one name are collected in a list
- * (`service {...} service {...}`). Of two assignments the later one counts, converted to the type of
- * the first (`a = ""` and then `a = 1` is `"1"`). Two lists are joined. Nothing is evaluated: `${...}`
- * stays text.
+ * Reads HCL 1, the language of Consul's configuration files. Blocks of one name are collected in a
+ * list (`service {...} service {...}`). If a key is assigned twice, the later value wins, converted
+ * to the type of the first (`a = ""` and then `a = 1` gives `"1"`). Two lists are joined. Nothing
+ * is evaluated: `${...}` stays text.
  *
  * @throws HclSyntaxError whose message begins with line and column.
  *

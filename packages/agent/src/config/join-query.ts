@@ -43,9 +43,15 @@ const FORMS: Readonly<Record<string, readonly [RegExp, string]>> = {
 };
 
 const SECRETS = ['access_key_id', 'secret_access_key', 'session_token'];
-/** Parameters that name a file of the agent's machine, or a server that would get its credentials. */
+/**
+ * Parameters that name a file on the agent's machine, or a server that would receive the machine's
+ * credentials.
+ */
 const OF_MACHINE = ['credentials_file', 'endpoint', 'kubeconfig', 'path', 'server'];
-/** `key=value`. The value is in quotes, or a word; a word after a space is none if it begins the next pair. */
+/**
+ * Matches `key=value`, where the value is quoted or a single word. If a space follows `=`, the next
+ * word is the value unless it begins the next pair.
+ */
 const PAIR =
   /\s*([\w-]+)\s*=(?:\s*("(?:[^"\\]|\\.)*"|'[^']*')|\s+(?![\w-]+\s*=)([^\s"']\S*)|([^\s"']\S*|(?!\s*["'])))(?=\s|$)/gy;
 
@@ -54,7 +60,11 @@ export function isJoinQuery(text: string): boolean {
   return text.includes('=') && !text.trimStart().startsWith('{{');
 }
 
-/** Reads a query. @returns the problem instead if there is one; it never quotes a secret. */
+/**
+ * Parses a query.
+ *
+ * @returns the query, or a text that says what is wrong with it. That text never quotes a secret.
+ */
 export function parseJoinQuery(text: string): JoinQuery | string {
   const pairs = pairsOf(text);
   if (typeof pairs === 'string') return pairs;
@@ -86,8 +96,9 @@ export function secretsOf({ parameters }: JoinQuery): readonly string[] {
 }
 
 /**
- * The reason why a query may not be stored through the API; undefined if it may. Stored queries can be read again,
- * and their writer must not make a server read its files or send its credentials elsewhere.
+ * Returns the reason why a query may not be stored through the API, or undefined if it may. A
+ * stored query can be read back. Its author must also not be able to make a server read the
+ * server's own files, or send its credentials elsewhere.
  */
 export function storedQueryProblem(text: string): string | undefined {
   const query = parseJoinQuery(text);
@@ -113,7 +124,10 @@ function pairsOf(text: string): ReadonlyMap<string, string> | string {
   return `needs key=value after character ${end}; put a value with spaces in double quotes`;
 }
 
-/** In double quotes, a backslash protects a quote or a backslash. Any other one stays, as in a pattern or a path. */
+/**
+ * Removes the quotes around a value. In double quotes, a backslash escapes a quote or a backslash.
+ * Any other backslash is kept, as a pattern or a path needs it.
+ */
 function unquoted(quoted: string): string {
   const inner = quoted.slice(1, -1);
   return quoted.startsWith('"') ? inner.replace(/\\(["\\])/g, '$1') : inner;

@@ -25,7 +25,10 @@ function parse(text: string): unknown {
   }
 }
 
-/** Finds the place of a mistake: the length of the longest beginning that more text could complete to JSON. */
+/**
+ * Finds the position of a syntax error: the length of the longest prefix of the text that could
+ * still be completed to valid JSON.
+ */
 function mistakeOffset(text: string): number {
   let low = 0;
   let high = text.length;

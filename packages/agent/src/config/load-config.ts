@@ -76,7 +76,7 @@ export async function loadConfig(
   if (told.length === 0 && options.preparesDataDirectory !== false) {
     prepareDataDirectory(config, host, findings);
   }
-  // A skipped file may be the reason for the errors.
+  // List the skipped files after the errors, since a skipped file may be their cause.
   if (told.length > 0) throw new AgentError('INVALID_CONFIG', [...told, ...skipped].join('\n'));
   return config;
 }

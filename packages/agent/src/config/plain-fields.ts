@@ -3,7 +3,10 @@ export interface PlainValues {
   readonly text: string;
   readonly flag: boolean;
   readonly count: number;
-  /** In milliseconds. Files and JSON have Go's durations, and a name without `Ms`. */
+  /**
+   * A duration in milliseconds. Files and JSON write it in Go's notation, under a name without the
+   * suffix `Ms`.
+   */
   readonly duration: number;
   readonly texts: readonly string[];
   /** A map of strings whose keys the user chooses. */
@@ -56,7 +59,10 @@ export type PlainTable = Readonly<Record<string, PlainLine>>;
 export interface PlainField extends PlainNotes {
   /** The name in the model, such as `socketPath`. */
   readonly name: string;
-  /** The name in JSON: `SocketPath`. Views that show several objects as one put the object's name in front. */
+  /**
+   * The name in JSON, such as `SocketPath`. Views that merge several objects into one prefix it
+   * with the object's name.
+   */
   readonly json: string;
   /** The key in configuration files: `socket_path`. */
   readonly key: string;

@@ -3,15 +3,19 @@ import { type Endpoint, parseEndpoint } from '@konsul/runtime';
 /** Default port of statsd, statsite and DogStatsD. */
 const DEFAULT_PORT = 8125;
 
-/** The receiver of measurements; undefined for a text that is neither `host` nor `host:port`. */
+/**
+ * Parses the address of a metrics receiver. Returns undefined for a text that is neither `host` nor
+ * `host:port`.
+ */
 export function receiverEndpoint(address: string): Endpoint | undefined {
   const endpoint = parseEndpoint(address, DEFAULT_PORT);
   return endpoint?.port === 0 ? undefined : endpoint;
 }
 
 /**
- * The URL that takes traces at an OpenTelemetry collector; undefined if the text is no address.
- * `host` and `host:port` mean plain HTTP, on port 4318 by default. A URL without a path gets `/v1/traces`.
+ * The URL to which traces are sent at an OpenTelemetry collector; undefined if the text is not an
+ * address. `host` and `host:port` mean plain HTTP, on port 4318 by default. A URL without a path
+ * gets `/v1/traces`.
  */
 export function otlpTracesUrl(endpoint: string): string | undefined {
   const text = endpoint.trim();

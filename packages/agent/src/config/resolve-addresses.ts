@@ -117,7 +117,10 @@ function plain(address: string): string {
   return address.replace(/^\[(.*)\]$/, '$1');
 }
 
-/** Resolves the first of these settings that is set to an address that other machines can reach. */
+/**
+ * Takes the first of these settings that is set, and resolves it to an address that other machines
+ * can reach.
+ */
 function firstGiven(context: Context, keys: readonly Blamed[]): string | undefined {
   const blamed = keys.find(([setting]) => context.settings[setting] !== undefined);
   if (blamed === undefined) return undefined;
@@ -304,7 +307,7 @@ function recursors(context: Context): readonly string[] {
   return texts;
 }
 
-/** Reports listeners that share a port although their addresses overlap. */
+/** Reports listeners that use the same port on overlapping addresses. */
 function refuseSharedPorts(context: Context, resolved: ResolvedAddresses): void {
   const { settings, findings } = context;
   const { ports } = settings;

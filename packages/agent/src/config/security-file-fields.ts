@@ -15,8 +15,8 @@ export interface SecurityFile {
   /** The authorities that agents trust. */
   readonly roots: readonly string[];
   /**
-   * For servers: the certificate that signs others. For clients: the certificate that they show until a
-   * server has issued one for them.
+   * For servers: the certificate that signs other certificates. For clients: the certificate that
+   * they present until a server has issued their own.
    */
   readonly certificate: string;
   readonly key: string;

@@ -5,7 +5,10 @@ import type { Fragment } from './schema/section.js';
 import { readFields, type SecurityFile } from './security-file-fields.js';
 import type { AgentSettings } from './settings.js';
 
-/** Directory below the data directory with the certificate that the agent shows to others. */
+/**
+ * The subdirectory of the data directory that holds the certificate which the agent presents to
+ * others.
+ */
 export const CERTIFICATE_DIRECTORY = 'certificates';
 /** The file holds both the certificate and its key, so that they always match. */
 export const CERTIFICATE_FILE = 'agent.pem';

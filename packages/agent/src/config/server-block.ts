@@ -5,14 +5,14 @@ import { isPlainObject, mergeBlocks } from './schema/values.js';
 
 type Document = Readonly<Record<string, unknown>>;
 
-/** A document without a block `server`. */
+/** A configuration document whose `server` block has been expanded into ordinary keys. */
 export interface OpenedDocument {
   readonly document: Document;
   /** Errors in the block. Each begins with its key. */
   readonly problems: readonly string[];
 }
 
-/** Writes the value of a key in the block as the ordinary keys that it stands for. */
+/** Expands the value of one key of the `server` block into the ordinary keys that it stands for. */
 type Opener = (value: unknown) => Document | string;
 
 const openers: Readonly<Record<string, Opener>> = {

@@ -2,7 +2,7 @@ import { parseGoDurationMs } from '@konsul/runtime/core';
 import { eachField, type PlainValues } from './plain-fields.js';
 import type { KeyNotes } from './schema/key-list.js';
 
-/** Rules for values that have a form of their own. */
+/** The names of validation rules for values with a special format. */
 export type ValueRuleName =
   | 'datacenterName'
   | 'domainName'
@@ -20,8 +20,9 @@ export interface SettingNotes extends KeyNotes {
   /** The key in files, where it does not follow from the setting's name. */
   readonly key?: string;
   /**
-   * The value of a setting that is not given. A duration is a text such as `5s`; null stands for undefined.
-   * Default: undefined for a text, and the empty value for all others.
+   * The setting's default value. A duration is written as a text such as `5s`, and null stands for
+   * undefined. Without this note, a text setting defaults to undefined, and any other to its type's
+   * empty value.
    */
   readonly default?: unknown;
   /** The least number, or the shortest duration as a text. Default 0. */
@@ -30,7 +31,10 @@ export interface SettingNotes extends KeyNotes {
   /** The only texts that are allowed. */
   readonly words?: readonly string[];
   readonly rule?: ValueRuleName;
-  /** Treat an empty text as a value. Otherwise it counts as an unset template variable. */
+  /**
+   * Whether an empty string is a real value. By default it counts as not set, since templates write
+   * it for unset variables.
+   */
   readonly keepsEmpty?: true;
 }
 

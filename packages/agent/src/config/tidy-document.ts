@@ -57,8 +57,9 @@ class Tidier {
     const at = path === '' ? name : `${path}.${name}`;
     if (value === null) return undefined;
     if (value === '' && kind?.keepsEmpty !== true) return undefined;
-    // A value that is off normally needs no warning. The exception is a key whose behaviour is
-    // always on (`same` is true): there, false asks for something that Konsul does not do.
+    // A key that is turned off normally needs no warning. The exception is a key for behaviour that
+    // is always on in Konsul (`same` is true): setting it to false asks for something that Konsul
+    // cannot do.
     const isMeant = value !== key.same && (key.same === true || !isOff(value));
     if (refused !== undefined && isMeant) this.problems.push(`${at}: ${refused}`);
     if (idle !== undefined && isMeant) {

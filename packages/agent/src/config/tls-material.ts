@@ -4,8 +4,8 @@ import { readListenerPem } from './certificate-files.js';
 
 /**
  * The TLS credentials of the server port and of all calls to such ports; undefined when none are
- * configured. Authorities without a certificate are enough to dial, and are used when outgoing calls
- * are verified.
+ * configured. If authorities are configured without a certificate for the agent, they are still
+ * enough to dial, and are used if outgoing calls are verified.
  *
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */
@@ -15,7 +15,8 @@ export function loadServerCredentials(config: AgentConfig): TlsCredentials | und
 }
 
 /**
- * The same credentials without a certificate. They are enough to dial servers that do not ask for one.
+ * Like {@link loadServerCredentials}, but without the agent's own certificate. That is enough to
+ * dial servers that do not ask for one.
  *
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */
@@ -36,15 +37,16 @@ function credentialsOf(material: TlsTrust, config: AgentConfig): TlsCredentials 
 }
 
 /**
- * Reads the files of these credentials from disk. A reload replaces the credentials' content with them.
+ * Reads the certificate files of the server port from disk. A reload replaces the content of the
+ * running credentials with the result.
  *
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */
 export function readServerMaterial(config: AgentConfig): TlsTrust | undefined {
   const { internalRpc } = config.tls;
   const { cert, key, ca } = readListenerPem('tls.internal_rpc', internalRpc);
-  // Ignore a certificate without authorities: it serves HTTPS, but servers need authorities to check
-  // each other.
+  // Ignore a certificate if no authorities are configured. A certificate alone is enough for HTTPS,
+  // but servers need authorities to verify each other.
   if (ca === undefined) return undefined;
   if (cert !== undefined && key !== undefined) {
     return { certificatePem: cert, privateKeyPem: key, authorityPem: ca };

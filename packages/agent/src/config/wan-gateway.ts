@@ -4,10 +4,16 @@ import type { Findings } from './findings.js';
 import { parseGateways } from './gateway-addresses.js';
 import type { AgentSettings } from './settings.js';
 
-/** The addresses travel in a gossip tag, and all tags of a member have 512 bytes. */
+/**
+ * The maximum length of the gateway addresses. They are sent in a gossip tag, and all tags of a
+ * member together are limited to 512 bytes.
+ */
 const ADDRESSES_LENGTH_MAX = 200;
 
-/** The addresses of `wan_gateway`. Everything that keeps them from working is added to the findings. */
+/**
+ * Parses the addresses of `wan_gateway`. Any problem that would keep them from working is added to
+ * `findings`.
+ */
 export function resolveGateways(
   settings: AgentSettings,
   { internalRpc }: TlsConfig,

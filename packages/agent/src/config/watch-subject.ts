@@ -105,7 +105,7 @@ export interface ConfiguredWatch extends WatchSubject {
   readonly http?: WatchHttpHandler;
 }
 
-/** The HTTP request that a change is sent with. */
+/** The settings of the HTTP request that a watch sends when its subject changes. */
 export interface WatchHttpHandler {
   readonly url?: string;
   /** Default POST. */

@@ -8,8 +8,8 @@ import type { LiveConfig } from './live-config.js';
 const FILE = 'acl-tokens.json';
 
 /**
- * The names of the tokens in the stored file. The first name is written, all are read. Source:
- * Consul.
+ * The names of each token in the stored file. The first name is used for writing, and all are
+ * accepted when reading. Source: Consul.
  */
 const fileNames: Readonly<Record<AgentTokenName, readonly [string, ...string[]]>> = {
   agent: ['agent'],
@@ -27,16 +27,16 @@ export interface KeptTokensOptions {
   readonly config: LiveConfig;
   readonly logger: Logger;
   /**
-   * The data directory, if the configuration allows storing tokens; absent: tokens are lost when
-   * the process ends.
+   * The data directory, if the configuration allows storing tokens. Without it, tokens are lost
+   * when the process ends.
    */
   readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
 }
 
 /**
- * The tokens of the agent itself that were set over the API. They win over the configured tokens
- * until the agent stops, or until the configuration is changed to another token. If they are stored
- * on disk, they always win.
+ * The agent's own tokens that were set over the API. Each takes precedence over the configured
+ * token until the agent stops or the configured token is changed. If the tokens are stored on disk,
+ * they always take precedence.
  */
 export class KeptTokens implements AgentTokens {
   readonly #options: KeptTokensOptions;

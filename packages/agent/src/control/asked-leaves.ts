@@ -2,8 +2,8 @@ import type { Clock } from '@konsul/runtime';
 import type { AgentMember } from '../features/agent/local-agent.js';
 
 /**
- * How long a living member is shown as leaving after `force-leave`: longer than the member needs to
- * refute the leave, and longer than an operator looks at the result.
+ * How long a living member is shown as leaving after `force-leave`. This is longer than the member
+ * needs to refute the leave, and long enough for an operator to see the result.
  */
 const SHOWN_MS = 10_000;
 

@@ -28,10 +28,14 @@ import { RequestError } from '../request/request-error.js';
 /** How long an agent trusts the servers' answer that access control is off. Source: Consul. */
 const OFF_MS = 30_000;
 /**
- * How long a request waits for a new answer about a token while an older answer can still be used.
+ * How long a request waits for the servers' new answer about a token before it falls back to a
+ * cached answer.
  */
 const PATIENCE_MS = 1000;
-/** Maximum number of stored answers about tokens. Those used longest ago are dropped first. */
+/**
+ * The maximum number of cached answers about tokens. The least recently used ones are dropped
+ * first.
+ */
 const TOKEN_COUNT_MAX = 4096;
 
 /** The objects with which an agent without replicated state finds out the rights of tokens. */

@@ -55,7 +55,10 @@ test('a refused reload is reported, but an agent that is not ready is not called
   expect(told).toEqual(['reloading', 'ready']);
 });
 
-/** Plays systemd's part at the socket: prints the time, then each message that arrives. */
+/**
+ * A program that stands in for systemd at the notify socket. It prints the time, and then each
+ * message that arrives.
+ */
 const LISTENER = `
 import socket, sys, time
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

@@ -29,11 +29,11 @@ export interface ServiceManagerOptions {
  * Reports the agent's phase to systemd, if NOTIFY_SOCKET is set, as in units of `Type=notify` or
  * `notify-reload`.
  *
- * The socket is a Unix datagram socket, which Node.js cannot open. So a child process
- * `systemd-notify`, which is part of every systemd, writes to it. Hence units need
+ * The socket is a Unix datagram socket, which Node.js cannot open. So the agent runs
+ * `systemd-notify`, which is part of every systemd, as a child process. Units therefore need
  * `NotifyAccess=all`.
  *
- * @returns a function that reports a phase; undefined: there is no service manager to report to.
+ * @returns a function that reports a phase, or undefined if there is no service manager.
  */
 export function createServiceManager(
   options: ServiceManagerOptions,

@@ -11,9 +11,12 @@ export interface ClusterIdStore {
 
 export interface ClusterIdentityOptions {
   readonly datacenter: string;
-  /** The disk that stores the id; absent: the id is lost when the process ends. */
+  /** Stores the id on disk. Without a store, the id is lost when the process ends. */
   readonly store: ClusterIdStore | undefined;
-  /** The cluster's id, if it is known before the cluster exists: the server founds it alone. */
+  /**
+   * The cluster's id, if it is known before the cluster exists. That is the case when this server
+   * bootstraps the cluster alone.
+   */
   readonly initialId: string | undefined;
   /** Announces the id to the other members. */
   readonly announce: (clusterId: string) => Promise<void>;
@@ -23,10 +26,11 @@ export interface ClusterIdentityOptions {
 /**
  * The id of the cluster that a server belongs to, once it is known.
  *
- * Two clusters may have the same datacenter name, and their logs the same terms and indexes, so
- * Raft itself does not keep their servers apart. The id is computed from the founders' node ids, so
- * every founder knows it without a message. A server that joins later gets it from the existing
- * servers. The id is stored with the data, announced by gossip, and never changes.
+ * The id keeps clusters apart. Raft cannot do that, since two clusters may have the same datacenter
+ * name, and logs with the same terms and indexes. The id is computed from the node ids of the
+ * servers that bootstrap the cluster, so each of them knows it without a message. A server that
+ * joins later gets it from the existing servers. The id is stored with the data, announced by
+ * gossip, and never changes.
  */
 export class ClusterIdentity {
   readonly #options: ClusterIdentityOptions;
@@ -37,7 +41,7 @@ export class ClusterIdentity {
     this.#id = options.store?.clusterId ?? options.initialId;
   }
 
-  /** The cluster's id; undefined until this server has founded or found a cluster. */
+  /** The cluster's id; undefined until this server has bootstrapped or joined a cluster. */
   get id(): string | undefined {
     return this.#id;
   }
@@ -50,8 +54,8 @@ export class ClusterIdentity {
   }
 
   /**
-   * Sets the id after this server has founded the cluster, or if it leads a cluster whose members
-   * have no id yet.
+   * Sets the id after this server has bootstrapped the cluster, or when it leads a cluster whose
+   * members have no id yet.
    */
   async found(founderIds: readonly string[]): Promise<void> {
     if (this.#id === undefined) await this.#settle(clusterIdOf(founderIds));
@@ -74,13 +78,16 @@ export class ClusterIdentity {
   }
 }
 
-/** The id of a cluster that these servers found. Each of them computes the same id. */
+/**
+ * Computes the id of a cluster from the ids of the servers that bootstrap it. Each of these servers
+ * computes the same id.
+ */
 export function clusterIdOf(founderIds: readonly string[]): string {
   const text = [...founderIds].sort().join('\n');
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-/** The cluster id that the servers of a datacenter announce; undefined: they announce none. */
+/** The cluster id that the servers of a datacenter announce, or undefined if they announce none. */
 export function announcedClusterId(
   members: readonly PoolMember[],
   datacenter: string,
@@ -93,8 +100,8 @@ export function announcedClusterId(
 }
 
 /**
- * The reason why members do not belong to the same cluster, or not to this server's; undefined:
- * they may.
+ * Checks that the servers among these members announce the same cluster id as each other and as
+ * this server. Returns the reason if they do not, and otherwise undefined.
  */
 export function clusterObjection(
   members: readonly PoolMember[],
@@ -113,8 +120,9 @@ export function clusterObjection(
 }
 
 /**
- * Why newly met servers conflict with the known ones; undefined: they do not. Two clusters must not
- * use one datacenter name, since they would receive each other's calls.
+ * Checks that newly seen servers do not belong to a different cluster than known servers with the
+ * same datacenter name. Returns the reason if they do, and otherwise undefined. Two clusters must
+ * not share a datacenter name, since they would receive each other's calls.
  */
 export function namesakeObjection(
   members: readonly PoolMember[],
@@ -128,8 +136,8 @@ export function namesakeObjection(
   const self = known.find(({ name }) => name === own.name);
   const told = members.filter((member) => !isSamePlace(member, self));
   const names = new Set(members.map(({ name }) => name));
-  // If a member has returned under its old name, use its new tags only. The same holds for this
-  // server.
+  // If a known member is among the new ones, ignore its old tags. This also applies to this
+  // server's own entry.
   const all = [...known.filter(({ name }) => !names.has(name)), ...told];
   const datacenters = new Set(told.map(({ tags }) => decodeServerTags(tags)?.datacenter));
   for (const datacenter of datacenters) {

@@ -1,6 +1,9 @@
 import type { PoolMember, PoolMemberStatus } from './pool-member.js';
 
-/** If several members have the same id, the name of the member with the highest weight is kept. */
+/**
+ * The precedence of statuses. If several members have the same id, only the one whose status has
+ * the highest weight is kept.
+ */
 const WEIGHTS: Readonly<Record<PoolMemberStatus, number>> = {
   left: 0,
   failed: 1,
@@ -9,9 +12,9 @@ const WEIGHTS: Readonly<Record<PoolMemberStatus, number>> = {
 };
 
 /**
- * Removes the former names of machines that returned under another name. Gossip remembers a former
- * name for days, as failed or left, with the same id as the living member. If a machine has left
- * under its former name and failed under the new one, it counts as failed: a server may only be
+ * Filters out the old entries of machines that rejoined under another name. Gossip keeps the old
+ * name for days, as failed or left, with the same id as the living member. A machine that left
+ * under its old name and failed under the new one counts as failed, since it may only be
  * restarting.
  */
 export function withoutFormerNames<Member extends PoolMember>(

@@ -4,7 +4,7 @@ import { isSerfError } from '@konsul/serf';
 /** The error codes of gossip that mean that one side has a key which the other one lacks. */
 const KEY_TROUBLE = /\b(?:not-encrypted|decrypt-failed|encrypted-without-key)\b/;
 
-/** The reasons why a join failed, each after the address that it concerns, without error codes. */
+/** The reasons why a join failed, each prefixed with its address, and without error codes. */
 export function joinReasons(error: unknown): string {
   if (!isSerfError(error)) return error instanceof Error ? error.message : String(error);
   if (error.joinFailures.length === 0) return error.detail;
@@ -29,7 +29,10 @@ export function heldNameNotice(holder: Endpoint): string {
   return `others know the name of this agent at ${formatEndpoint(holder)} and see it here once that one has failed, within seconds; if that one lives, give each its own name with -node`;
 }
 
-/** The notice for an operator whose agent could see only a part of the pool that it joined. */
+/**
+ * The notice for an operator whose agent reached its member limit, and so sees only a part of the
+ * pool that it joined.
+ */
 export function turnedAwayNotice(memberCount: number): string {
   const members = memberCount === 1 ? 'one living member' : `${memberCount} living members`;
   return `this agent leaves out ${members}: raise member_limit in gossip_lan or gossip_wan`;
@@ -52,8 +55,9 @@ export interface AreaSides {
 }
 
 /**
- * Advice if the other datacenter does not have the area; undefined for any other reason. A starting
- * server gives the same answer until it has read its log, since it does not know its areas before.
+ * Returns advice if a join failed because the other datacenter does not have the area, and
+ * otherwise undefined. A server that is starting reports the same error, because it does not know
+ * its areas until it has read its log.
  */
 export function missingAreaHint(
   reason: string,
@@ -80,7 +84,10 @@ const OTHER_PORTS: Readonly<Record<number, string>> = {
   8600: 'DNS',
 };
 
-/** Adds advice to the reason of a failed area join if the address has a port for something else. */
+/**
+ * Adds advice to the reason of a failed area join if the address has a default port that serves
+ * another purpose.
+ */
 export function withPortHint(reason: string, { port }: Endpoint): string {
   const purpose = OTHER_PORTS[port];
   if (purpose === undefined) return reason;

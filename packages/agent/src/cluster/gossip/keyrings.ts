@@ -9,8 +9,8 @@ export interface KeptKeyring {
   readonly keyring: Keyring | undefined;
   keep(changed: Keyring): Promise<void>;
   /**
-   * Marks the keys as valid for a cluster, because another member with the same keys has joined.
-   * Never rejects.
+   * Marks the stored keys as confirmed, meaning that a cluster really uses them. Call it when
+   * another member with the same keys has joined. Never rejects.
    */
   confirm(): Promise<void>;
 }
@@ -23,7 +23,7 @@ export interface Keyrings {
 
 export interface KeyringOptions {
   readonly config: Pick<AgentConfig, 'encryptKey' | 'disableKeyringFile' | 'isServer'>;
-  /** The data directory; absent: changed keys are lost when the agent stops. */
+  /** The data directory. Without one, changed keys are lost when the agent stops. */
   readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
   readonly logger: Logger;
 }
@@ -31,13 +31,13 @@ export interface KeyringOptions {
 /** The directory below the data directory. Source: Consul's agent, which uses the same file names. */
 const DIRECTORY = 'serf';
 const FILES = { lan: 'local.keyring', wan: 'remote.keyring' } as const;
-/** The ending of files with keys that no other member has confirmed yet. */
+/** The file name suffix for keys that no other member has confirmed yet. */
 const UNTRIED = '.untried';
 
 /**
- * Opens the keys that encrypt gossip. Stored keys win over the configured one, because the cluster
- * may have changed its keys since. As long as no other member has used the stored keys, the
- * configured one wins. Without stored keys, the configured one is used.
+ * Loads the keys that encrypt gossip. Stored keys take precedence over the configured key, because
+ * the cluster may have rotated its keys since it was configured. The configured key is used if
+ * there are no stored keys, or if no other member has used them yet.
  *
  * @throws AgentError INVALID_CONFIG for a key file without keys: gossip would not be encrypted.
  */

@@ -12,9 +12,9 @@ export interface ServerTags {
    * datacenters is enough to connect all their servers.
    */
   readonly wanJoinPort: number | undefined;
-  /** Whether the server is configured to found the cluster alone. */
+  /** Whether the server is configured to bootstrap the cluster alone. */
   readonly isBootstrap: boolean;
-  /** The number of servers to wait for before founding; 0: not configured. */
+  /** The number of servers to wait for before bootstrapping, or 0 if it is not configured. */
   readonly expectCount: number;
   readonly build: string;
   readonly raftVersion: number;
@@ -44,9 +44,9 @@ export interface ClientTags {
 export const POOL_TAG = 'pool';
 
 /**
- * Tags of servers in pools between datacenters; Consul does not have them. `dial` marks a server
- * that accepts no connections from other datacenters. `ways` marks a server that can call such a
- * dial-only server over the connections that it opens.
+ * Tags of servers in cross-datacenter pools; Consul does not have them. `dial` marks a dial-only
+ * server, which accepts no connections from other datacenters. `ways` marks a server that can call
+ * a dial-only server in reverse, over connections that the dial-only server has opened.
  */
 const DIAL_ONLY_TAGS = { dial: 'out' } as const;
 const TAKES_WAYS_TAGS = { ways: '1' } as const;
@@ -90,8 +90,8 @@ export function isDialOnly(tags: Readonly<Record<string, string>>): boolean {
 }
 
 /**
- * Whether a server can call dial-only servers over the connections that they open. Older releases
- * cannot.
+ * Whether a server can call dial-only servers in reverse, over connections that those servers have
+ * opened. Servers of older releases cannot.
  */
 export function takesWays(tags: Readonly<Record<string, string>>): boolean {
   return tags['ways'] === TAKES_WAYS_TAGS.ways;
@@ -102,7 +102,10 @@ export function encodeGatewayTags(gateways: readonly Endpoint[]): Readonly<Recor
   return gateways.length === 0 ? {} : { [GATEWAYS_TAG]: gateways.map(formatEndpoint).join() };
 }
 
-/** The gateways through which other datacenters reach a server; none: they dial it. */
+/**
+ * The gateways through which other datacenters reach a server. Empty if they dial the server
+ * directly.
+ */
 export function gatewaysOf(tags: Readonly<Record<string, string>>): readonly Endpoint[] {
   const text = tags[GATEWAYS_TAG];
   return text === undefined ? [] : parseGateways(text).flatMap((endpoint) => endpoint ?? []);

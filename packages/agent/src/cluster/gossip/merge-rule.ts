@@ -2,8 +2,9 @@ import { decodeServerTags, POOL_TAG, segmentEndpoint } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 
 /**
- * The reason why a member does not belong in the LAN pool of a datacenter and segment; undefined:
- * it does. The texts are Consul's, because operators and their scripts look for them.
+ * Returns the reason why a member does not belong in the LAN pool of a datacenter and segment, or
+ * undefined if it belongs there. The texts are Consul's, because operators and their scripts look
+ * for them.
  */
 export function lanObjection(
   member: PoolMember,
@@ -29,8 +30,8 @@ export function lanObjection(
 }
 
 /**
- * The reason why members that join at the same time conflict with each other; undefined: they do
- * not.
+ * Checks that no two of the joining members, or one of them and this agent, have the same node id.
+ * Returns the reason if they do, and otherwise undefined.
  */
 export function idObjection(
   members: readonly PoolMember[],
@@ -49,7 +50,10 @@ export function idObjection(
   return undefined;
 }
 
-/** The reason why a member does not belong in a pool of servers; undefined: it does. */
+/**
+ * Returns the reason why a member does not belong in a pool of servers, or undefined if it belongs
+ * there.
+ */
 export function serverPoolObjection(
   member: PoolMember,
   datacenters: ReadonlySet<string> | undefined,

@@ -2,10 +2,7 @@ import type { MetricLabels, Metrics } from '@konsul/runtime';
 
 /** The metrics of one gossip pool. Labels distinguish them from those of other pools. */
 export interface PoolMetrics extends Metrics {
-  /**
-   * Removes the metrics that show a current level, because the pool is gone and would not update
-   * them.
-   */
+  /** Removes the pool's gauges. Call it when the pool is gone, since nothing would update them. */
   forgetLevels(): void;
 }
 

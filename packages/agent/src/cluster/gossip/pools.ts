@@ -22,7 +22,7 @@ export interface PoolContext {
   readonly rng: Rng;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Absent: the agent sends no traces. */
+  /** Sends traces. If it is absent, the agent sends none. */
   readonly tracer?: Tracer | undefined;
   /** Divides long work into turns of the event loop. */
   readonly turns: Turns;
@@ -33,8 +33,8 @@ export const LAN_AREA_ID = 'lan';
 export const WAN_AREA_ID = 'wan';
 
 /**
- * The time that a leaving member waits, so that all members learn of the leave and do not take it
- * for a failure.
+ * The time that a leaving member waits, so that all members learn of the leave and do not mistake
+ * it for a failure.
  */
 const LEAVE_PROPAGATE_DELAY_MS = 3000;
 
@@ -43,7 +43,7 @@ export type ClusterIdSource = () => string | undefined;
 
 /** The data about this agent's cluster that its LAN pool announces and checks. */
 export interface LanPoolOptions {
-  /** This server's port in the WAN pool; undefined: it is not in that pool. */
+  /** This server's port in the WAN pool, or undefined if it is not in that pool. */
   readonly wanPort: number | undefined;
   readonly clusterId: ClusterIdSource;
 }
@@ -174,12 +174,15 @@ function createWidePool(
   return pool;
 }
 
-/** The servers of a pool that the router gets, and how they are called. */
+/**
+ * Options that say which servers of a pool are added to the router, and whether they are called
+ * with TLS.
+ */
 export interface RoutedServers extends Pick<RouterServer, 'useTls'> {
   /**
-   * A datacenter whose servers are left out: the local one, in pools that several datacenters
-   * share. Its servers are called through the LAN pool, and their addresses in the shared pool may
-   * only work from outside.
+   * A datacenter whose servers are left out. In cross-datacenter pools this is the local
+   * datacenter: its servers are called through the LAN pool, and their addresses in the
+   * cross-datacenter pool may only work from outside.
    */
   readonly except?: string;
 }
@@ -213,7 +216,8 @@ function routerServerOf({ name, tags, endpoint }: SerfMember): RouterServer | un
     endpoint: {
       host: endpoint.host,
       port: server.rpcPort,
-      // A server that cannot be dialled at its address is found by its name.
+      // Add the name of a server that is dial-only or behind gateways. It cannot be dialled at its
+      // address, so connections to it are found by name.
       ...(isDialOnly(tags) || gatewaysOf(tags).length > 0 ? { name } : {}),
     },
   };

@@ -26,8 +26,8 @@ export interface PoolReporting {
  * refused, with the reason, and two machines that use one name. Name conflicts are counted as
  * `serf.member.conflict` by pool.
  *
- * As in Consul, both machines go on after a conflict, and the pool lists the one that it knew
- * first.
+ * As in Consul, both machines keep running after a conflict, and the pool lists the one that it
+ * knew first.
  */
 export function createReportedPool(options: SerfOptions, reporting: PoolReporting): Serf {
   const { validateMember, validateMerge } = options;

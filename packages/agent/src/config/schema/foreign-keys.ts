@@ -74,7 +74,7 @@ function refused(reason: string, meaning: string): ForeignKey {
   return { meaning, refused: reason };
 }
 
-/** Keys of Consul without a setting here. */
+/** Keys of Consul that have no corresponding setting in Konsul. */
 export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   auto_config: refused(
     'automatic configuration is not supported; auto_encrypt gets certificates, and security_file closes a cluster',

@@ -3,13 +3,16 @@ import type { z } from 'zod';
 /** The allowed values of a key: a schema to read them, and their description. */
 export interface ValueKind<T> {
   readonly schema: z.ZodType<T>;
-  /** Completes the phrase "must be ...". */
+  /** Describes the allowed values, for error messages of the form "must be ...". */
   readonly expected: string;
   /** Keys of the block, or of each block in a list or map. */
   readonly keys?: KeyList;
   /** Whether the value is one block, a list of blocks, or a map of blocks by name. */
   readonly form?: 'block' | 'list' | 'map';
-  /** Treat an empty text as a value. Otherwise it counts as an unset template variable. */
+  /**
+   * Whether an empty string is a real value. By default it counts as not set, since templates write
+   * it for unset variables.
+   */
   readonly keepsEmpty?: boolean;
 }
 
@@ -17,7 +20,10 @@ export interface ValueKind<T> {
 export interface KeyNotes {
   /** The reason why the key has no effect; completes "has no effect here, because ...". */
   readonly idle?: string;
-  /** The reason why the key is refused when it is on: ignoring it would do harm. */
+  /**
+   * Set for a key that is refused when it is turned on, because ignoring it would do harm. The text
+   * gives the reason.
+   */
   readonly refused?: string;
   /** The value that matches Konsul's fixed behaviour. Setting the key to it causes no warning. */
   readonly same?: unknown;

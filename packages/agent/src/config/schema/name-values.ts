@@ -26,7 +26,7 @@ export function gossipKey(): ValueKind<string> {
     expected: 'base64 of 16, 24 or 32 bytes (make one with "konsul keygen")',
     isSecret: true,
     read: (input) => {
-      // Remove the line end that a key read from a file has.
+      // Trim the key: one that was read from a file ends with a line break.
       const key = typeof input === 'string' ? input.trim() : '';
       const isBase64 = /^[A-Za-z0-9+/]+={0,2}$/.test(key);
       return isBase64 && [16, 24, 32].includes(Buffer.from(key, 'base64').length) ? key : undefined;
@@ -65,7 +65,7 @@ export function tlsVersion(): ValueKind<TlsVersionName> {
   });
 }
 
-/** Rules by the names that tables of settings give them. */
+/** The validation rules, by the names that setting tables use for them. */
 export const valueRules: Readonly<Record<ValueRuleName, () => ValueKind<unknown>>> = {
   datacenterName,
   domainName,

@@ -41,7 +41,7 @@ const FIXED_SIDECAR_PORTS =
   'the agent chooses from 21000 to 21255; set `port` in `sidecar_service` for another one';
 const NO_MESH = 'the built-in proxy has no such setting';
 
-/** The reason in warnings about a folder with other pages, which has no effect. */
+/** The reason that warnings give when a configured folder with other web pages has no effect. */
 export const OWN_PAGES = 'the pages are part of the agent';
 const NO_DASHBOARDS = 'the web interface shows no measurements';
 
@@ -102,7 +102,8 @@ const segment: ValueKind<Fragment<SegmentSettings>> = section<SegmentSettings>({
   ],
 });
 
-// Fill in a missing name or port, which the rules of segments report later.
+// Fills in a placeholder for a missing name or port. The checks of segments report the mistake
+// later.
 function completeSegment(segment: Fragment<SegmentSettings>): SegmentSettings {
   return {
     name: segment.name ?? '',

@@ -15,8 +15,8 @@ import {
 } from './values.js';
 
 /**
- * The keys that the fields or settings of a table have in configuration files, each with the name in
- * our model, the check of its value, and its description for the reference pages.
+ * Builds the configuration keys for a table of fields or settings. Each key has its name in our
+ * model, the validation of its value, and its description for the reference pages.
  */
 export function plainKeys(
   table: PlainTable | SettingTable,

@@ -3,7 +3,10 @@ import { z } from 'zod';
 import { type Key, KeyList, type KeyNotes } from './key-list.js';
 import { mergeBlocks, type ValueKind } from './values.js';
 
-/** The settings of one source: any part of them, to any depth of sections. */
+/**
+ * The settings from one source: a deep partial of the settings, in which any section may be
+ * incomplete.
+ */
 export type Fragment<T> = {
   readonly [K in keyof T]?: FragmentValue<Exclude<T[K], undefined>>;
 };
@@ -32,7 +35,10 @@ type TakenKey<T> =
       notes?: KeyNotes,
     ];
 
-/** A key of Consul without a setting here. It has no effect, is refused, or is a block of such keys. */
+/**
+ * A key of Consul that has no corresponding setting in Konsul. It has no effect, is refused, or is
+ * a block of such keys.
+ */
 export type ForeignKey = KeyNotes & {
   readonly meaning: string;
   readonly kind?: ValueKind<unknown>;

@@ -6,7 +6,7 @@ export type { ValueKind } from './key-list.js';
 
 /** A rule for values and its description. `read` returns undefined for values that are not allowed. */
 export interface ValueRule<T> {
-  /** Completes the phrase "must be ...". */
+  /** Describes the allowed values, for error messages of the form "must be ...". */
   readonly expected: string;
   readonly read: (input: unknown) => T | undefined;
   /** Guesses the mistake in a value that is not allowed. */
@@ -66,7 +66,7 @@ export function textLike(pattern: RegExp, expected: string): ValueKind<string> {
   });
 }
 
-/** `true` or `false`, also in quotes, as templates write them. */
+/** Reads `true` or `false`. Quotes around them are accepted, since templates write them so. */
 export function flag(): ValueKind<boolean> {
   return value({
     expected: 'true or false',
@@ -77,7 +77,10 @@ export function flag(): ValueKind<boolean> {
   });
 }
 
-/** A whole number within bounds, both included, also in quotes, as templates write it. */
+/**
+ * Reads a whole number from `min` to `max`, inclusive. Quotes around it are accepted, since
+ * templates write numbers so.
+ */
 export function whole(min: number, max: number = Number.MAX_SAFE_INTEGER): ValueKind<number> {
   const upper = max === Number.MAX_SAFE_INTEGER ? `${min} or more` : `from ${min} to ${max}`;
   return value({
@@ -217,8 +220,8 @@ export function refined<T, Refined>(
 }
 
 /**
- * Merges the list of objects that HCL makes of every block, where a single block is expected. Later
- * keys win. Keys set to null count as not set.
+ * HCL parses every block as a list of objects. Where a single block is expected, this merges the
+ * list into one object. Later keys win. Keys set to null count as not set.
  */
 export function mergeBlocks(input: unknown): unknown {
   const parts = Array.isArray(input) && input.every(isPlainObject) ? input : [input];

@@ -42,9 +42,9 @@ export const tokenReader: AccessRule<unknown, readonly AclToken[]> = {
 };
 
 /**
- * Shows secrets of local tokens to managers of this datacenter, and secrets of global tokens only
- * to managers of all datacenters. Otherwise a manager of one datacenter could take over the rights
- * of a global one.
+ * Hides the token secrets that a caller may not see. Secrets of local tokens need the right to
+ * change ACLs in this datacenter, and secrets of global tokens need that right for all datacenters.
+ * Otherwise an administrator of one datacenter could gain the rights of a global administrator.
  */
 function hideSecrets(tokens: readonly AclToken[], may: AclVerdict): readonly AclToken[] {
   const isManager = { here: may(aclWrite), everywhere: globalVerdict(may)(aclWrite) };

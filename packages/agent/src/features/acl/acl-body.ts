@@ -41,7 +41,10 @@ const grantFields = {
   ),
 };
 
-/** Fields of answers that clients may send back in a request. Their values have no effect. */
+/**
+ * Fields that appear in responses and that clients may send back in a request. Their values are
+ * ignored.
+ */
 const answered = {
   Hash: ignored,
   CreateIndex: ignored,

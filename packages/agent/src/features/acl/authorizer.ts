@@ -25,8 +25,8 @@ export interface AclAuthorizerOptions {
   /** The time in milliseconds since 1970, to judge whether tokens have expired. */
   wallMs(): number;
   /**
-   * Why global tokens cannot reach this datacenter yet, for the error message; undefined: no reason
-   * is known.
+   * Returns the reason why global tokens cannot reach this datacenter yet, for use in an error
+   * message, or undefined if no reason is known.
    */
   hindrance?(): string | undefined;
 }

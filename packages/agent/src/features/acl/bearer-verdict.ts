@@ -4,8 +4,8 @@ import type { AclToken } from './model.js';
 import type { RuleSet } from './rules/rule-set.js';
 
 /**
- * Makes a function that decides by a set of rules. Rules that cannot be read (undefined) allow
- * nothing.
+ * Makes a function that decides whether a set of rules allows a request. If `rules` is undefined,
+ * because they could not be read, nothing is allowed.
  */
 export function verdictFrom(parts: {
   readonly rules: RuleSet | undefined;

@@ -70,7 +70,10 @@ export const ensureBuiltIns: Command<'acl-built-ins', BuiltIns> = defineCommand(
   },
 });
 
-/** Returns the wanted policy name, with `-built-in` added while a user's policy has that name. */
+/**
+ * Returns a free policy name: the wanted one, with `-built-in` appended until no existing policy
+ * has that name.
+ */
 function freeName(policies: NamedLookup<AclPolicy>, wanted: string): string {
   let name = wanted;
   while (policies.byName(name) !== undefined) name += '-built-in';
@@ -81,8 +84,8 @@ function freeName(policies: NamedLookup<AclPolicy>, wanted: string): string {
 export interface BootstrapInput {
   readonly token: TokenDefinition;
   /**
-   * The log index in the leader's reset file, which allows another management token; 0: there is no
-   * such file.
+   * The log index from the leader's reset file, which allows another management token. 0 if there
+   * is no such file.
    */
   readonly resetIndex: number;
 }
@@ -96,8 +99,8 @@ export interface BootstrapResult {
 }
 
 /**
- * Records that another bootstrap token was made. The token itself arrives as global data, without
- * this record.
+ * Records the log index of another bootstrap. A separate command is needed because the bootstrap
+ * token is replicated as global data, which does not include this record.
  */
 export const noteBootstrap: Command<'acl-bootstrap-noted', object> = defineCommand({
   type: 'acl-bootstrap-noted',

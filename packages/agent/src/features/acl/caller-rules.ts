@@ -25,8 +25,8 @@ const knownTokens = new WeakMap<AclToken, Map<string, Known>>();
 
 /**
  * The rules that a token has in a datacenter: those of its policies, roles, identities and
- * templates. Undefined if any of them cannot be read, for example by an older release. Skipping the
- * unreadable rule could allow what it denies.
+ * templates. Returns undefined if any of them cannot be read, for example by an older release,
+ * because skipping an unreadable rule could allow something that it denies.
  */
 export function rulesOfToken(
   state: State,

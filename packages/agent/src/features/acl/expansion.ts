@@ -18,7 +18,7 @@ export interface TokenExpansion {
   readonly roles: readonly AclRole[];
 }
 
-/** Allows callers who may read tokens, and every caller for its own token. */
+/** Allows callers who may read tokens, and any caller who asks about its own token. */
 const ownOrReader: AccessRule<AccessorInput, never> = {
   ...demandAll(() => []),
   authorise(request, state, may) {
@@ -68,7 +68,7 @@ export interface RightQuestion {
   readonly resource: string;
   readonly name: string;
   readonly access: string;
-  /** 1: the caller has the right. In requests the field is 0. */
+  /** In responses, 1 if the caller has the right and 0 if not. Always 0 in requests. */
   readonly isAllowed: number;
 }
 
@@ -81,7 +81,10 @@ const questions: Codec<readonly RightQuestion[]> = listCodec(
   }),
 );
 
-/** Answers which of the listed rights the caller has. Callers could also find out by trying. */
+/**
+ * Answers which of the listed rights the caller has. It needs no special right, since callers could
+ * also find out by trying.
+ */
 export const aclAuthorize: ReadEndpoint<readonly RightQuestion[], readonly RightQuestion[]> = {
   name: 'ACL.Authorize',
   kind: 'read',

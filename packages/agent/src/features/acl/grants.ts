@@ -10,7 +10,10 @@ import { findTemplate } from './rules/templates.js';
 /** Service and node names that identities accept. Nodes with other names need a policy. */
 export const IDENTITY_NAME: RegExp = /^[a-z0-9]([a-z0-9_-]{0,254}[a-z0-9])?$/;
 const IDENTITY_NAME_WORDS = "Only lowercase alphanumeric characters, '-' and '_' are allowed";
-/** Excludes characters that could end the quoted text in a rule. */
+/**
+ * The names that a templated policy accepts. Characters that could end the quoted text in a rule
+ * are excluded.
+ */
 const TEMPLATE_NAME = /^[^"\\$\p{Cc}]{1,256}$/u;
 
 /** The object that gets the rights: a token or a role. */
@@ -114,7 +117,9 @@ function templateProblem(
   return undefined;
 }
 
-/** Says which of the texts is not a valid datacenter name; undefined: all are valid. */
+/**
+ * Returns an error for a text that is not a valid datacenter name, or undefined if all are valid.
+ */
 export function datacenterProblem(
   subject: string,
   datacenters: readonly string[],

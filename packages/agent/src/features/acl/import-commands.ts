@@ -84,8 +84,8 @@ export const importToken: Command<'acl-import-token', TokenDefinition, AclToken>
 export type ImportCommand = Tagged<typeof importPolicy | typeof importRole | typeof importToken>;
 
 /**
- * Returns the name, with `-imported` added while another object here has it. Rights that refer to
- * the name stay with the object that had it first.
+ * Returns a free name: the given one, with `-imported` appended until no other object in this
+ * cluster has it. Rights that refer to the original name stay with the object that had it first.
  */
 function freeName(
   things: NamedLookup<{ readonly id: string }>,

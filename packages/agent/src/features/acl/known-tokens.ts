@@ -29,7 +29,7 @@ export type LookupResult =
   | { readonly type: 'refused'; readonly reason: string }
   /** The servers say that access control is off. */
   | { readonly type: 'off' }
-  /** No server could answer. `isBusy`: because a rate limit was reached. */
+  /** No server could answer. `isBusy` is true if the cause was a rate limit. */
   | { readonly type: 'failed'; readonly reason: string; readonly isBusy: boolean };
 
 /** The rights of a caller. */

@@ -4,8 +4,8 @@ import type { TokenDefinition } from './model.js';
 import { bootstrapTable } from './table.js';
 
 /**
- * Records that a management token exists, so that a bootstrap cannot create another one. A
- * management token that is replicated from another datacenter counts, too.
+ * Records that a management token exists, so that a bootstrap cannot create another one. This
+ * includes a management token that is replicated from another datacenter.
  */
 export function noteManager(
   transaction: StateTransaction,

@@ -7,14 +7,17 @@ export interface AclLink {
   readonly name: string;
 }
 
-/** A service for whose registration and discovery a token gets the usual rights. */
+/** A service identity, which gives a token the usual rights to register and discover a service. */
 export interface ServiceIdentity {
   readonly serviceName: string;
   /** The datacenters in which these rights apply; empty: all. */
   readonly datacenters: readonly string[];
 }
 
-/** A node for whose registration and discovery a token gets the usual rights, in one datacenter. */
+/**
+ * A node identity, which gives a token the usual rights to register and discover a node in one
+ * datacenter.
+ */
 export interface NodeIdentity {
   readonly nodeName: string;
   readonly datacenter: string;

@@ -17,7 +17,9 @@ export interface NameRule {
 
 const UUID: RegExp = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
-/** Why an object cannot be created with its name and id; undefined: it can. */
+/**
+ * Returns the reason why an object cannot be created with its name and id, or undefined if it can.
+ */
 export function creationProblem(
   things: NamedLookup<Named>,
   rule: NameRule,
@@ -34,7 +36,7 @@ export function creationProblem(
   return commandFailure('INVALID', text);
 }
 
-/** Why an existing object cannot get a new name; undefined: it can. */
+/** Returns the reason why an existing object cannot get a new name, or undefined if it can. */
 export function renamingProblem(
   things: NamedLookup<Named>,
   rule: NameRule,
@@ -49,7 +51,7 @@ export function renamingProblem(
   return commandFailure('INVALID', `Invalid ${kind}: ${what} already exists`);
 }
 
-/** Why a caller cannot choose this id; undefined: it can. */
+/** Returns the reason why a caller cannot choose this id, or undefined if the id is allowed. */
 export function idProblem(id: string): string | undefined {
   if (id.startsWith(RESERVED_ID_PREFIX)) {
     return `UUIDs with the prefix "${RESERVED_ID_PREFIX}" are reserved`;

@@ -64,8 +64,8 @@ async function withTemplate(
 }
 
 /**
- * Templates are no secret, but only callers who may read policies can read them. Reading the
- * policies checks that right.
+ * Rejects unless the caller may read policies, which it tests by reading them. Templates are not
+ * secret, but need the same right.
  */
 async function demandRead({ gateway }: RouteContext, request: ApiRequest): Promise<void> {
   await gateway.read(policyList, { id: '', name: '' }, request.options);

@@ -151,7 +151,7 @@ export function refuseGlobal(
   return isLocal ? undefined : refuseMember(transaction);
 }
 
-/** Why a new token cannot have these ids; undefined: it can. */
+/** Returns the reason why a new token cannot have these ids, or undefined if it can. */
 export function ownIdsProblem(
   transaction: StateTransaction,
   { accessorId, secretId }: Pick<TokenDefinition, 'accessorId' | 'secretId'>,

@@ -4,7 +4,7 @@ import type { TokenDefinition } from './model.js';
 export const LIFETIME_MIN_MS: number = 60_000;
 export const LIFETIME_MAX_MS: number = 24 * 3_600_000;
 
-/** Why a token cannot have this lifetime; undefined: it can. */
+/** Returns the reason why a token cannot have this lifetime, or undefined if it can. */
 export function lifetimeProblem({
   createTimeMs,
   expirationTimeMs,

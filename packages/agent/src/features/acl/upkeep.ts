@@ -39,7 +39,10 @@ export function agentToken(
   };
 }
 
-/** The built-in policies and tokens that are missing or outdated; undefined: none are. */
+/**
+ * The built-in policies and tokens that are missing or outdated, or undefined if all are up to
+ * date.
+ */
 export function missingBuiltIns(
   state: State,
   configured: readonly TokenDefinition[],

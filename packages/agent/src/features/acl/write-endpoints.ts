@@ -53,13 +53,19 @@ export function isKnownGlobal(accessorId: string, state: State): boolean {
   return tokensOf(state).byAccessor(accessorId)?.isLocal !== true;
 }
 
-/** Refuses a policy whose rules cannot be read: a token with such a policy may do nothing at all. */
+/**
+ * Refuses a policy whose rules cannot be read, because a token with such a policy would be denied
+ * everything.
+ */
 function rulesProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
   const read = readRules(rules);
   return read.type === 'problem' ? commandFailure('INVALID', read.reason) : undefined;
 }
 
-/** The answer of endpoints that write policies, and the check before they write. */
+/**
+ * Options shared by the endpoints that write policies: the codec of the response, and the check
+ * that runs before the write.
+ */
 const policyOptions: {
   readonly response: Codec<AclPolicy>;
   readonly check: typeof rulesProblem;

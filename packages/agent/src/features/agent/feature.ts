@@ -6,7 +6,10 @@ import { agentServiceRoutes } from './services-routes.js';
 import { agentTelemetryRoutes } from './telemetry-routes.js';
 import { agentTokenRoutes } from './token-routes.js';
 
-/** Routes that an agent answers by itself: its services and checks, its gossip pools, its own settings. */
+/**
+ * Routes that an agent answers without the servers: its services and checks, its gossip pools, its
+ * own settings.
+ */
 export const agent: Feature = defineFeature({
   routes: (context) => [
     ...agentCheckRoutes(context),

@@ -14,7 +14,7 @@ type AggregatedStatus = 'passing' | 'warning' | 'critical' | 'maintenance';
 /** The statuses from best to worst. */
 const severity: readonly AggregatedStatus[] = ['passing', 'warning', 'critical', 'maintenance'];
 
-/** The HTTP status for each health status, so that a load balancer needs no body. */
+/** The HTTP status for each health status, so that a load balancer need not read the body. */
 const statusCodes: Readonly<Record<AggregatedStatus, number>> = {
   passing: 200,
   warning: 429,
@@ -113,7 +113,7 @@ function worst(statuses: readonly AggregatedStatus[]): AggregatedStatus {
 
 interface HealthAnswer {
   readonly code: number;
-  /** The health status: the whole body if the client wants plain text. */
+  /** The health status. It is the whole response body if the client wants plain text. */
   readonly word: AggregatedStatus;
   readonly reason: string;
   readonly view: unknown;

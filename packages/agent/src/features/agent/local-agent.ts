@@ -20,7 +20,10 @@ export interface ServiceRegistration {
   readonly service: ServiceDefinition;
   /** The checks of the service. Checks without an id get one from their place in this list. */
   readonly checks: readonly CheckRegistration[];
-  /** The secret that registers the service in the catalogue; empty: the agent's own token. */
+  /**
+   * The token secret with which the service is registered in the catalogue. If it is empty, the
+   * agent's own token is used.
+   */
   readonly token: string;
   /** Whether to remove the checks of an earlier registration that are missing in this one. */
   readonly replaceExistingChecks: boolean;
@@ -31,9 +34,15 @@ export interface ServiceRegistration {
 /** The request to switch maintenance on or off. */
 export interface MaintenanceRequest {
   readonly isEnabled: boolean;
-  /** The reason for the maintenance, which becomes the check's notes; empty: a default text. */
+  /**
+   * The reason for the maintenance, which becomes the check's notes. If it is empty, a default text
+   * is used.
+   */
   readonly reason: string;
-  /** The secret that registers the check in the catalogue; empty: the agent's own token. */
+  /**
+   * The token secret with which the check is registered in the catalogue. If it is empty, the
+   * agent's own token is used.
+   */
   readonly token: string;
 }
 
@@ -152,7 +161,7 @@ export interface AgentControl {
    * @returns a notice for the caller, if there is one.
    */
   join(address: string, options: { readonly isWan: boolean }): Promise<string | undefined>;
-  /** Leaves the cluster and resolves when that is done. The process then ends by itself. */
+  /** Leaves the cluster and resolves when that is done. The process then exits. */
   leave(): Promise<void>;
   /**
    * Declares a failed member as left. Rejects `INTERNAL` with `agent: No node found with name 'x'`.
@@ -181,13 +190,13 @@ export type AgentTokenName = Exclude<keyof AclTokenSettings, 'initialManagement'
 /** Changes the tokens that the agent uses for its own requests. */
 export interface AgentTokens {
   /**
-   * Sets the secret for one purpose; an empty one removes the token. Rejects `INTERNAL` if a
-   * restart would lose the change.
+   * Sets the secret of one of the agent's tokens; an empty secret removes the token. Rejects
+   * `INTERNAL` if a restart would lose the change.
    */
   set(name: AgentTokenName, secret: string): Promise<void>;
 }
 
-/** Everything about this agent that it knows without the servers. */
+/** The data and functions of this agent that are available without the servers. */
 export interface LocalAgent {
   readonly services: LocalServices;
   readonly control: AgentControl;

@@ -28,9 +28,10 @@ export function onCheck(
 }
 
 /**
- * Checks that the caller has a right on a service or check of this agent. `demand` is undefined if
- * the id is unknown, or if its file cannot be read and its owner is unknown. In these cases a
- * caller who may write the node passes, and all others get the error `unknown`.
+ * Checks that the caller has the right `demand` on a service or check of this agent. `demand` is
+ * undefined if the id is unknown, or if the owner is unknown because its file cannot be read. In
+ * these cases a caller with write access to the node passes, and any other caller gets the error
+ * given as `unknown`.
  */
 export async function demandOwn(
   request: ApiRequest,
@@ -78,8 +79,8 @@ export async function listOwn<Thing>(
   request: ApiRequest,
   { things, demandOf, viewOf, filter }: OwnThings<Thing>,
 ): Promise<ApiResponse> {
-  // Copy all entries before the first pause: an entry that gets another id meanwhile would be
-  // missing under both ids.
+  // Copy all entries before first yielding to the event loop. Otherwise an entry that gets another
+  // id meanwhile could be missed under both ids.
   const all = [...things].sort(([left], [right]) => (left < right ? -1 : 1));
   const seen: (readonly [id: string, thing: Thing])[] = [];
   // Go through the loop at least once, even for an empty list, so that an invalid token is always
@@ -95,8 +96,8 @@ export async function listOwn<Thing>(
 }
 
 /**
- * The rights that registering a service needs: on its name, on a service that already has its id,
- * and on the service that it is a proxy for.
+ * The rights needed to register a service: write access to the service's name, to any existing
+ * service with the same id, and, for a proxy, to the service behind it.
  */
 export function toRegister(
   { service, sidecar }: ServiceRegistration,
@@ -123,8 +124,8 @@ function namesTouched(service: ServiceDefinition, local: Services): string[] {
 }
 
 /**
- * The rights that registering a check needs: on its service or node, and on a check that already
- * has its id.
+ * The rights needed to register a check: write access to its service or node, and to that of any
+ * existing check with the same id.
  */
 export function toRegisterCheck(
   { id = '', name = '', serviceId = '' }: CheckRegistration,

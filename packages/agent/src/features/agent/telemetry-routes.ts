@@ -75,7 +75,7 @@ async function getMetrics(context: RouteContext, request: ApiRequest): Promise<A
   const totals = local.control.prometheus();
   if (totals === undefined) {
     const reason = 'Prometheus is not enabled since its retention time is not positive';
-    // Answer 200 even if metrics are off: Consul's clients take any other status for a broken
+    // Answer 200 even if metrics are off: Consul's clients treat any other status as a broken
     // agent.
     return done({ 'X-Consul-Reason': reason });
   }

@@ -105,9 +105,9 @@ export const bindingRuleList: ReadEndpoint<
 };
 
 /**
- * Adds two steps before an endpoint writes its command: complete the request from the current
- * state, then check it. The check is not part of the command, because all releases must apply the
- * log in the same way, and another release may read selectors differently.
+ * Adds two steps that run before an endpoint writes its command: the request is completed from the
+ * current state, and then validated. The validation is not part of the command, because all
+ * releases must apply the log in the same way, and another release may parse selectors differently.
  */
 function judged<Request, Response>(
   endpoint: WriteEndpoint<Request, Response>,

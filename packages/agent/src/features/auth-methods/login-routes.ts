@@ -29,7 +29,8 @@ async function login({ gateway }: RouteContext, request: ApiRequest): Promise<Ap
   // A login comes before the caller has a token, so ignore a token in the request.
   const token = await gateway.serve(aclLogin, body, { ...request.options, token: '' });
   const { secretId } = token;
-  // Read the new token with its own secret, to answer with the names of its roles and policies.
+  // Read the new token back, using its own secret, so that the response includes the names of its
+  // roles and policies.
   const own = { ...request.options, token: secretId };
   const { value } = await gateway.read(tokenSelf, { secretId }, own);
   return json(tokenView(value[0] ?? token));

@@ -14,7 +14,7 @@ export interface AuthMethodDefinition extends PlainPart<typeof authMethodFields>
   /** The lifetime of tokens that the method makes; 0: they do not expire. */
   readonly maxTokenTtlMs: number;
   /**
-   * Whether the method's tokens are valid in this datacenter alone (`local` or empty) or everywhere
+   * Where the method's tokens are valid: only in this datacenter (`local` or empty), or everywhere
    * (`global`).
    */
   readonly tokenLocality: string;

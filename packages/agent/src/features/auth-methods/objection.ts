@@ -23,7 +23,7 @@ export function completedMethod(method: AuthMethodDefinition, state: State): Aut
   return { ...method, kind };
 }
 
-/** Why an auth method cannot work; undefined: it can. */
+/** Returns the reason why an auth method cannot work, or undefined if it can. */
 export function methodProblem(
   method: AuthMethodDefinition,
   state: State,
@@ -66,19 +66,26 @@ export function completedRule(rule: BindingRuleDefinition, state: State): Bindin
   return { ...rule, authMethod };
 }
 
-/** Why the new version of a binding rule could never give any rights; undefined: it can. */
+/**
+ * Returns the reason why the new version of a binding rule could never give any rights, or
+ * undefined if it can give some.
+ */
 export function replacementProblem(
   rule: BindingRuleDefinition,
   state: State,
 ): CommandFailure | undefined {
   const existing = treeOf(state, bindingRuleTable).get(tableKey(rule.id));
-  // If the rule does not exist or its method would change, the command itself refuses the request.
+  // Skip the check if the rule does not exist or its method would change: the command itself
+  // refuses such a request.
   const isComparable =
     existing !== undefined && tableKey(existing.authMethod) === tableKey(rule.authMethod);
   return isComparable ? ruleProblem(rule, state) : undefined;
 }
 
-/** Why a binding rule could never give any rights; undefined: it can. */
+/**
+ * Returns the reason why a binding rule could never give any rights, or undefined if it can give
+ * some.
+ */
 export function ruleProblem(rule: BindingRuleDefinition, state: State): CommandFailure | undefined {
   const { authMethod, selector, bindType, bindName } = rule;
   if (authMethod === '') return invalid('Invalid Binding Rule: no AuthMethod is set');

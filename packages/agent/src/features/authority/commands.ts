@@ -29,7 +29,7 @@ export interface NewRoot {
 
 /**
  * Replaces the active root; the former one stays trusted. Answers false if the active root is not
- * `formerId`: if two leaders found an authority at the same time, the first one wins.
+ * `formerId`, so that if two leaders create an authority at the same time, the first one wins.
  */
 export const activateRoot: Command<'authority-activate', NewRoot, boolean> = defineCommand({
   type: 'authority-activate',
@@ -49,8 +49,8 @@ export const activateRoot: Command<'authority-activate', NewRoot, boolean> = def
 });
 
 /**
- * Replaces the active root and its signer, either by a command of the datacenter's own log or by a
- * global write of its federation.
+ * Replaces the active root and its signer. Used both for a command in the datacenter's own log and
+ * for a global write in a federation.
  */
 export function applyRoot(
   transaction: StateTransaction,
@@ -97,8 +97,8 @@ export const forgetRoots: Command<'authority-forget', { readonly ids: readonly s
   });
 
 /**
- * Deletes roots, either by a command of the datacenter's own log or by a global write of its
- * federation. Never deletes the active root.
+ * Deletes roots, but never the active one. Used both for a command in the datacenter's own log and
+ * for a global write in a federation.
  */
 export function applyForgetting(
   transaction: StateTransaction,

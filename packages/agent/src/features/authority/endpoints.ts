@@ -90,8 +90,8 @@ export const caFound: ServerEndpoint<NoRequest, NoRequest> = {
 };
 
 /**
- * Issues a certificate for a service. Any server can do so, so that no certificate expires while
- * there is no leader.
+ * Issues a certificate for a service. Any server can do so, so that certificates can be renewed
+ * even while there is no leader.
  */
 export const caSign: ServerEndpoint<SigningRequest, SignedCertificate> = {
   name: 'ConnectCA.Sign',
@@ -116,7 +116,10 @@ export const caSignIntermediate: ServerEndpoint<SigningRequest, string> = {
   isRepeatable: true,
 };
 
-/** Issues a certificate to a client agent of a closed cluster, signed with the server's `security_file`. */
+/**
+ * Issues a certificate to a client agent of a cluster that is secured by security files. It is
+ * signed with the key in the server's `security_file`.
+ */
 export const agentCertify: ServerEndpoint<SigningRequest, string> = {
   name: 'Agent.Certify',
   kind: 'server',

@@ -10,7 +10,9 @@ export interface Roots {
   readonly roots: readonly Root[];
   /** The id of the key that signs here; empty if there is none. */
   readonly signingKeyId: string;
-  /** The root of that key. For a moment after a change, this is still the former root. */
+  /**
+   * The id of the signing key's root. For a moment after a rotation, this is still the former root.
+   */
   readonly signingRootId: string;
 }
 
@@ -90,7 +92,10 @@ export const signedCertificateCodec: Codec<SignedCertificate> = messageCodec({
 /** Changes an authority. */
 export interface AuthorityChange {
   readonly settings: AuthoritySettings;
-  /** The operator's own key and root certificate; each empty if not given. */
+  /**
+   * A private key and a root certificate that the operator supplies. Each is empty if it is not
+   * given.
+   */
   readonly privateKeyPem: string;
   readonly rootPem: string;
   /** Make a new root even if the change needs none. */

@@ -28,7 +28,10 @@ export function authoritySettings(state: State): AuthoritySettings & Indexed {
   return stored ?? { ...defaultAuthority, createIndex: 0, modifyIndex: 0 };
 }
 
-/** Why certificates cannot be issued with these settings; undefined: they can. */
+/**
+ * Returns the reason why certificates cannot be issued with these settings, or undefined if they
+ * can.
+ */
 export function settingsProblem(settings: AuthoritySettings): string | undefined {
   const { leafTtlMs, intermediateTtlMs } = settings;
   if (leafTtlMs < LEAF_TTL_MS_MIN) return 'leaf cert TTL must be greater or equal than 1h0m0s';

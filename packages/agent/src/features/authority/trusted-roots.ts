@@ -11,7 +11,7 @@ export function rootPemsOf(state: State): readonly string[] {
   return trustedRoots(state).map(({ certificatePem }) => certificatePem);
 }
 
-/** The root that signs; undefined before the authority is founded. */
+/** The root that signs; undefined before the authority is created. */
 export function activeRoot(state: State): Root | undefined {
   return trustedRoots(state).find(({ isActive }) => isActive);
 }

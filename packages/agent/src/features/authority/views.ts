@@ -54,8 +54,8 @@ export function configurationView(settings: AuthoritySettings & Indexed): View {
       PrivateKeyBits: settings.keyBits,
       CSRMaxPerSecond: settings.signingsPerSecondMax,
       CSRMaxConcurrent: settings.signingsAtOnceMax,
-      // Short lifetimes are only valid with this field. Add it, so that the answer is valid as a
-      // request body.
+      // Settings with short lifetimes are only valid with `SkipValidate`. Add it, so that the
+      // response can be sent back as a request body.
       ...(settingsProblem(settings) === undefined ? {} : { SkipValidate: true }),
     },
     State: null,

@@ -122,7 +122,7 @@ describe('the settings', () => {
   });
 
   test('are changed only if ?cas has the current index', async () => {
-    // Write something first: in a real log, no command is the first entry.
+    // Write something first, because in a real log the entry at index 1 is never a command.
     await api.put('/v1/kv/x', '1');
     const change = async (cas: string, MinQuorum: number): Promise<string> =>
       (await api.put(`${path}?cas=${cas}`, { MinQuorum })).body;

@@ -71,7 +71,10 @@ export const autopilotReportCodec: Codec<AutopilotReport> = messageCodec({
 const operatorReadRule = demandAll(() => [{ resource: 'operator', name: '', access: 'read' }]);
 const commandCodec: Codec<AutopilotCommand> = entryCodec(configureAutopilot);
 
-/** The servers with their health. Without a leader, any server reports what it knows itself. */
+/**
+ * The servers with their health. If there is no leader, the server that is asked reports its own
+ * view.
+ */
 export const autopilotState: ServerEndpoint<NoRequest, AutopilotReport> = {
   name: 'Operator.AutopilotState',
   kind: 'server',
@@ -84,8 +87,8 @@ export const autopilotState: ServerEndpoint<NoRequest, AutopilotReport> = {
 };
 
 /**
- * The current settings of autopilot. Until an operator changes them for all servers, these are the
- * leader's own.
+ * The current settings of autopilot. Until an operator changes them for all servers, they come from
+ * the leader's configuration.
  */
 export const autopilotSettings: ServerEndpoint<NoRequest, StoredSettings> = {
   name: 'Operator.AutopilotSettings',

@@ -53,7 +53,7 @@ export function autopilotRoutes(context: RouteContext): readonly Route[] {
       methods: {
         GET: async ({ serveOptions }) => {
           const report = await gateway.serve(autopilotState, {}, serveOptions);
-          // Monitors read the status code alone, so it reports the health.
+          // Report the health in the status code too, since monitors read nothing else.
           return { type: 'json', value: healthView(report), status: report.isHealthy ? 200 : 429 };
         },
       },

@@ -13,8 +13,8 @@ export interface StoredSettings extends AutopilotSettings, Indexed {}
 /** The input of {@link configureAutopilot}. */
 export interface SettingsChange extends AutopilotSettings {
   /**
-   * Whether to change the settings only if they were last changed at `expectedIndex`; 0 stands for
-   * settings that were never changed.
+   * Whether to change the settings only if their last change was at `expectedIndex`. An
+   * `expectedIndex` of 0 matches settings that were never changed.
    */
   readonly isConditional: boolean;
   readonly expectedIndex: number;

@@ -27,8 +27,9 @@ function commonView(server: ServerReport): View {
 }
 
 /**
- * The index of settings that were never changed. It is not 0, because clients take 0 for missing
- * settings. No real change has index 1, because the first log entry holds the servers.
+ * The index reported for settings that were never changed. It is not 0, because clients read 0 as
+ * missing settings. No real change has index 1, because the first log entry holds the Raft
+ * configuration.
  */
 export const UNCHANGED_INDEX = 1;
 

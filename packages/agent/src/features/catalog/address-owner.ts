@@ -77,8 +77,8 @@ function lanAddresses({ address, taggedAddresses }: CatalogNode): readonly strin
 }
 
 /**
- * Only parse addresses with a colon: just IPv6 has several spellings, and parsing every address
- * takes long.
+ * Whether two addresses are equal. Only those with a colon are parsed: only IPv6 addresses have
+ * several spellings, and parsing every address would be slow.
  */
 function isSame(own: string, address: string): boolean {
   return own === address || (own.includes(':') && ipaddr.isValid(own) && plain(own) === address);

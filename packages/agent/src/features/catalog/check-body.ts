@@ -25,7 +25,7 @@ const agentCheck = record({
   Token: text,
   HTTP: text,
   Header: mapOf(list(text)),
-  // A missing value means true here, unlike for the other flags.
+  // Unlike the other flags, this one defaults to true when it is missing.
   H2PingUseTLS: optional(flag),
   ScriptArgs: alias(list(text), 'Args'),
   OutputMaxSize: whole,

@@ -13,8 +13,8 @@ import type {
 import { checkCodec, nodeCodec, serviceCodec } from './records.js';
 import { applyDeregister, applyRegister } from './register.js';
 
-// Definitions lack the index fields of stored records. The codec leaves out missing fields, and
-// reads them as 0.
+// The casts are safe although definitions lack the index fields of stored records: the codec leaves
+// out missing fields, and reads them as 0.
 const registrationCodec: Codec<Registration> = messageCodec<Registration>({
   node: nested(1, nodeCodec as Codec<NodeDefinition>),
   skipNodeUpdate: flag(2),

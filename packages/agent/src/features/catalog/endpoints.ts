@@ -191,8 +191,9 @@ export const internalNodeDump: ReadEndpoint<NodesRequest, readonly NodeDump[], S
 };
 
 /**
- * Check the service here and not in the command: old logs may hold services that earlier releases
- * accepted, and must stay readable.
+ * Validates a service's ports, failover targets and mesh settings. This is done in the endpoint,
+ * not in the command, because old logs may hold services that earlier releases accepted, and must
+ * stay readable.
  */
 function shapeFailure(service: ServiceDefinition | undefined): EndpointFailure | undefined {
   if (service === undefined) return undefined;

@@ -1,6 +1,8 @@
 import type { FailoverTarget, ServiceDefinition } from './model.js';
 
-/** The failover field of a service's record. */
+/**
+ * Builds the `failover` field of a service's record. The field is left out if there are no targets.
+ */
 export function failoverOf(
   targets: readonly FailoverTarget[],
 ): Pick<ServiceDefinition, 'failover'> {
@@ -13,7 +15,10 @@ export function failoverOf(
   };
 }
 
-/** Why the failover targets of a service are invalid; undefined: they are valid. */
+/**
+ * Returns the reason why the failover targets of a service are invalid, or undefined if they are
+ * valid.
+ */
 export function failoverProblem({
   failover = [],
 }: Pick<ServiceDefinition, 'failover'>): string | undefined {

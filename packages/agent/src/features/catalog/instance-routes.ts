@@ -9,14 +9,20 @@ import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import type { ServiceRequest } from './messages.js';
 import type { AddressView } from './reachable-address.js';
 
-/** A list of the instances of a service. */
+/** Describes a route that lists the instances of a service. */
 export interface InstanceList<Instance> {
   readonly endpoint: ReadEndpoint<ServiceRequest, readonly Instance[], unknown>;
   readonly schema: FilterField;
   readonly viewOf: (instance: Instance, addresses: AddressView) => unknown;
-  /** Reads whether to leave out instances with a check that is not passing; absent: no. */
+  /**
+   * Reads from the request whether to leave out instances that have a check which is not passing.
+   * Without this function, none are left out.
+   */
   readonly isPassingOnly?: (request: ApiRequest) => boolean;
-  /** How an instance of another datacenter is shown; absent: the list is of one datacenter. */
+  /**
+   * Renders an instance in a list that spans several datacenters. Without this function, the route
+   * lists only one datacenter.
+   */
   readonly globalViewOf?: GlobalRoute['viewOf'];
 }
 

@@ -14,7 +14,8 @@ import {
 /**
  * The log format that introduced each field. A server that reads only older formats would drop the
  * field, so an entry with this field is refused until all servers can read it. The compiler demands
- * a line for each new field: give it the newest format. Plain fields have theirs in their tables.
+ * a line for each new field: give it the newest format. The formats of plain fields (see
+ * `PlainField`) are in their field tables instead.
  */
 type Formats<Part> = Readonly<Record<keyof Part, number>>;
 

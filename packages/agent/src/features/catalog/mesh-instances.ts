@@ -18,7 +18,8 @@ export function meshInstancesOf(
   const key = tableKey(query.service);
   const names = new Set<string>();
   for (const { value } of known.entriesWatched(key, watch)) names.add(value.service);
-  // Include the index of the whole table: when an instance is removed, only that index rises.
+  // Include the index of the whole service table, because that is the only index that rises when an
+  // instance is removed.
   const tables = names.size > 0 ? [serviceTable] : [serviceTable, nodeTable, checkTable];
   let index = tablesIndex(state, ...tables);
   for (const name of names) {

@@ -2,10 +2,16 @@ import type { ServiceDefinition } from './model.js';
 
 /** The kind of a proxy that serves one service in the mesh. */
 export const CONNECT_PROXY = 'connect-proxy';
-/** The index key of services that speak the mesh's protocol themselves. Their own kind is empty. */
+/**
+ * The index key for services that speak the mesh's protocol natively, without a proxy. Their `kind`
+ * field is empty.
+ */
 export const CONNECT_NATIVE = 'connect-native';
 
-/** The service that an instance serves in the mesh; undefined: the instance is not part of the mesh. */
+/**
+ * The name of the service that an instance serves in the mesh, or undefined if the instance is not
+ * part of the mesh.
+ */
 export function connectNameOf({
   service,
   kind,
@@ -17,8 +23,8 @@ export function connectNameOf({
 }
 
 /**
- * Why a service's settings for the mesh are invalid, in the words of Consul's API; undefined: they
- * are valid.
+ * Returns the reason why a service's mesh settings are invalid, in the words of Consul's API, or
+ * undefined if they are valid.
  */
 export function meshProblem(service: ServiceDefinition): string | undefined {
   if (service.kind !== CONNECT_PROXY) return undefined;

@@ -41,7 +41,7 @@ export interface ServiceRequest extends NodesRequest {
 
 /** The request for checks. */
 export interface ChecksRequest extends NodesRequest {
-  /** A service's name, or a status. */
+  /** The service name or the check status to select checks by, depending on the endpoint. */
   readonly name: string;
 }
 

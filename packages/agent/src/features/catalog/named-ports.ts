@@ -14,8 +14,8 @@ export function portsOf(
 }
 
 /**
- * Why the named ports of a service are invalid; undefined: they are valid. The rules and texts are
- * those of Consul's client.
+ * Returns the reason why the named ports of a service are invalid, or undefined if they are valid.
+ * The rules and texts are those of Consul's client.
  */
 export function portsProblem({
   port,

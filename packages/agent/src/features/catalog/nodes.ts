@@ -51,8 +51,8 @@ function nodeById(transaction: StateTransaction, id: string): CatalogNode | unde
 
 /**
  * Refuses a name that belongs to another node. A node may take over the name of a node that has
- * failed, that never was in the gossip pool, or that has no id. The last case does not apply to a
- * node that is already registered under another name.
+ * failed, that never was in the gossip pool, or that has no id. The exception for a missing id does
+ * not apply if the registration renames an existing node.
  */
 function findConflict(
   transaction: StateTransaction,
@@ -86,8 +86,8 @@ export function deleteNode(transaction: StateTransaction, name: string): void {
 }
 
 /**
- * Removes the checks and services of a node, one in each step. The checks of the whole node go
- * first: otherwise each service would search all of them for its own.
+ * Removes the checks and services of a node, one in each step. All checks are removed first, so
+ * that removing a service need not search the node's checks for its own.
  */
 function* emptying(transaction: StateTransaction, node: ByteString): Generator<undefined> {
   const checks = transaction.table(checkTable);

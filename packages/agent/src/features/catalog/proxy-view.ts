@@ -2,8 +2,8 @@ import type { ServiceProxy } from './model.js';
 import { said } from './said.js';
 
 /**
- * The settings of a proxy in the form of the API. Services that are no proxies get the empty fields
- * that clients expect.
+ * The settings of a proxy in the form of the API. A service that is not a proxy gets the empty
+ * fields that clients expect.
  */
 export function proxyView(told: ServiceProxy | undefined): Readonly<Record<string, unknown>> {
   return {

@@ -12,7 +12,7 @@ export interface PolicyRules {
   readonly rules: readonly AclRule[];
   /**
    * Parts of the text that have no effect, such as `intention in service "web"`. They are accepted,
-   * because the policy may also be for agents that know more rules.
+   * because the policy may also be used by agents that support more rules.
    */
   readonly unknown: readonly string[];
 }
@@ -105,7 +105,11 @@ class RuleReader {
     this.rules.push({ ...subject, level, ...(intentions === undefined ? {} : { intentions }) });
   }
 
-  /** @param form the rule that the level belongs to; only keys have the level `list`. */
+  /**
+   * Reads an access level.
+   *
+   * @param form the kind of rule, such as `key_prefix`. Only key rules may have the level `list`.
+   */
   #level(form: string, value: unknown, name?: string): AccessLevel | undefined {
     const level = typeof value === 'string' ? foldCase(value) : '';
     if (level === 'read' || level === 'write' || level === 'deny') return level;

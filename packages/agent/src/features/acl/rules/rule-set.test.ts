@@ -69,8 +69,8 @@ describe('the rules of a token', () => {
     expect(decide([write], 'intention:write', 'web')).toBe(false);
     const intentions = 'service "web" { policy = "read" intentions = "write" }';
     expect(decide([write, intentions], 'intention:write', 'web')).toBe(true);
-    // Intentions are merged apart from the service's level: the denied service keeps the intentions
-    // that another policy grants.
+    // Intentions are merged separately from the service's access level: the denied service keeps
+    // the intention rights that another policy grants.
     const deny = 'service "web" { policy = "deny" }';
     expect(decide([deny, intentions], 'intention:write', 'web')).toBe(true);
     expect(decide([deny], 'intention:read', 'web')).toBe(false);

@@ -50,15 +50,15 @@ export class RuleSet {
       ruled = { exact: new Map(), prefixes: new Map(), lengths: [] };
       this.#ruled.set(resource, ruled);
     }
-    // Keys are bytes, and demands name them as byte strings.
+    // Convert a key's name to a byte string, the form in which requests for rights name keys.
     const asked = resource === 'key' ? toByteString(name) : name;
     (isPrefix ? ruled.prefixes : ruled.exact).set(asked, level);
   }
 }
 
 /**
- * Merges rules with the same word, form and name. The intentions of services are merged apart from
- * their levels.
+ * Merges rules that have the same word and name and are both exact or both prefix rules. A
+ * service's intention rights are merged separately from its access level.
  */
 function mergeRules(rules: Iterable<AclRule>): Iterable<AclRule> {
   const merged = new Map<string, AclRule>();
@@ -94,8 +94,8 @@ function coveringLevel({ prefixes, lengths }: Ruled, name: string): AccessLevel 
 }
 
 /**
- * Whether any rule allows the access, for whatever name. If none does, returns false if there is a
- * rule for the empty prefix, and otherwise undefined (no rule decides).
+ * Returns true if any rule allows the access, for whatever name. Otherwise returns false if there
+ * is a rule for the empty prefix, and undefined (no rule decides) if there is none.
  */
 function decideAny({ exact, prefixes }: Ruled, access: AclDemand['access']): boolean | undefined {
   for (const levels of [exact.values(), prefixes.values()]) {

@@ -20,7 +20,7 @@ export interface AclBootstrapOptions extends GlobalLog {
   readonly datacenter: string;
   /** The primary datacenter of the configuration, whose tokens are valid everywhere. */
   readonly primaryDatacenter: string | undefined;
-  /** Absent: the agent has no data directory, so there can be no reset file. */
+  /** The data directory. Without one, there can be no reset file. */
   readonly dataDirectory: string | undefined;
   readonly logger: Logger;
 }
@@ -55,8 +55,8 @@ export async function bootstrap(
   await rm(path);
   logger.warn('making another bootstrap token, as the reset file allows', { path });
   const made = await writeEverywhere(options, bootstrapAcl, { token, resetIndex });
-  // In a federation the token is replicated without the log index of its bootstrap. Record a new
-  // index, or the old one would allow another bootstrap.
+  // In a federation, the token is replicated without the log index of its bootstrap. Record a new
+  // index in that case, or a reset file with the old index would allow another bootstrap.
   const isNoted = treeOf(holder.state, bootstrapTable).get('')?.resetIndex !== last;
   if (!isNoted) await options.consensus.propose(entryOf(noteBootstrap, {}));
   return made;

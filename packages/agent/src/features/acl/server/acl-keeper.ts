@@ -73,8 +73,8 @@ export class AclKeeper {
   }
 
   /**
-   * The primary datacenter, whose global tokens apply here, even if this datacenter has yet to join
-   * it; undefined: this datacenter makes its own global tokens.
+   * The primary datacenter whose global tokens apply here, even if this datacenter has not joined
+   * its federation yet. Undefined if this datacenter makes its own global tokens.
    */
   get #primary(): string | undefined {
     const { config, holder } = this.#options;
@@ -83,8 +83,8 @@ export class AclKeeper {
 
   async #ensureBuiltIns(): Promise<void> {
     const { config, holder, clock, logger } = this.#options;
-    // The primary datacenter writes the built-in policies and tokens, and replicates them to this
-    // one.
+    // In a secondary datacenter, do nothing: the primary writes the built-in policies and tokens,
+    // and they are replicated here.
     if (this.#primary !== undefined && this.#primary !== config.datacenter) return;
     const { initialManagement, initialAgent } = config.acl.tokens;
     const createTimeMs = clock.wallMs();

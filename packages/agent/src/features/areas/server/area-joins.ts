@@ -27,9 +27,9 @@ export interface AreaJoinsOptions {
  * Makes a function that joins missing members into an area: the servers of this datacenter, and
  * servers of the other one where addresses are known.
  *
- * Each call is one round, and rejects if a join failed. A failed round logs one warning. Only a
- * debug line is logged for a first failure that concerns this datacenter alone, since its servers
- * learn of a new area a moment apart.
+ * Each call is one round, and rejects if a join failed. A failed round logs one warning. The
+ * exception is a first failure that involves only this datacenter's servers: it is logged at debug
+ * level, since these servers learn of a new area at slightly different times.
  */
 export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> {
   const { area, otherAddresses, wasJoined, pool, lanMembers, datacenter, logger } = options;

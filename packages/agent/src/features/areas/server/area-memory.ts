@@ -33,7 +33,7 @@ export interface AreaMemory {
 }
 
 export interface AreaMemoryOptions {
-  /** Where the addresses are stored; absent: they are lost when the process ends. */
+  /** Where the addresses are stored. Without a directory, they are lost when the process ends. */
   readonly directory: { readonly path: string; readonly disk: Disk } | undefined;
   readonly logger: Logger;
 }

@@ -36,9 +36,9 @@ interface RunningPool {
   readonly detach: () => void;
   readonly joins: Repeater;
   /**
-   * Stops joining and stops recording the peer's addresses; called before this server leaves the
-   * pool. The peer datacenter answers our leave with its own, which must not erase its stored
-   * addresses.
+   * Stops joining the pool and recording the peer datacenter's addresses. Called before this server
+   * leaves the pool, because the peer datacenter responds by leaving too, and that must not erase
+   * the addresses that we have stored for it.
    */
   readonly settle: () => void;
   readonly closeWays: () => void;

@@ -43,8 +43,8 @@ export function areaServer(server: ServerParts): AreaHalf {
     const watches = holder.createWatchSet();
     readValues(holder.state, areaTable, watches);
     stopWatching = watches.onFire(() => {
-      // Wait until the commit is over. Watch again before reacting, so that no change is missed in
-      // between.
+      // Defer until the commit has finished. Then renew the watch before reacting, so that no
+      // change is missed in between.
       context.clock.defer(() => {
         if (isStopped) return;
         watch();

@@ -5,9 +5,9 @@ import type { JwtConfig } from './jwt-config.js';
 export type Claims = Readonly<Record<string, unknown>>;
 
 /**
- * Why a token with a valid signature is refused: its times, its issuer or its audience; undefined:
- * it is accepted.
- * Source: RFC 7519, section 4.1. Missing times are derived as Consul does.
+ * Checks the times, issuer and audience of a token whose signature is valid. Returns the reason to
+ * refuse the token, or undefined to accept it. Source: RFC 7519, section 4.1. Missing times are
+ * derived as Consul does.
  */
 export function claimsProblem(
   claims: Claims,
@@ -22,8 +22,9 @@ export function claimsProblem(
   }
   const audiences = (Array.isArray(aud) ? aud : [aud]).filter((one) => typeof one === 'string');
   if (config.audiences.length === 0) {
-    // The audience names the party that the token was made for. Refuse tokens for other parties:
-    // otherwise any of those could use a received token to log in here.
+    // No audience is configured, so refuse a token that names one (unless the keys come from
+    // discovery). The token was made for another party, which could otherwise use it to log in
+    // here.
     const isForOthers = audiences.length > 0 && config.keys.type !== 'discovery';
     return isForOthers ? `it is for ${shown(aud)}, and BoundAudiences names nobody` : undefined;
   }
@@ -63,8 +64,8 @@ export function identityOfClaims(claims: Claims, config: JwtConfig): Identity | 
   const variables = new Map<string, string>();
   for (const [claim, name] of Object.entries(config.claims)) {
     const found = claimAt(claims, claim) ?? undefined;
-    // In names, a missing claim becomes an empty text. Selectors can find out that the claim is
-    // missing.
+    // As a variable in names, a missing claim becomes an empty text. It is left out of `values`, so
+    // that selectors can tell that it is missing.
     variables.set(`value.${name}`, '');
     if (found === undefined) continue;
     const value = textOf(found);

@@ -140,8 +140,8 @@ function keySourceOf(given: JwtFields): KeySource | string {
 }
 
 /**
- * Whether a text is a public key. Node could derive one from a private key, but private keys are
- * refused: they do not belong into a configuration.
+ * Whether a text is a public key. A private key is refused, although Node could derive the public
+ * key from it, because private keys do not belong in a configuration.
  */
 function isPublicKey(pem: string): boolean {
   if (/PRIVATE KEY/.test(pem)) return false;

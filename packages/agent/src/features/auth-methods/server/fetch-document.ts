@@ -12,7 +12,10 @@ const REDIRECT_COUNT_MAX = 3;
 /** A request for a JSON document on another server. */
 export interface DocumentCall {
   readonly url: string;
-  /** Certificates to verify the server with, in PEM; empty: those that the machine trusts. */
+  /**
+   * The CA certificates to verify the server with, in PEM. If it is empty, those that the machine
+   * trusts are used.
+   */
   readonly caCert: string;
   /**
    * The token to send to that server. A request with a token follows no redirects, so that no other
@@ -86,7 +89,8 @@ async function exchange(
   const options = {
     method: sent === undefined ? 'GET' : 'POST',
     headers: {
-      // Kubernetes serves its keys only under the second media type.
+      // Accept `application/jwk-set+json` too, since Kubernetes serves its keys only with that
+      // media type.
       accept: 'application/json, application/jwk-set+json',
       ...(bearerToken === undefined ? {} : { authorization: `Bearer ${bearerToken}` }),
       ...(sent === undefined
@@ -112,7 +116,10 @@ async function exchange(
   });
 }
 
-/** The address of a redirect; undefined: there is none. Refuses a redirect from https to http. */
+/**
+ * The target of a redirect, or undefined if the response is not a redirect. Refuses a redirect from
+ * https to http.
+ */
 function redirectOf(from: URL, { statusCode = 0, headers }: IncomingMessage): URL | undefined {
   const isRedirect = [301, 302, 303, 307, 308].includes(statusCode);
   if (!isRedirect || headers.location === undefined) return undefined;

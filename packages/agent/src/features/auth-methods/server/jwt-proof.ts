@@ -49,8 +49,8 @@ async function claimsBy(
         const { payload } = await compactVerify(token, key, options);
         return claimsIn(payload);
       } catch (wrong) {
-        // Go on with the other keys: one unusable key, such as RSA below 2048 bits, says nothing
-        // about them.
+        // Go on with the other keys: one unusable key, such as RSA below 2048 bits, does not mean
+        // that they are unusable too.
         if (!(wrong instanceof errors.JWSSignatureVerificationFailed)) reason = reasonOf(wrong);
       }
     }

@@ -8,8 +8,8 @@ const FRESH_MS = 600_000;
 /** How long old keys stay in use while their issuer does not answer. */
 const USABLE_MS = 3_600_000;
 /**
- * The least time between two requests to an issuer. Otherwise tokens with invented keys could cause
- * a request each.
+ * The minimum time between two requests to an issuer. Without it, every token with an invented key
+ * could cause a request.
  */
 const PAUSE_MS = 30_000;
 /** The most issuers whose keys are kept, far more than anyone needs. */
@@ -49,8 +49,8 @@ export class KeySets {
   }
 
   /**
-   * Fetches an issuer's keys again, because a token was signed with an unknown key. Undefined: the
-   * keys were fetched a moment ago.
+   * Fetches an issuer's keys again, because a token was signed with an unknown key. Returns
+   * undefined without fetching if the keys were requested only a moment ago.
    */
   async renew(source: RemoteKeys): Promise<JSONWebKeySet | undefined> {
     const known = this.#known.get(nameOf(source));

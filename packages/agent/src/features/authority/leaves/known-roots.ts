@@ -58,7 +58,8 @@ async function readRoots(
   options: RequestOptions,
   bounds: AgeBounds,
 ): Promise<CachedAnswer<Roots>> {
-  // Only the leader is sure to know a certificate authority that was created a moment ago.
+  // If the caller wants a fresh answer, ask the leader: only it is sure to know a certificate
+  // authority that was created a moment ago.
   const consistency = bounds.maxAgeMs === 0 ? 'default' : 'stale';
   const reading = { ...options, consistency } as const;
   if (cachedReads !== undefined) return await cachedReads.read(caRoots, {}, reading, bounds);

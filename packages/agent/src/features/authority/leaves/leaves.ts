@@ -34,7 +34,7 @@ export interface Leaf extends SignedCertificate {
 export interface LeafRequest {
   readonly service: string;
   readonly options: RequestOptions;
-  /** Wait for a certificate with another index than this; 0: answer at once. */
+  /** If not 0, wait for a certificate whose index differs from this one. With 0, answer at once. */
   readonly minIndex: number;
   readonly waitMs: number;
 }
@@ -105,8 +105,9 @@ export class Leaves {
   }
 
   /**
-   * When a certificate must be renewed because of a new root. Certificates of a former root that is
-   * still trusted are renewed at random moments, to spread the work.
+   * Returns the time at which a certificate must be renewed, which is earlier if a new root signs.
+   * Certificates of a former root that is still trusted are renewed at random moments, to spread
+   * the load.
    */
   #considerRoots(kept: Kept, { signingId, ids }: KnownIds): number {
     const { leaf } = kept;
@@ -176,7 +177,7 @@ export class Leaves {
         waitMs: Math.max(1, untilMs - clock.nowMs()),
         signal: over.signal,
       };
-      // After a failed read, wait for the rest of the time.
+      // If the read fails, ignore the error and wait until the time is up.
       this.#world.gateway.read(caRoots, {}, waiting).then(finish, () => undefined);
     });
     over.abort();
@@ -184,8 +185,9 @@ export class Leaves {
 }
 
 /**
- * When to renew a certificate, by the agent's clock: after 60 to 90 % of its life. The life begins
- * when it was issued. Its `notBefore` is earlier, to allow for clocks that are behind.
+ * When to renew a certificate, by the agent's clock: after 60 to 90 % of its lifetime. The lifetime
+ * is counted from the time of issue, not from `notBefore`, which is backdated to allow for clocks
+ * that are behind.
  */
 function renewalAtMs(
   leaf: Pick<Leaf, 'issuedAtMs' | 'notBeforeMs' | 'notAfterMs'>,

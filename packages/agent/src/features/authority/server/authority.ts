@@ -37,8 +37,8 @@ import { refuseDisabled, SigningDesk } from './signing-desk.js';
 
 const LOOK_INTERVAL_MS = 60_000;
 /**
- * How many times, and at what interval, a waiting request checks whether data from the primary has
- * arrived.
+ * How many times a waiting request checks whether data from the primary has arrived, and the
+ * interval between the checks.
  */
 const ARRIVAL_TURNS = 50;
 const ARRIVAL_TURN_MS = 100;
@@ -52,7 +52,7 @@ export interface AuthorityOptions {
   readonly isLeading: () => boolean;
   /** Proposes an entry to the datacenter's own log. */
   readonly propose: (entry: Uint8Array) => Promise<CommandResult>;
-  /** Writes data that all datacenters of a federation share. Absent: there is no federation. */
+  /** Writes data that all datacenters of a federation share. */
   readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
   readonly clock: Clock;
   readonly rng: Rng;
@@ -63,8 +63,8 @@ export interface AuthorityOptions {
  * The certificate authority of a datacenter, as it runs on each of its servers. All its data is
  * replicated by the log: the leader makes roots, and every server signs with the key in its state.
  *
- * The authority is founded at the first request for a certificate or root. A cluster that needs no
- * certificates therefore holds no data that an older release could not read.
+ * The authority is only created at the first request for a certificate or root. A cluster that
+ * needs no certificates therefore holds no data that an older release could not read.
  */
 export class Authority {
   readonly #options: AuthorityOptions;
@@ -148,8 +148,8 @@ export class Authority {
   }
 
   /**
-   * The configured primary datacenter, if this datacenter has yet to join its federation. Until
-   * then this datacenter makes no root, since it would have to give it up to join.
+   * The configured primary datacenter, if this datacenter has not joined its federation yet. Until
+   * it has joined, this datacenter creates no root, since joining would discard that root.
    */
   #awaitedPrimary(): string | undefined {
     const { state, config } = this.#options;
@@ -170,8 +170,8 @@ export class Authority {
   }
 
   /**
-   * Makes sure that this datacenter has a signing certificate which the active root has issued and
-   * which is in the first half of its life.
+   * Makes sure that this datacenter has a signing certificate that was issued by the active root
+   * and is in the first half of its lifetime.
    */
   async #takeIntermediate(primary: string): Promise<void> {
     const { state, clock, config, logger } = this.#options;
@@ -188,8 +188,9 @@ export class Authority {
     const { datacenter } = config;
     const token = config.acl.tokens.replication ?? '';
     const next = await requestIntermediate(this.#gateway, root, { primary, datacenter, token });
-    // A primary datacenter with an older release would issue the same unusable chain again, so keep
-    // the present certificate.
+    // If the new certificate cannot be verified against the root, keep the current one while it is
+    // not due for renewal. A primary with an older release issues such an unusable chain every
+    // time.
     if (isInTime && !isFoundBelow(next, root)) return;
     await this.#commit(entryOf(replaceSigner, next));
     logger.info('this datacenter signs with an intermediate of its own', { primary });
@@ -308,8 +309,8 @@ export class Authority {
   async #succeed(): Promise<void> {
     const state = this.#options.state();
     const root = activeRoot(state);
-    // Do this check after all earlier changes have ended: while a new root is being made, the state
-    // already has the root, but not yet its key.
+    // This check is only correct after all earlier changes have finished: while a new root is being
+    // made, the state already has the root, but not yet its key.
     if (root === undefined) return;
     if (treeOf(state, signerTable).get('')?.certificatePem === root.certificatePem) return;
     const { trustDomain } = root;

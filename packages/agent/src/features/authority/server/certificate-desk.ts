@@ -57,8 +57,8 @@ function serveOnce(
       throw toMethodError(error);
     }
   };
-  // Use no metrics: they describe the connections of a whole server, and this RPC server has a
-  // single one.
+  // Pass no metrics. They are meant to describe all connections of a server, and this RPC server
+  // handles just one.
   const server = createRpcServer({
     methods: new AnyMethod(answer),
     callCountMax: 1,
@@ -72,8 +72,8 @@ function serveOnce(
 }
 
 /**
- * Has a handler for every method name, so that a wrong request gets a reason before the connection
- * closes.
+ * A method table that returns the same handler for every name, so that a request for a wrong method
+ * gets an error with a reason before the connection closes.
  */
 class AnyMethod extends Map<string, RpcHandler> {
   readonly #handler: RpcHandler;
@@ -88,7 +88,10 @@ class AnyMethod extends Map<string, RpcHandler> {
   }
 }
 
-/** Why a request from an agent without a certificate is refused; undefined: it is allowed. */
+/**
+ * Returns the reason to refuse a request from an agent without a certificate, or undefined if the
+ * request is allowed.
+ */
 export function objectionToStranger(
   method: string,
   body: Uint8Array,

@@ -90,7 +90,8 @@ describe('the check of the certificates', () => {
       /^root of services expires on .*\ncertificate of service web expires soon, on [^\n]*$/,
     );
 
-    // Another server leads, and the service does not ask for its certificate any more.
+    // Simulate that another server has become the leader, and that the service has stopped asking
+    // for its certificate.
     role.isReadyLeader = false;
     clock.advanceBy(900_000);
     await nextRound();

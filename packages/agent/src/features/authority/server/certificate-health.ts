@@ -51,8 +51,8 @@ export function certificateHealth(
 }
 
 /**
- * The certificates of the configured files: the first one of a `cert_file`, and the one of a
- * `ca_file` that expires first.
+ * The certificates in the configured files that are watched for expiry: the first certificate in a
+ * `cert_file`, and the one that expires first in a `ca_file`.
  */
 function filesInUse({ tls, listeners }: AgentConfig): readonly UsedCertificate[] {
   const { internalRpc, https } = tls;

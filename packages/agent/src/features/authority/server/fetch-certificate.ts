@@ -13,9 +13,9 @@ import { CERTIFICATE_PROTOCOL } from './certificate-desk.js';
 
 const PATIENCE_MS = 15_000;
 /**
- * Advice for the operator. It names the configuration file and not a command, because until a
- * server has validated a token, the agent accepts only its recovery token, so commands with other
- * tokens would fail.
+ * Advice for the operator. It points to the configuration file, not to a command, because most
+ * commands would fail: until a server can validate tokens, the agent accepts only its recovery
+ * token.
  */
 const REMEDY =
   'This agent asks with acl.tokens.agent, or else acl.tokens.default: set it in its configuration file, ' +

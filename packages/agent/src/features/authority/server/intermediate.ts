@@ -60,9 +60,9 @@ export function isHalfOver({ certificatePem }: SignerDefinition, nowMs: number):
 }
 
 /**
- * Whether programs can verify a signing certificate against its root. Older releases computed their
- * own key identifier for the root's key; OpenSSL refuses the signing certificate if the root
- * certificate states a different identifier.
+ * Whether programs can verify a signing certificate against its root. That may fail for
+ * certificates of older releases, which computed their own identifier for the root's key: OpenSSL
+ * refuses the certificate if the root states a different identifier.
  */
 export function isFoundBelow(
   { certificatePem }: Pick<SignerDefinition, 'certificatePem'>,

@@ -14,7 +14,7 @@ const RSA_BITS_MIN = 2048;
 export interface WantedRoot {
   readonly trustDomain: string;
   readonly settings: AuthoritySettings;
-  /** A certificate and key that the operator provides; undefined: both are made here. */
+  /** A root certificate and key that the operator supplies. If undefined, both are generated. */
   readonly own: KeyedCertificate | undefined;
   /** Make the root even if the former authority cannot cross-sign it. */
   readonly isForced?: boolean;
@@ -67,9 +67,9 @@ export async function makeRoot(
 }
 
 /**
- * Cross-signs a new root, so that programs that trust only former roots accept it. The current
- * signing key signs. That need not be the key of the latest root, which can be lost when a leader
- * fails.
+ * Cross-signs a new root, so that programs that trust only former roots accept it. It signs with
+ * the datacenter's current signing key. That need not be the latest root's key, which can be lost
+ * when a leader fails.
  */
 async function vouchFor(
   certificatePem: string,
@@ -78,16 +78,17 @@ async function vouchFor(
 ): Promise<readonly string[]> {
   const signing = roots.find(({ id }) => id === signer?.rootId);
   if (signer === undefined || signing === undefined) return [];
-  // The path length of the former root must leave room for the new root, and for the signer if that
-  // is an intermediate.
+  // The former root's path length constraint must allow the new root below it, and also the signer
+  // if that is an intermediate.
   const isRoot = signer.certificatePem === signing.certificatePem;
   if (pathLengthOf(signing.certificatePem) < (isRoot ? 1 : 2)) return [];
   return [
     await crossSign(certificatePem, signer, life),
-    // A datacenter that has become the primary signs with an intermediate of the former root.
+    // Include the signer if it is an intermediate of the former root, as in a datacenter that has
+    // just become the primary.
     ...(isRoot ? [] : [signer.certificatePem]),
-    // Some programs may know only an even older root, so keep the certificates for those. Each
-    // former root added two at most.
+    // Keep the earlier cross-signed certificates, for programs that know only an even older root.
+    // Each former root added at most two.
     ...signing.intermediatePems.slice(0, 2 * (roots.length - 1)),
   ];
 }

@@ -104,7 +104,8 @@ export class SigningDesk {
 
   #inTurn(sign: () => Promise<string>): Promise<string> {
     const { signingsPerSecondMax, signingsAtOnceMax } = authoritySettings(this.#options.state());
-    // A limit per second turns off the limit of parallel signings. Source: Consul.
+    // If a limit per second is set, the limit on concurrent signings does not apply. Source:
+    // Consul.
     return this.#turns.run(signingsPerSecondMax > 0 ? 0 : signingsAtOnceMax, sign);
   }
 }
@@ -115,8 +116,8 @@ export function refuseDisabled({ connect }: Pick<AgentConfig, 'connect'>): void 
 }
 
 /**
- * The signing key and its root. Undefined before the authority is founded, and while the root has
- * arrived but this datacenter has no signing certificate of it yet.
+ * The signing key and its root. Undefined before the authority is created, and while this
+ * datacenter has the root but no signing certificate under it yet.
  */
 function signingOf(state: State) {
   const signer = treeOf(state, signerTable).get('');

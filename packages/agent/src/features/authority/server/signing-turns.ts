@@ -14,7 +14,8 @@ export class SigningTurns {
       return await task();
     } finally {
       const next = this.#waiting.shift();
-      // Give this place to the next task instead of freeing it, so that no newcomer can take it.
+      // If a task is waiting, hand the slot to it directly instead of freeing it, so that a new
+      // task cannot jump the queue.
       if (next === undefined) this.#runningCount -= 1;
       else next();
     }

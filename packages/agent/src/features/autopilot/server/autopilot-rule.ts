@@ -85,8 +85,8 @@ export function followHealth(
 }
 
 /**
- * How long a server must have been healthy before it gets a vote. A new leader requires no time,
- * because it has not watched long enough to judge.
+ * How long a server must have been healthy before it gets a vote. Returns 0 on a new leader, which
+ * has not observed the servers long enough to judge them.
  */
 export function stabilizationMs(
   { serverStabilizationTimeMs }: AutopilotSettings,
@@ -99,10 +99,10 @@ export function stabilizationMs(
 /**
  * Decides which servers get a vote and which are removed.
  *
- * A dead voter still counts towards the majority. If dead voters stayed, a group that loses one
- * voter after the other would end up without a leader although enough servers live. At most a
- * minority is removed at a time, and `minQuorum` voters always stay. A server that still follows
- * the leader is not dead, whatever its gossip status.
+ * Dead voters are removed because they still count towards the quorum size. If they stayed, a group
+ * that loses one voter after another would end up without a leader, although enough servers are
+ * alive. At most a minority is removed at a time, and `minQuorum` voters always stay. A server that
+ * still follows the leader is not dead, whatever its gossip status.
  */
 export function planAutopilot(
   servers: readonly ObservedServer[],
@@ -123,7 +123,8 @@ export function planAutopilot(
   const dead = servers.filter(
     (server) =>
       isDead(server, settings) &&
-      // A leader that has just started may not know all members yet.
+      // A server that gossip does not list counts as dead only after the stabilization time: a
+      // leader that has just started may not know all members yet.
       (server.status !== 'unknown' || isLasting(server, settings.serverStabilizationTimeMs)),
   );
   const deadVoters = dead.filter(({ isVoter }) => isVoter);

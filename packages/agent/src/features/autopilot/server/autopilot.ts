@@ -100,7 +100,8 @@ export class Autopilot {
   get #settings(): AutopilotSettings {
     const { settings } = this;
     const { raftMultiplier } = this.#options.config.performance;
-    // Allow at least two heartbeats, because a follower has contact only when the leader sends one.
+    // Allow at least two heartbeat intervals, because a follower has contact with the leader only
+    // when the leader sends a heartbeat.
     const heartbeatMs = defaultConfig.heartbeatIntervalMs * raftMultiplier;
     const lastContactThresholdMs = Math.max(settings.lastContactThresholdMs, 2 * heartbeatMs);
     return { ...settings, lastContactThresholdMs };
@@ -198,8 +199,8 @@ export class Autopilot {
 
   /**
    * Failed servers that are not in the Raft group and should be declared left. Servers with
-   * sessions are excepted: when a node leaves, the catalogue deletes it with its sessions, but a
-   * server that was only suspended must find them again.
+   * sessions are excluded: the catalogue deletes the sessions of a node that has left, but a server
+   * that was only suspended still needs them when it resumes.
    */
   #forgottenServers(): readonly string[] {
     const { raft, lanMembers, state, config } = this.#options;

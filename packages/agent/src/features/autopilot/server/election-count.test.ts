@@ -3,7 +3,7 @@ import { ElectionCount } from './election-count.js';
 
 const MINUTE_MS = 60_000;
 
-/** Notes elections at equal distances. @returns the warning after the last one. */
+/** Records `count` elections, `everyMs` apart. @returns the warning after the last one. */
 function warningAfter(count: number, everyMs: number): string | undefined {
   const elections = new ElectionCount();
   for (let at = 0; at < count; at += 1) elections.note(at * everyMs);

@@ -1,8 +1,8 @@
 const SPAN_MINUTES = 10;
 const SPAN_MS = SPAN_MINUTES * 60_000;
 /**
- * More recent elections than this cause a warning. A rolling restart of five servers, as in an
- * upgrade, takes five at most.
+ * A warning is given if the number of recent elections exceeds this. A rolling restart of five
+ * servers, as in an upgrade, causes at most five.
  */
 const COUNT_MAX = 5;
 

@@ -5,8 +5,9 @@ import type { Area } from '../../table.js';
 import type { AreaMemory } from '../area-memory.js';
 
 /**
- * Finds the gateways in front of the servers of an area's other side. Servers of the own datacenter
- * are dialled directly, although they announce gateways, too.
+ * Makes a function that returns the gateways in front of a server of the area's peer datacenter.
+ * For this datacenter's servers it returns none: they are dialled directly, although they announce
+ * gateways too.
  */
 export function gatewayFinder(
   { id, peerDatacenter }: Pick<Area, 'id' | 'peerDatacenter'>,
@@ -16,7 +17,8 @@ export function gatewayFinder(
   return (name) => {
     if (!name.endsWith(`.${peerDatacenter}`)) return [];
     const member = pool.member(name);
-    // Packets of a server may come before the news that it is a member.
+    // A server's packets may arrive before gossip lists it as a member. Use the stored gateways in
+    // that case.
     return member === undefined ? memory.gatewaysOf(id) : gatewaysOf(member.tags);
   };
 }

@@ -32,8 +32,8 @@ export interface WayOptions {
 
 /**
  * Runs on a server that accepts no incoming connections. Keeps idle connections open to every
- * server of the peer datacenter, which uses them in reverse to call this one. The gauge
- * `area.ways.idle` has their number.
+ * server of the peer datacenter, which uses them in reverse to call this server. The gauge
+ * `area.ways.idle` reports their number.
  *
  * @returns a function that stops this and closes the idle connections.
  */
@@ -65,7 +65,8 @@ export function leaveWays(options: WayOptions): () => void {
       idle.set(name, streams.add(stream));
       driver.input({ type: 'opened', name });
       listener.adopt(connection, (isUsed) => {
-        // A connection that was closed here is not counted any more.
+        // Do not report the end of a connection that this server closed itself: it has already been
+        // removed from the count.
         if (streams.delete(stream) && idle.get(name) === streams)
           driver.input({ type: 'ended', name, isUsed });
       });

@@ -10,15 +10,15 @@ const PAUSE_MS_MIN = 200;
 const PAUSE_MS_MAX = 5_000;
 
 /**
- * A connection that stayed open and idle this long before it was lost shows that the peer accepts
- * our idle connections.
+ * If a connection stayed open and idle for this long before it was lost, that is taken as proof
+ * that the peer accepts our idle connections.
  */
 const STABLE_MS = 10_000;
 
 /**
- * The rate limit of dials to one peer. The burst lets a peer use many connections at once, for
- * example after its start. The refill rate keeps a faulty peer from making this server dial all the
- * time.
+ * The rate limit for dials to one peer, as a token bucket. The capacity lets a peer use many
+ * connections at once, for example after it starts. The refill rate keeps a faulty peer from making
+ * this server dial constantly.
  */
 const DIALS = { capacityCount: 20, refillMs: 100 };
 

@@ -38,7 +38,7 @@ interface Site {
   readonly metrics: CountingMetrics;
   /** Addresses that the server has joined. */
   readonly joined: readonly string[];
-  /** Tells the server of a member of the area. */
+  /** Adds a member to the area, as this server sees it. */
   readonly meet: (member: SerfMember) => void;
 }
 
