@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads';
 
-/** More than 511, the number of waiting connections for which Node asks the system by default. */
+/** Chosen to exceed 511, Node's default backlog of waiting connections. */
 const CONNECTION_COUNT = 700;
 const WAIT_MS = 20_000;
 

@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest';
 const SUFFIX = '.scenario.txt';
 
 /**
- * Makes one test for each scenario beside the calling file. A scenario has commands, a rule, and
- * the expected output. `vitest --update` records the output again.
+ * Makes one test for each scenario file beside the calling file. A scenario has commands, a line of
+ * dashes, and the expected output. `vitest --update` records the output again.
  *
  * @param here - `import.meta.url`.
  * @param record - runs a scenario's commands and returns its text with their output.

@@ -1,9 +1,9 @@
-// Bundles the program `konsul` into packages/agent/dist/cli.cjs, and files that commands load as
-// they need them.
+// Bundles the program `konsul` into packages/agent/dist/cli.cjs, plus files that commands load on
+// demand.
 //
-// Scripts run the program thousands of times, so its start must be short. Therefore the bundle
-// contains the code that it uses of our other packages, and is CommonJS. Node needs about three
-// times as long for each ES module, and an ES import of a built-in module loads all its lazy parts.
+// Scripts run the program thousands of times, so it must start fast. The bundle therefore includes
+// the code that it uses from our other packages, and is CommonJS: Node takes about three times as
+// long to load an ES module, and an ES import of a built-in module loads all its lazy parts.
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';

@@ -12,7 +12,8 @@ test.each(documents)('commands in %s have the same effect in bash and in zsh', (
   expect(problems).toEqual([]);
 });
 
-// macOS has zsh, and `interop/run-debian.sh` installs it.
+// The shells to test with, if installed. macOS comes with zsh; on Debian, `interop/run-debian.sh`
+// installs it.
 const shells = ['bash', 'zsh'].filter((shell) => spawnSync(shell, ['-c', ':']).status === 0);
 
 test('every block can be parsed by the shells of this machine', () => {

@@ -27,7 +27,10 @@ const OPTIONS: readonly (readonly [owner: string, path: string, name: string])[]
   ['mesh', 'node/call-options.ts', 'ServeOptions'],
 ];
 
-/** Options that every package takes from its host. Their types explain them. */
+/**
+ * Options that every package takes from its host. They need no comment, because their types explain
+ * them.
+ */
 const HOST = new Set(['clock', 'rng', 'logger', 'metrics']);
 
 /** The fields of an interface, and whether each has a comment before it. */

@@ -1,9 +1,9 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Runs the tests of whole programs first, which take seconds, and then those beside the sources,
- * which take almost no time. No worker is then left with a long test when the others have finished.
- * Vitest itself knows which tests are long only after it has run them once.
+ * Runs the slow tests of whole programs first, and the fast unit tests beside the sources last.
+ * That way no worker is still busy with a long test when the others have finished. Vitest's own
+ * ordering knows which tests are slow only after it has run them once.
  */
 export class ProgramsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -1,14 +1,14 @@
 // `npm start` runs this program. It prepares the checkout and then runs the demo in the same
-// process, so that a signal ends everything. The script calls it by `exec`, so that no shell stands
-// in between.
+// process, so that a signal ends everything. The npm script starts it with `exec`, so that no shell
+// remains between npm and this process.
 import { fileURLToPath } from 'node:url';
 import { prepare } from './prepare.mjs';
 
 const PARENT_CHECK_INTERVAL_MS = 500;
 const program = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
 
-// npm and shells do not pass on every signal, and none when they are killed: end with the parent
-// process.
+// End when the parent process ends, because npm and shells do not pass on every signal, and pass on
+// none when they are killed.
 const parentId = process.ppid;
 const parentCheck = setInterval(() => {
   if (process.ppid === parentId) return;

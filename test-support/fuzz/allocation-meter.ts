@@ -4,8 +4,9 @@ type Allocate = (size: number, ...rest: never[]) => Buffer;
 const BUFFER_METHODS = ['alloc', 'allocUnsafe', 'allocUnsafeSlow'] as const;
 
 /**
- * Counts the bytes that code allocates by length: byte arrays and buffers of a given size. Copies
- * of existing bytes are not counted, since they cannot be larger than their source.
+ * Counts the bytes that code allocates by giving a length, as in `new Uint8Array(n)` or
+ * `Buffer.alloc(n)`. Copies of existing bytes are not counted, since they cannot be larger than
+ * their source.
  */
 export class AllocationMeter {
   allocatedBytes = 0;

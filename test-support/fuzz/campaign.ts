@@ -7,7 +7,9 @@ import { HeapWatch } from './heap-watch.js';
 export interface FuzzTarget {
   /** Unique, in kebab case. */
   readonly name: string;
-  /** Every outcome that a campaign must reach, good and bad ones. */
+  /**
+   * Every outcome that a fuzzing campaign must reach at least once, both successes and rejections.
+   */
   readonly outcomes: readonly string[];
   /**
    * How many inputs one drawn input counts for: the number of packets for a session, otherwise 1.
@@ -35,8 +37,8 @@ export interface CampaignOptions {
   /** Called now and then with the number of inputs read. */
   readonly onProgress?: (inputCount: number) => void;
   /**
-   * The time limit for a batch of inputs, in ms; a longer one counts as endless. Default 30,000; a
-   * batch normally takes about 100.
+   * The time limit for a batch of inputs, in ms. A batch that exceeds it counts as an endless loop.
+   * Default 30,000; a batch normally takes about 100.
    */
   readonly batchTimeoutMs?: number;
 }

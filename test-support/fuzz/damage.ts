@@ -1,6 +1,8 @@
 import { type Rng, randomBelow } from '@konsul/runtime/core';
 
-/** First bytes, lengths and types of MessagePack values, at which decoders branch. */
+/**
+ * Byte values at which decoders branch: first bytes of messages, lengths, and MessagePack types.
+ */
 const TELLING = [
   0, 1, 7, 9, 0x0a, 0x0c, 0x7f, 0x80, 0x8f, 0x90, 0xa0, 0xbf, 0xc0, 0xc1, 0xc4, 0xc7,
 ];

@@ -3,9 +3,7 @@ import { runInNewContext } from 'node:vm';
 
 const GROWTH_BYTES_MAX = 64 * 1024 * 1024;
 
-/**
- * Notices memory that is kept from input to input, as opposed to the allocations of a single input.
- */
+/** Detects memory leaks: memory that stays allocated from one input to the next. */
 export class HeapWatch {
   readonly #collect: () => void;
   readonly #baseBytes: number;
@@ -18,9 +16,9 @@ export class HeapWatch {
   }
 
   /**
-   * Collects garbage before it judges the growth.
+   * Checks how much the heap has grown, after collecting garbage.
    *
-   * @throws Error above 64 MiB.
+   * @throws Error if it has grown by more than 64 MiB.
    */
   check(): void {
     if (heldBytes() - this.#baseBytes <= GROWTH_BYTES_MAX) return;

@@ -4,7 +4,7 @@ import { readSession, type SessionStep, writeSession } from './session.js';
 
 /** The number of steps in a session; each counts as an input. */
 export const SESSION_STEP_COUNT = 32;
-/** The most ticks without other inputs. Correct timers need far fewer. */
+/** Maximum number of ticks in a row without other inputs. Correct timers need far fewer. */
 const TICK_COUNT_MAX = 5_000;
 
 /** A target that gets a whole session, step by step. */

@@ -1,8 +1,8 @@
 // The program inside the single executable. It does the work of both files in packages/agent/bin.
 import { main } from '../../packages/agent/src/surfaces/cli/main.js';
 
-// The demo starts each agent by `fork` with this path. Here that runs the executable itself, with
-// the path as its first argument.
+// The demo starts each agent by calling `fork` with the path of `demo-agent.mjs`. In the single
+// executable, `fork` starts the executable again, with that path as its first argument.
 const isDemoAgent = process.argv[2]?.endsWith('demo-agent.mjs') && process.send !== undefined;
 if (isDemoAgent) {
   process.on('disconnect', () => process.exit(1));

@@ -96,7 +96,9 @@ function askOwnDatacenter(path: string, options: { signal: AbortSignal }): Promi
   return askJson(path, { ...options, datacenter: '' });
 }
 
-/** The choice of the datacenter that all views show. The agent lists its own one first. */
+/**
+ * The selector for the datacenter that all views show. The agent lists its own datacenter first.
+ */
 function Datacenters({ view }: { readonly view: string }): JSX.Element | null {
   const { value = [] } = useOnce('catalog/datacenters', view, askOwnDatacenter);
   const chosen = chosenDatacenter() || value[0];

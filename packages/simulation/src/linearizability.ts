@@ -15,7 +15,7 @@ export interface Operation<Input, Output> {
    * time after its call, or never.
    */
   readonly returnedAtMs?: number | undefined;
-  /** The answer. It needs `returnedAtMs` as well. */
+  /** The operation's result. If it is given, `returnedAtMs` is required too. */
   readonly output?: Output | undefined;
 }
 
@@ -32,11 +32,17 @@ export interface SequentialModel<State, Input, Output> {
 }
 
 export interface CheckOptions {
-  /** Configurations to try for one key before giving up. Default 1,000,000. */
+  /**
+   * How many configurations the search may try for one key before it gives up. A configuration is a
+   * set of linearized operations with the resulting state. Default 1,000,000.
+   */
   readonly configurationCountMax?: number;
 }
 
-/** `unknown` means that the limit of configurations was reached before the search ended. */
+/**
+ * The result of the check. `unknown` means that the search reached `configurationCountMax` before
+ * it had an answer.
+ */
 export type Verdict<Input, Output> =
   | { readonly type: 'linearizable' }
   | {
@@ -44,7 +50,10 @@ export type Verdict<Input, Output> =
       readonly key: string;
       /** The longest valid order of operations that was found. */
       readonly longestOrder: readonly Operation<Input, Output>[];
-      /** The operations that could have come next in time. None of them was possible in that state. */
+      /**
+       * The operations whose times would have allowed them to follow `longestOrder`. The model
+       * accepted none of them in that state.
+       */
       readonly stuckOn: readonly Operation<Input, Output>[];
     }
   | { readonly type: 'unknown'; readonly key: string; readonly configurationCount: number };
@@ -61,9 +70,9 @@ const operationRule = nestedOptions<Omit<Operation<unknown, unknown>, 'input'>>(
 const OPTIONAL_FIELDS: readonly string[] = ['returnedAtMs', 'output'];
 
 /**
- * The problem with an operation. Extra fields are allowed, except those that look like a misspelled
- * `returnedAtMs` or `output`: the outcome would count as unknown, and nearly every history with unknown
- * outcomes is linearizable.
+ * Describes what is wrong with an operation, or returns undefined. Extra fields are allowed, except
+ * those that look like a misspelled `returnedAtMs` or `output`. With such a typo the outcome would
+ * count as unknown, and the check would nearly always pass.
  */
 function operationProblem(operation: unknown, path: string): string | undefined {
   const { input, client, key, calledAtMs, ...others } = Object(operation) as Record<
@@ -128,8 +137,8 @@ export function checkLinearizability<State, Input, Output>(
 }
 
 /**
- * The call or the return of an operation, in a list ordered by time. Both are taken out of the list when the
- * operation gets its place in the order.
+ * The call or the return of an operation, as an entry in a list ordered by time. Both entries of an
+ * operation are removed from the list when the operation is linearized.
  */
 interface Entry {
   readonly index: number;
@@ -144,8 +153,9 @@ interface Choice<State> {
 }
 
 /**
- * The search for one key. It tries to place calls from the front of the list. When it meets the return of an
- * operation that is not placed, it undoes its last choice.
+ * The backtracking search for one key. It tries to linearize ("place") the calls at the front of
+ * the list. When it reaches the return of an operation that is not placed yet, it undoes its last
+ * choice.
  */
 class Search<State, Input, Output> {
   readonly #operations: readonly Operation<Input, Output>[];

@@ -59,7 +59,10 @@ export class MemoryDatagramTransport implements DatagramTransport {
     return Promise.resolve();
   }
 
-  /** The reason why a datagram is lost before or on its way, or undefined. */
+  /**
+   * The reason why a datagram is dropped at the sender or in transit; undefined if it is not
+   * dropped.
+   */
   #refusal(target: NetworkHost | undefined, bytes: Uint8Array): DropReason | undefined {
     const fabric = this.#fabric;
     const { datagramBytesMax, underWayCountMax } = fabric.limits;
@@ -84,8 +87,9 @@ export class MemoryDatagramTransport implements DatagramTransport {
     fabric.underWayCount += 1;
     clock.schedule(clock.nowMs() + delayMs, () => {
       fabric.underWayCount -= 1;
-      // The receiver owns its bytes, so copy them. Copy only on arrival: then a sender that reuses its buffer
-      // too early sends wrong bytes, which its tests notice.
+      // Copy the bytes, because the receiver may keep them. Copying on arrival, not on sending, is
+      // deliberate: a sender that reuses its buffer too early then delivers wrong bytes, and its
+      // tests catch the bug.
       const copy = new Uint8Array(bytes);
       if (isCorrupt) flipOneBit(copy, randomBelow(rng, copy.length * 8));
       this.#arrive({ target, from, to, bytes: copy });
@@ -114,7 +118,7 @@ export class MemoryDatagramTransport implements DatagramTransport {
   }
 }
 
-/** One copy of a datagram on its way. */
+/** One copy of a datagram in transit. */
 interface Flight {
   readonly target: NetworkHost;
   readonly from: Endpoint;

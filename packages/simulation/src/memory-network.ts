@@ -69,7 +69,7 @@ export class MemoryNetwork {
     return this.#fabric.faults.override(link, scope);
   }
 
-  /** Models a power failure: the process is gone, and its peers get no sign of it. */
+  /** Models a power failure: the process is gone, and its peers get neither a close nor a reset. */
   takeDown(host: string): void {
     const target = this.#fabric.host(host);
     for (const stream of target.streams) stream.kill(true);

@@ -59,7 +59,8 @@ export class MemoryStreamTransport implements StreamTransport {
         to,
         local: { host: this.#host.address, port },
         settle: (outcome) => {
-          // Promises of a killed process never settle. Its timers may still fire, without effect.
+          // Do nothing if the process was killed: its promises must never settle, although its
+          // timers may still fire.
           if (!this.#isAlive() || !this.#dials.delete(dial)) return;
           cancelTimer();
           this.#host.call(() => (outcome instanceof Error ? reject(outcome) : resolve(outcome)));
@@ -82,7 +83,7 @@ export class MemoryStreamTransport implements StreamTransport {
     return new Promise((resolve) => this.#fabric.clock.defer(() => this.#host.call(resolve)));
   }
 
-  /** Sends the request to connect. If it cannot pass, the timeout ends the dial. */
+  /** Sends the connection request. If the path is cut, the attempt ends by its timeout. */
   #knock(dial: Dial): void {
     const { clock } = this.#fabric;
     const target = this.#fabric.host(dial.to.host);
@@ -117,7 +118,8 @@ export class MemoryStreamTransport implements StreamTransport {
         this.#track(client);
         dial.settle(client);
       } else {
-        // The client never gets its end of the stream, so close it for the server too.
+        // The client's side of the stream will never be handed to its owner, so destroy it; that
+        // closes the stream for the server too.
         client.destroy();
       }
     });

@@ -5,7 +5,7 @@ import type { HostedStream, NetworkHost } from './network-host.js';
 import { happens } from './network-link.js';
 import { type Segment, StreamSender } from './stream-sender.js';
 
-/** From this many queued bytes on, `write` returns false, as Node's sockets do. */
+/** `write` returns false once this many bytes are queued, as Node's sockets do. */
 const HIGH_WATER_BYTES = 16 * 1024;
 
 /** The parts of one end of a stream. */
@@ -16,7 +16,7 @@ export interface MemoryStreamOptions {
   readonly remote: Endpoint;
 }
 
-/** Creates both ends of an open stream. Their owners do not know them yet. */
+/** Creates both ends of an open stream. Neither end has been handed to its owner yet. */
 export function createStreamPair(
   client: MemoryStreamOptions,
   server: MemoryStreamOptions,
@@ -176,7 +176,7 @@ export class MemoryStream implements HostedStream {
     this.#dispatch();
   }
 
-  /** Calls the due handlers at the end of this turn. */
+  /** Schedules delivery of the pending events to the handlers, at the end of this turn. */
   scheduleDispatch(): void {
     if (this.#isDispatchScheduled) return;
     this.#isDispatchScheduled = true;

@@ -5,7 +5,7 @@ import { drawLatencyMs, happens, LOOPBACK_LINK, type ResolvedLink } from './netw
 import type { MemoryNetworkOptions, NetworkEvent, NetworkEventType } from './network-options.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** An object that waits until its path is open again. */
+/** A waiter whose network path is cut, and that is woken when the path may be open again. */
 export interface Stalled {
   wake(): void;
 }
@@ -74,8 +74,9 @@ export class NetworkFabric {
   }
 
   /**
-   * Occupies a link with limited bandwidth. @returns the time until the bytes have left, with
-   * the wait for earlier bytes.
+   * Reserves time on a link with limited bandwidth.
+   * @returns the time until these bytes have been transmitted, including the wait for earlier
+   * bytes.
    */
   occupyMs(from: NetworkHost, to: NetworkHost, lengthBytes: number): number {
     const { bandwidthBytesPerMs } = this.linkOf(from, to);

@@ -30,8 +30,8 @@ export class NetworkFaults {
   #hasScopes = false;
   #linkBetween: LinkBetween | undefined;
   /**
-   * Resolved links by source, then by target. Nested maps need no combined key, which would
-   * be built for every packet.
+   * Cache of resolved links, by source and then by target. Nested maps avoid building a combined
+   * key for every packet.
    */
   readonly #linksFrom = new Map<string, Map<string, ResolvedLink>>();
   /** Resolved links by their options object, so that equal links share one object. */
@@ -42,7 +42,10 @@ export class NetworkFaults {
     this.#layers = [{ from: undefined, to: undefined, options: link }];
   }
 
-  /** Sets options for each link. They replace the network's general options, and overrides replace them. */
+  /**
+   * Sets a function that gives the options of each link. Its options take precedence over the
+   * network's general options, and overrides take precedence over both.
+   */
   setLinkBetween(linkBetween: LinkBetween): void {
     this.#linkBetween = linkBetween;
     this.#setLayers(this.#layers);
@@ -54,7 +57,8 @@ export class NetworkFaults {
   }
 
   cut(cut: Cut): Undo {
-    // Wrap the function, so that it can be used in two cuts and undone separately.
+    // Wrap the function to give this cut its own identity. Two cuts with the same function can then
+    // be undone separately.
     const own: Cut = (from, to) => cut(from, to);
     this.#cuts.push(own);
     return () => {

@@ -10,7 +10,7 @@ export interface DatagramSocket {
 export interface HostedStream extends ByteStream {
   /** The process that owns this end was killed, and maybe its whole machine went down. */
   kill(isMachineDown: boolean): void;
-  /** Calls the due handlers at the end of this turn. */
+  /** Schedules delivery of the pending events to the handlers, at the end of this turn. */
   scheduleDispatch(): void;
   /** Registers a callback for the moment when this end is closed or broken. */
   onGone(callback: () => void): void;
@@ -37,7 +37,10 @@ export class NetworkHost {
   readonly linkBusyUntilMs: Map<string, number> = new Map();
   isUp = true;
   isHeld = false;
-  /** Number of the present process. Sockets and callbacks of earlier processes are dead. */
+  /**
+   * Identifies the current process on this host. Sockets and callbacks of earlier processes have no
+   * effect.
+   */
   incarnation = 0;
   #held: (() => void)[] = [];
   #heldDatagramCount = 0;
@@ -48,8 +51,8 @@ export class NetworkHost {
   }
 
   /**
-   * Calls into the process now, or after a suspended process resumes. Never calls if the
-   * process was killed meanwhile.
+   * Runs a callback in the host's process: at once, or when the process resumes if it is suspended.
+   * The callback is dropped if the process is killed before that.
    */
   call(callback: () => void): void {
     const { incarnation } = this;
@@ -90,7 +93,10 @@ export class NetworkHost {
     this.streams.clear();
   }
 
-  /** The wanted port, or any free one for `wanted` 0; undefined when it is taken or none is free. */
+  /**
+   * Returns the port `wanted`, or any free port if `wanted` is 0. Returns undefined if the wanted
+   * port is taken or no port is free.
+   */
   choosePort(wanted: number, taken: ReadonlyMap<number, unknown>): number | undefined {
     if (wanted !== 0) return taken.has(wanted) ? undefined : wanted;
     const portCount = EPHEMERAL_PORT_MAX - EPHEMERAL_PORT_MIN + 1;

@@ -42,17 +42,24 @@ export interface MemoryNetworkOptions {
   /** Options of every link, unless overridden. */
   readonly link?: LinkOptions;
   /**
-   * Options of the link from one host to another, over those in `link`; for sites or a measured matrix. Must
-   * be pure. Return the same object for equal links, since each object is resolved only once.
+   * Returns the options of the link from one host to another, which take precedence over `link`.
+   * Use it to model sites or a measured latency matrix. Must be pure. Return the same object for
+   * equal links, since each object is resolved only once.
    */
   readonly linkBetween?: (from: string, to: string) => LinkOptions;
   /** Is called for every event, in order. */
   readonly observe?: (event: NetworkEvent) => void;
   /** Longer datagrams are dropped. Default 65,507, as for UDP over IPv4. */
   readonly datagramBytesMax?: number;
-  /** Datagrams that may wait for a suspended process; further ones are dropped. Default 1,024. */
+  /**
+   * Maximum number of datagrams that wait for a suspended process; further ones are dropped.
+   * Default 1,024.
+   */
   readonly waitingDatagramCountMax?: number;
-  /** Datagrams that may be on their way in the whole network; further ones are dropped. Default 1,000,000. */
+  /**
+   * Maximum number of datagrams in transit in the whole network; further ones are dropped. Default
+   * 1,000,000.
+   */
   readonly underWayCountMax?: number;
   /** A stream breaks when its owner queues more than this without waiting for `drain`. Default 64 MiB. */
   readonly streamBufferBytesMax?: number;

@@ -5,7 +5,10 @@ import { SimulationError } from './simulation-error.js';
 /** One parsed line of a scenario: `join a b retry=3` has two words and one option. */
 export interface ScenarioCommand {
   readonly name: string;
-  /** The words behind the name, without options. A word with spaces stands in double quotes. */
+  /**
+   * The words after the command's name, without options. A word with spaces is written in double
+   * quotes.
+   */
   readonly words: readonly string[];
   /** The `key=value` parts. */
   readonly options: Readonly<Record<string, string>>;

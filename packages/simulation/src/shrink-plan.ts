@@ -2,7 +2,7 @@ import { option } from '@konsul/runtime';
 import { requirePlan } from './fault-plan.js';
 import { checkArgument } from './simulation-error.js';
 
-/** An item of a plan: it begins by itself and lasts this long. */
+/** An item of a plan that is independent of the other items and lasts for `durationMs`. */
 export interface Lasting {
   readonly durationMs: number;
 }
@@ -15,13 +15,14 @@ export interface ShrinkOptions {
 const DEFAULT_TRY_COUNT_MAX = 500;
 
 /**
- * Finds a smaller plan that still fails: leaves out as many faults as possible, then shortens the remaining
- * ones. No single fault of the result can be left out, unless the number of runs was used up. A plan that
- * does not fail is returned unchanged.
+ * Finds a smaller plan that still fails: leaves out as many faults as possible, then shortens the
+ * remaining ones. In the result every fault is needed for the failure, unless the limit of runs was
+ * reached first. A plan that does not fail is returned unchanged.
  *
- * `fails` runs a plan in a new world with the same seed. It must be repeatable. It must also run as long for
- * a part as for the whole plan (`planEndMs(plan)`); otherwise a fault may stay only because it makes the run
- * long enough. Any plan works whose items have a duration: a `FaultPlan`, or the calls of users.
+ * `fails` runs a plan in a new world with the same seed, and must be repeatable. It must simulate
+ * the same length of time for a reduced plan as for the whole plan (`planEndMs(plan)`); otherwise a
+ * fault may be kept only because it makes the run long enough. The plan can be any list whose items
+ * have a duration: a `FaultPlan`, or the calls of users.
  *
  * @throws SimulationError `OPTION_INVALID` when `plan` is not a list or `fails` is not a function.
  *

@@ -1,7 +1,9 @@
 import { Driver, describeValue, type ProtocolCore } from '@konsul/runtime';
 import type { Boot, SimulatedNode } from './simulated-node.js';
 
-/** A core with the execution of its effects. It is created anew at each start of the node. */
+/**
+ * A core with the code that executes its effects. Both are created again at each start of the node.
+ */
 export interface CoreParts<
   Input,
   Effect,
@@ -32,8 +34,8 @@ export interface SimulatedCore<Input, Core> {
 }
 
 /**
- * Returns a boot function that runs a core with the driver of production on the node's clock,
- * and a handle to the core.
+ * Returns a boot function and a handle to the core. The boot function runs the core with the
+ * production driver, on the node's clock.
  */
 export function createSimulatedCore<Input, Effect, Core extends ProtocolCore<Input, Effect>>(
   create: CreateCore<Input, Effect, Core>,

@@ -26,8 +26,8 @@ export interface SimulatedNode {
   /** Makes a stream transport of this node. Port 0 lets the network choose. */
   stream(port: number): StreamTransport;
   /**
-   * Starts to receive datagrams on a port at once, without a promise. @returns a function
-   * that sends from this port.
+   * Starts to receive datagrams on a port, synchronously.
+   * @returns a function that sends from this port.
    */
   openDatagrams(port: number, receive: DatagramHandler): DatagramTransport['send'];
   /** The address of a port of this node. */

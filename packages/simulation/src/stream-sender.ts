@@ -2,7 +2,7 @@ import type { Cancel } from '@konsul/runtime';
 import type { NetworkFabric } from './network-fabric.js';
 import type { NetworkHost } from './network-host.js';
 
-/** The parts in which a stream crosses the network. */
+/** The units in which a stream's data crosses the network. */
 export type Segment =
   | { readonly type: 'data'; readonly bytes: Uint8Array }
   | { readonly type: 'fin' }
@@ -69,7 +69,10 @@ export class StreamSender {
     this.schedulePump();
   }
 
-  /** Drops the queued bytes and sends `type` behind the segments that are on their way. */
+  /**
+   * Drops the queued bytes, and sends a FIN or a reset after the segments that are already in
+   * transit.
+   */
   abort(type: 'fin' | 'reset'): void {
     this.#queue = [];
     this.#queuedBytes = 0;

@@ -1,6 +1,6 @@
 /**
- * Refuses the results `false` and a promise of a checker, which must throw instead. The
- * type checker accepts both.
+ * Throws if a checker returned `false` or a promise. A checker must report a violation by throwing,
+ * but TypeScript does not catch these two mistakes.
  */
 export function requireVerdict(answer: unknown): void {
   if (answer === false) throw new Error('it answers false');
@@ -9,9 +9,10 @@ export function requireVerdict(answer: unknown): void {
 }
 
 /**
- * Refuses a promise as the answer of a checker: it settles later, when the simulated cluster has changed.
+ * Detects a checker that returned a promise. A promise is refused because it settles later, when
+ * the simulated cluster has already changed.
  *
- * @returns the text of the refusal; undefined: the answer is no promise.
+ * @returns the error message, or undefined if the answer is not a promise.
  */
 export function findLateness(answer: unknown, wanted: string): string | undefined {
   if (!(answer instanceof Promise)) return undefined;

@@ -145,7 +145,9 @@ export class VirtualClock implements Clock {
     this.#eventsThisInstant = 0;
   }
 
-  /** Makes the clock of one node, with its own offset and rate; it can be held. */
+  /**
+   * Makes the clock of one node. It has its own offset and rate, and can be suspended with `hold`.
+   */
   view(options: ClockViewOptions = {}): ClockView {
     return new ClockView(this, options);
   }

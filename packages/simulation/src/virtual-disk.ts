@@ -6,14 +6,14 @@ import type { DiskState, VirtualDiskOptions } from './disk-state.js';
 import type { Undo } from './network-faults.js';
 
 /**
- * A disk that keeps exactly the promises of {@link Disk}, and no more after a crash: content that was not
- * synced is lost, kept or torn, depending on the seed.
+ * A simulated disk that gives exactly the guarantees of {@link Disk} and no more. After a crash,
+ * content that was not synced is lost, kept or torn, depending on the seed.
  *
- * Its promises settle at once, or on virtual time if latencies are set. Directories are durable when they are
- * made; file names are not.
+ * Its promises settle at once, or on virtual time if latencies are set. Directories are durable
+ * when they are made; file names are not.
  *
- * @remarks After a failed sync the unsynced bytes can still be read but never become durable, as on Linux
- * (Rebello and others, "Can Applications Recover from fsync Failures?", ATC 2020).
+ * @remarks After a failed sync the unsynced bytes can still be read but never become durable, as on
+ * Linux (Rebello and others, "Can Applications Recover from fsync Failures?", ATC 2020).
  */
 export class VirtualDisk implements Disk {
   readonly #state: DiskState;

@@ -11,8 +11,8 @@ export type CrashType = 'power' | 'process';
 
 export interface CrashOptions {
   /**
-   * `power`: unsynced bytes may be lost, and peers get no sign. `process`: the machine keeps everything that
-   * was written and closes the streams. Default `power`.
+   * `power`: unsynced bytes may be lost, and peers get neither a close nor a reset. `process`: the
+   * machine keeps everything that was written and closes the streams. Default `power`.
    */
   readonly type?: CrashType;
 }

@@ -20,9 +20,10 @@ export interface WorldOptions {
   /** Is called for every event on the network, in order, independent of the trace. */
   readonly observeNetwork?: (event: NetworkEvent) => void;
   /**
-   * Whether the machine's own time, timers and randomness throw while an event runs. During calls that let
-   * promises run, such as `runAsync`, they throw until no promise callback is left, even in the test itself.
-   * Default true. Code that continues after real input or output is not covered.
+   * Whether using the real time, timers or randomness throws while a simulated event runs. During
+   * calls that let promises run, such as `runAsync`, this lasts until no promise callback is left,
+   * and so also affects the test's own code. Code that resumes after real I/O is not covered.
+   * Default true.
    */
   readonly trapsAmbient?: boolean;
   /** Whether the seed determines the order of events at the same instant. Default true. */

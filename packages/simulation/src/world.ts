@@ -116,7 +116,7 @@ export class World {
     this.#trapped(() => node.start());
   }
 
-  /** Adds a node that runs one core with the driver of production. */
+  /** Adds a node that runs one core with the production driver. */
   addCore<Input, Effect, Core extends ProtocolCore<Input, Effect> = ProtocolCore<Input, Effect>>(
     name: string,
     create: CreateCore<Input, Effect, Core>,
@@ -307,7 +307,7 @@ export class World {
     return await promise;
   }
 
-  /** Runs all promise callbacks that are ready, and those that become ready by them. */
+  /** Runs all promise callbacks that are ready, and any further ones that they make ready. */
   async settle(): Promise<void> {
     const unwatch = watchUncaught(this.#where);
     this.#trap?.runPromises();

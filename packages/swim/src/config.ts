@@ -94,7 +94,7 @@ export function resolveConfig(input: SwimConfigInput): SwimConfig {
 }
 
 function fail(field: string, value: unknown, wanted: string): never {
-  // JSON would write NaN and the infinities as null.
+  // Do not pass numbers to `JSON.stringify`, which would show NaN and the infinities as null.
   const shown = typeof value === 'number' ? undefined : JSON.stringify(value);
   refuseOption(`${field} must be ${wanted}; it is ${shown ?? String(value)}`);
 }
@@ -103,7 +103,10 @@ function refuse(problem: string | undefined): void {
   if (problem !== undefined) refuseOption(problem);
 }
 
-/** UTF-8 cannot encode half of a surrogate pair, so peers would see another name. */
+/**
+ * Whether a text has no lone surrogates. UTF-8 cannot encode them, so peers would see a different
+ * name.
+ */
 function isWhole(text: string): boolean {
   return !/\p{Surrogate}/u.test(text);
 }

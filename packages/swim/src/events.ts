@@ -21,9 +21,9 @@ export type SwimEvents = {
   /** All member changes of one turn of the event loop, in order, for listeners that rebuild a view. */
   'members-changed': [changes: readonly MemberEvent[]];
   /**
-   * Another member sent or broadcast a message; a broadcast may come several times. `from` is the
-   * sender's address. After `sendReliable` it has a temporary port, because streams do not name their
-   * sender; the payload can name it.
+   * Another member sent or broadcast a message; a broadcast may arrive several times. `from` is the
+   * sender's address. For a message sent with `sendReliable`, `from` has an ephemeral port and does
+   * not identify the sender; put the sender's name into the payload if you need it.
    */
   'user-message': [payload: Uint8Array, from: Endpoint];
   /** Our own health score changed; 0 is healthy. */

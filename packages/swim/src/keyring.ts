@@ -90,7 +90,10 @@ export class Keyring {
   }
 }
 
-/** The message shows only the type, because even a key of the wrong type is a secret. */
+/**
+ * Throws unless the key is a Uint8Array. The error message shows only the type, because even a key
+ * of the wrong type is a secret.
+ */
 function requireBytes(key: unknown): void {
   if (option.bytes(key, 'key') === undefined) return;
   throw new SwimError('INVALID_KEY', `key must be a Uint8Array, not of type ${typeof key}`);

@@ -11,7 +11,10 @@ const TRANSPORT_RULES: OptionRules<SwimTransport> = {
   optional: {},
 };
 
-/** The rule for both halves of a transport, for packages that take one as an option. */
+/**
+ * The validation rule for a transport (its datagram and stream parts), for packages that take one
+ * as an option.
+ */
 export const transportRule: OptionRule = nestedOptions(TRANSPORT_RULES);
 
 /** The rule for tuning options. The name of a member is a separate option. */

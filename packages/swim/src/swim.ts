@@ -26,15 +26,18 @@ export interface SwimOptions {
    * stands for the bound port.
    */
   readonly advertise?: Endpoint;
-  /** The first meta, at most 512 bytes. Default empty. */
+  /** The member's initial metadata, at most 512 bytes. Default empty. */
   readonly meta?: Uint8Array;
   /** Label, keys, compression and limits of the wire format. */
   readonly wire?: MemberlistCodecOptions;
   /** Replaces memberlist's format; `wire` is then ignored. */
   readonly codec?: SwimCodec;
-  /** A protocol above, which adds data to exchanges and can reject members. Default none. */
+  /**
+   * The hooks of a protocol on top of SWIM, which can add data to push-pull exchanges and reject
+   * members. Default none.
+   */
   readonly delegate?: SwimDelegate;
-  /** Default: UDP and TCP at `bind`. */
+  /** The transport for gossip. Default: UDP and TCP on the `bind` address. */
   readonly transport?: SwimTransport;
   readonly clock?: Clock;
   readonly rng?: Rng;
@@ -51,14 +54,15 @@ export interface JoinResult {
   readonly contactedCount: number;
   readonly failures: readonly JoinFailure[];
   /**
-   * The address of another member with our name. The other members see us only after that member is dead.
-   * This takes seconds if it is our own former entry, after we were killed and came back at another address.
-   * It never happens if two running members use the same name. Undefined: the other members see us.
+   * The address of another member that holds our name; undefined if there is none. The cluster
+   * accepts us only after it has declared that member dead. That takes a few seconds if the member
+   * is our own earlier process, which was killed at another address. It never happens if two
+   * running members use the same name.
    */
   readonly nameHeldBy?: Endpoint;
   /**
-   * The number of live members that our full table refused; see `memberCountMax`. Undefined for
-   * none.
+   * The number of live members that did not fit into our member table; see `memberCountMax`.
+   * Undefined for none.
    */
   readonly turnedAwayCount?: number;
 }
@@ -66,7 +70,10 @@ export interface JoinResult {
 /** One member of a cluster. */
 export interface Swim extends EventSource<SwimEvents> {
   readonly config: SwimConfig;
-  /** 0 is healthy. A higher score means that this member receives or answers badly. */
+  /**
+   * This member's health score; 0 is healthy. A higher score means that it has trouble receiving or
+   * answering messages.
+   */
   readonly healthScore: number;
   /**
    * Binds the addresses and starts as a cluster of one member.
@@ -126,10 +133,12 @@ export interface Swim extends EventSource<SwimEvents> {
    */
   send(name: string, payload: Uint8Array): void;
   /**
-   * Sends one message of up to 20 MiB to a member over a stream; with encryption about 50 bytes less. The
-   * receiver does not learn the sender: `from` of its `user-message` has a temporary port.
+   * Sends one message to a member over a stream. The limit is 20 MiB, or about 50 bytes less with
+   * encryption. The receiver does not learn who sent it: `from` of its `user-message` has an
+   * ephemeral port.
    *
-   * @throws SwimError UNKNOWN_MEMBER, INVALID_ARGUMENT, NOT_RUNNING, UNREACHABLE, TIMEOUT, TOO_LARGE.
+   * @throws SwimError UNKNOWN_MEMBER, INVALID_ARGUMENT, NOT_RUNNING, UNREACHABLE, TIMEOUT,
+   * TOO_LARGE.
    */
   sendReliable(name: string, payload: Uint8Array): Promise<void>;
   /**
@@ -140,13 +149,13 @@ export interface Swim extends EventSource<SwimEvents> {
   /**
    * Spreads a payload by gossip. A newer one with the same name replaces it.
    *
-   * In clusters of up to 17 members it is sent to every member. In larger ones only some get it, and their number
-   * grows with the logarithm of the cluster's size. There, each receiver must call `broadcast` again. Put
-   * an id into the payload and pass on each id only once, because a payload arrives several times. A
-   * member may still miss it.
+   * In clusters of up to 17 members it is sent to every member. In larger clusters it is sent only
+   * to some, whose number grows with the logarithm of the cluster's size, so each receiver must
+   * call `broadcast` again. Put an id into the payload and pass on each id only once, because a
+   * payload arrives several times. A member may still miss it.
    *
-   * @throws SwimError NOT_RUNNING; INVALID_ARGUMENT; TOO_LARGE when it does not fit into a
-   * packet of `packetBytesMax`.
+   * @throws SwimError NOT_RUNNING; INVALID_ARGUMENT; TOO_LARGE when it does not fit into a packet
+   * of `packetBytesMax`.
    */
   broadcast(payload: Uint8Array, name?: string): void;
 }

@@ -1,11 +1,11 @@
 import type { DatagramTransport, StreamTransport } from '@konsul/runtime';
 
 /**
- * The network of a member: datagrams for probes and gossip, streams for full state. Both must have the same
- * host and port, because a member announces only one address.
+ * The network of a member: datagrams for probes and gossip, streams for full state. Both must have
+ * the same host and port, because a member announces only one address.
  *
- * Datagrams may use any carrier that keeps each of them whole, for example pooled connections. Each stream
- * carries one message in each direction and is then closed.
+ * Datagrams need not use UDP: anything that preserves message boundaries works, for example pooled
+ * connections. Each stream carries one message in each direction and is then closed.
  */
 export interface SwimTransport {
   readonly datagrams: DatagramTransport;

@@ -10,7 +10,9 @@ type Break = (transport: SwimTransport) => SwimTransport;
 const WAIT_MS_MAX = 60_000;
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A network in memory that works, with one defect in front of it. */
+/**
+ * A working in-memory network, whose transports are wrapped by `damage` to give them one defect.
+ */
 function makeSubject(damage: Break): SwimTransportSubject {
   const clock = new VirtualClock();
   const network = new MemoryNetwork({ clock, rng: seededRng(1) });

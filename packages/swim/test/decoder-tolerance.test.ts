@@ -57,7 +57,8 @@ const indirect = (wantsNack: boolean): object => ({
 });
 
 /**
- * The recorded cases as bytes. We reject messages without an address, so one was added where it was missing.
+ * The recorded cases as bytes. Our decoder rejects messages without an address, so an address was
+ * added to the cases that had none.
  */
 const accepted: Readonly<Record<string, [hex: string, message: object]>> = {
   'Vsn as array': [alive('96010502020505'), member],

@@ -375,8 +375,8 @@ describe('a peer of another cluster', () => {
   });
 
   test('without encryption is refused if we encrypt', () => {
-    // The first byte of a compound without envelopes cannot begin an encrypted text,
-    // so the reason is certain.
+    // A plain compound packet begins with a byte that no encrypted message begins with, so the
+    // reject reason is always `not-encrypted`.
     expect(hear(keyed(ours), {}, 'packet').reasons).toEqual(['not-encrypted']);
     expect(hear(keyed(ours), {}, 'stream').reasons).toEqual(['not-encrypted']);
     expect(hear(keyed(ours), {}, 'packet').core.memberCount).toBe(1);

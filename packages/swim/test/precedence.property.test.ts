@@ -12,7 +12,7 @@ const tuning = {
 
 interface Verdict {
   readonly incarnation: number;
-  /** The order at the same incarnation: dead before suspect before alive. */
+  /** Precedence at the same incarnation: dead overrides suspect, and suspect overrides alive. */
   readonly rank: number;
 }
 

@@ -142,7 +142,7 @@ describe('a probe', () => {
       }
       const accusations = types.filter((type) => type === 'suspect');
       expect(types[0]).toBe('ping');
-      // Without the buddy system, the accusation only comes along as ordinary gossip.
+      // Without the buddy system, the accusation is only piggybacked as ordinary gossip.
       expect(accusations.length).toBe(1);
     }
   });
@@ -419,7 +419,8 @@ describe('gossip', () => {
     const queue = new BroadcastQueue({ multiplier: 100, memberCount: () => 9 });
     for (let index = 0; index < 300; index += 1) queue.queue({ bytes: Uint8Array.of(1) });
     const bench = new CoreBench(
-      // So small that no packet is compressed. Compression would hide a packet that is too long.
+      // The packet limit is so small that no packet is compressed. Compression would hide a packet
+      // that is too long.
       { pushPullIntervalMs: 0, probeIntervalMs: 0, packetBytesMax: 512 },
       { broadcastQueues: [queue] },
     );
@@ -429,7 +430,7 @@ describe('gossip', () => {
       effect.type === 'send' ? [effect.bytes.length] : [],
     );
     expect(lengths.length).toBeGreaterThan(10);
-    // The five bytes of the checksum come on top, as in memberlist.
+    // The five bytes of the checksum do not count toward the limit, as in memberlist.
     expect(Math.max(...lengths)).toBe(512 + 5);
     expect(bench.takeMessages('user').length).toBeGreaterThan(100);
   });

@@ -100,7 +100,8 @@ describe('an accused member that pings us', () => {
     expect(m0.takeMessages('dead')).toEqual([]);
     const plain = bench({ isRecoveryEager: false });
     plain.hear('m2', dead('m1', 1, 'm2'));
-    // Waiting updates are still sent along, once to each member.
+    // The first answer still piggybacks the queued accusation, as gossip does once per member. So
+    // check the second answer.
     plain.hear('m1', ping(sourceOf('m1')));
     plain.takeSent();
     plain.hear('m1', ping(sourceOf('m1')));
@@ -121,7 +122,7 @@ describe('an ack contains no accusation', () => {
     m0.hear(from, asked);
     const sent = m0.takeSent();
     expect(sent[0]?.messages[0]).toMatchObject(ack);
-    // The original accusation may come along as gossip, but not one of our own.
+    // The original accusation by m2 may be piggybacked as gossip, but m0 must not add its own.
     expect(sent.flatMap(({ messages }) => messages)).not.toContainEqual(dead('m1', 1, 'm0'));
   });
 

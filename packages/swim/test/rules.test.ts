@@ -11,7 +11,10 @@ import {
 } from './support/core-bench.js';
 
 const quiet = { probeIntervalMs: 0, pushPullIntervalMs: 0 } as const;
-/** Suspicions need a probe interval. No probe is due within the first second of these tests. */
+/**
+ * Tuning with a probe interval, which suspicion timeouts depend on. No probe is due within the
+ * first second of these tests.
+ */
 const slow = { probeIntervalMs: 1_000, probeTimeoutMs: 500, pushPullIntervalMs: 0 } as const;
 
 describe('an alive message', () => {

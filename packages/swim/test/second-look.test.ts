@@ -59,8 +59,8 @@ describe('a member that does not answer a probe', () => {
     const watcher = new Watcher(namesTo(4));
     watcher.runTo(1_400);
     const opened = watcher.bench.effects.find(({ type }) => type === 'open-stream');
-    // The system sends a lost first packet of a connection again after a second, and
-    // the probe waits for that.
+    // TCP retransmits a lost SYN after a second, so the probe's timeout is long enough to wait for
+    // that.
     expect(opened).toMatchObject({ streamId: 1, timeoutMs: 1_500 });
     watcher.answerStream(1, watcher.seqNo(0));
     watcher.runTo(2_000);

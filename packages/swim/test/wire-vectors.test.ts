@@ -162,8 +162,9 @@ describe('streams of memberlist', () => {
     expect(toHex(message)).toBe(toHex(plain as Uint8Array).replaceAll(EMPTY_META, NIL_META));
   });
 
-  // The exchanges have an empty Meta, which we write as nil. Once compressed or encrypted, their bytes differ
-  // from the recorded ones. So the envelopes are compared below, around the recorded content.
+  // Skip push-pull messages here. They contain an empty Meta, which we write as nil, so their
+  // compressed or encrypted bytes differ from the recording. The tests below check the envelopes by
+  // wrapping the recorded content instead.
   const exact = contents.filter(({ decoded }) => decoded['type'] !== 6);
 
   test.each(exact)('$name is encoded in the same bytes', (vector) => {

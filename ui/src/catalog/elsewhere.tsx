@@ -2,11 +2,11 @@ import type { JSX } from 'preact';
 import { askJson } from '../data/api';
 import { useOnce } from '../data/once';
 
-/** The datacenters in which a service is found while it has no working instance here. */
+/** The other datacenters that have a service while it has no working instance in this one. */
 export interface Detours {
-  /** Those that its `failover` block leads to. */
+  /** The datacenters that the service's `failover` block leads to. */
   readonly failover: readonly string[];
-  /** All others with working instances, the nearest first. */
+  /** All other datacenters with working instances, the nearest first. */
   readonly working: readonly string[];
 }
 

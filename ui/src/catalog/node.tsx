@@ -34,11 +34,12 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
   const failing = checks.filter(({ Status }) => Status !== 'passing');
   const isOld = live.caveat === 'leaderless';
   const history = useHistory('node', name, live.asOfMs);
-  // Without a leader, nobody updates the checks. The servers still notice a failed member.
+  // Without a leader the checks are not updated, so use the node's latest membership change
+  // instead: the servers still notice a failed member.
   const isDown = isOld
     ? history.find(({ Kind }) => Kind === 'member')?.After === 'failed'
     : failing.some(({ CheckID }) => CheckID === 'serfHealth');
-  // The passing checks of a dead node are its last report, not its state.
+  // Hide the passing checks of a dead node: they are only its last report, not its current state.
   const shownChecks = isDown ? failing : checks;
   return (
     <>

@@ -42,7 +42,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
   'Global data': ['key', 'entry', 'rollout'],
 };
 
-/** The latest changes, the newest first. `name` begins the search. */
+/** The page of the latest changes, the newest first. `name` is the initial search text. */
 export function Changes({ name }: { readonly name: string }): JSX.Element {
   const live = useLive<readonly Change[]>('internal/ui/changes');
   const [sought, setSought] = useState(name);

@@ -1,6 +1,6 @@
 /** The state of the data that all datacenters share. */
 export interface GlobalData {
-  /** Empty: the datacenter belongs to no federation. */
+  /** The name of the primary datacenter; empty if this datacenter belongs to no federation. */
   readonly Primary: string;
   readonly State: string;
   readonly Reason: string;

@@ -1,13 +1,16 @@
 import { shortTimeOf } from '../data/words';
 
-/** Another datacenter, as the API describes it. */
+/** Another datacenter and the route to it, as the API describes them. */
 export interface Reached {
   readonly Datacenter: string;
-  /** The datacenters that calls go through, with this one last. Empty if there is no route. */
+  /**
+   * The datacenters that calls pass through, ending with the destination. Empty if there is no
+   * route.
+   */
   readonly Route: readonly string[];
-  /** In nanoseconds; -1 if there is no route. */
+  /** The round-trip time in nanoseconds; -1 if there is no route. */
   readonly RTT: number;
-  /** The time since the last answer on the route; null: there never was one. */
+  /** The time since the last answer on the route; null if there never was an answer. */
   readonly AgeMs: number | null;
   readonly Failures: readonly Failure[];
 }
@@ -46,7 +49,7 @@ const STEP_Y = 92;
 
 /**
  * Places our own datacenter at the left, and every other one a column further right for each hop of
- * its route. Unreachable ones stand in the column next to ours, since a link to them is missing.
+ * its route. Unreachable datacenters have no route, and are placed in the column next to ours.
  */
 export function layOut(own: string, reached: readonly Reached[]): MapLayout {
   // The first column is that of our own datacenter.

@@ -152,7 +152,8 @@ function Line({ link }: { readonly link: Link }): JSX.Element {
   const { from, to, isLost, label } = link;
   const [x1, y1] = [from.x + BOX.width, from.y + BOX.height / 2];
   const [x2, y2] = [to.x, to.y + BOX.height / 2];
-  // The line ends straight, so that it does not cross its label.
+  // End the curve early and finish with a horizontal segment, so that the line does not cross its
+  // label.
   const bendEnd = x2 - LABEL_WIDTH;
   const middle = (x1 + bendEnd) / 2;
   return (

@@ -54,21 +54,21 @@ export interface NowAnswer {
     readonly Warnings: readonly string[];
     readonly Servers: readonly RaftServer[];
   }>;
-  /** Null: the answer is about another datacenter than that of the agent. */
+  /** The gossip members; null if the answer is about another datacenter than the agent's own. */
   readonly Members: null | Part<{
     readonly Alive: number;
     readonly FailedCount: number;
     readonly Failed: readonly { readonly Name: string; readonly Address: string }[];
   }>;
   readonly Causes: Part<readonly Cause[]>;
-  /** Empty unless a running server is unhealthy. */
+  /** How each server sees the others. Empty unless a running server is unhealthy. */
   readonly Opinions: readonly Opinion[];
   /** The services without a working instance. */
   readonly DownServices: readonly string[];
   readonly Certificates: readonly Certificate[];
   readonly Reached: Part<readonly Reached[]>;
   readonly GlobalData: Part<GlobalData>;
-  /** Those that are active, or were halted lately. */
+  /** The rollouts that are active or were halted recently. */
   readonly Rollouts: Part<readonly Rollout[]>;
   readonly Changes: Part<readonly Change[]>;
 }

@@ -12,12 +12,13 @@ import { judge, type Verdict } from './verdict';
 
 /** The first page: whether the cluster works, what to do, and why things are critical. */
 export function Now(): JSX.Element {
-  // The wait is short, so that a frozen agent is noticed soon.
+  // Use a short wait for the blocking query, so that a frozen agent is noticed soon.
   const live = useLive<NowAnswer>('internal/ui/now', 5);
   const { value } = live;
   if (value === undefined) return <Head title="Now" live={live} />;
   const troubles = troublesOf(value, live.asOfMs);
-  // A caller that sees no agents sees no checks either: an empty list would look like good news.
+  // A caller that may not see any agents may not see checks either. For that caller, an empty list
+  // of troubles would wrongly look like good news.
   const mayLook = value.Members === null || (value.Members.Value?.Alive ?? 0) > 0;
   return (
     <>

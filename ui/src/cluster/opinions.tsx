@@ -14,13 +14,13 @@ interface Seen {
 /** One server's view of the others. */
 export interface Opinion {
   readonly Observer: string;
-  /** Why the observer could not be asked; empty: it answered. */
+  /** Why the observing server could not be asked; empty if it answered. */
   readonly Error: string;
   readonly Leader: string;
   readonly Others: readonly Seen[];
 }
 
-/** Names the links that are cut between servers which both run. */
+/** Describes each pair of running servers in which one cannot call the other. */
 export function disagreementsOf(opinions: readonly Opinion[]): readonly string[] {
   const fails = (from: string, to: string): boolean =>
     opinions.some(

@@ -15,7 +15,7 @@ interface ServersAnswer extends Pick<NowAnswer, 'Leader' | 'Raft'> {
 
 /** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
 export function Servers(): JSX.Element {
-  // Log positions and call times do not wake a blocking query, so use a short wait.
+  // Use a short wait, because changes of log positions and call times do not wake a blocking query.
   const live = useLive<ServersAnswer>('internal/ui/servers', 2);
   const { value } = live;
   const servers = value?.Raft.Value?.Servers ?? [];

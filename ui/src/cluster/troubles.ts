@@ -57,7 +57,10 @@ function ofLink(own: string, { Datacenter, Route, Failures }: Reached): readonly
   ];
 }
 
-/** Failed agents that no check reports. Only a leader writes that check, so an outage has none. */
+/**
+ * Troubles for failed agents whose `serfHealth` check does not report the failure. Only a leader
+ * writes that check, so it is not updated while there is no leader.
+ */
 function ofFailedAgents({ Members, Causes }: NowAnswer): readonly Trouble[] {
   const reported = (Causes.Value ?? []).filter(({ CheckID }) => CheckID === GOSSIP_CHECK);
   return (Members?.Value?.Failed ?? [])

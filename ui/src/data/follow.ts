@@ -6,10 +6,13 @@ const PACE_MS = 1000;
 const RETRY_MS = 2000;
 /** Retry a denied request rarely: permissions seldom change. */
 const DENIED_RETRY_MS = 30_000;
-/** An agent that answers this much later than the wait allows counts as frozen. */
+/**
+ * The agent counts as frozen if its answer has not come this long after the blocking query's wait
+ * has ended.
+ */
 const LATE_MS = 12_000;
 
-/** Why an answer may not be the whole truth. */
+/** Why an answer may be stale or incomplete. */
 export type Caveat = 'leaderless' | 'anonymous' | 'filtered';
 
 /** The latest answer to a read, and the outcome of the last attempt. */
@@ -53,8 +56,8 @@ async function follow<T>({ path, waitSeconds, signal, show }: Following<T>): Pro
   while (!signal.aborted) {
     await visible(signal);
     const beganAtMs = performance.now();
-    // A browser allows six connections per agent for all tabs together, so a hidden tab aborts its
-    // request.
+    // Abort the request when the tab is hidden, to free its connection: a browser allows only six
+    // connections to one agent, for all tabs together.
     const hidden = new AbortController();
     const onHide = (): void => {
       if (document.hidden) hidden.abort();
@@ -83,7 +86,10 @@ async function follow<T>({ path, waitSeconds, signal, show }: Following<T>): Pro
   }
 }
 
-/** Requests something that may not exist; a blocking query can also wait until it exists. */
+/**
+ * Like `ask`, but a 404 gives the value undefined instead of an error. Its headers are kept, so
+ * that a blocking query can wait until the object exists.
+ */
 async function askOrMiss(
   path: string,
   options: AskOptions,
@@ -99,7 +105,8 @@ async function askOrMiss(
 /** Reads from the headers of an answer whether it may be old or incomplete. */
 export function caveatOf(headers: Pick<Headers, 'get'>, hasToken: boolean): Caveat | undefined {
   if (headers.get('X-Consul-Knownleader') === 'false') return 'leaderless';
-  // Callers without a token are not told that something is hidden.
+  // The agent does not tell callers without a token that results were filtered, so infer it from
+  // the default policy.
   if (!hasToken && headers.get('X-Consul-Default-Acl-Policy') === 'deny') return 'anonymous';
   return headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true' ? 'filtered' : undefined;
 }

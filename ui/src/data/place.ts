@@ -7,12 +7,15 @@ export interface Place {
   readonly name: string;
 }
 
-/** The address of a place. It lies behind `#/`, so the agent needs no rule for each view. */
+/**
+ * The URL of a place. It is a fragment that begins with `#/`, so the agent needs no route for each
+ * view.
+ */
 export function linkTo(view: string, name = ''): string {
   return name === '' ? `#/${view}` : `#/${view}/${encodeURIComponent(name)}`;
 }
 
-/** Reads the part of an address from `#` on. A name that was typed with a bare `%` is taken as it is. */
+/** Parses the fragment of a URL, from `#` on. A name with an unescaped `%` is used as it is. */
 export function placeOf(hash: string): Place {
   const [view = '', ...rest] = hash.slice(2).split('/');
   const name = rest.join('/');
@@ -23,14 +26,15 @@ export function placeOf(hash: string): Place {
   }
 }
 
-/** The place that the address names. */
+/** The place that the page's URL points to. */
 export function usePlace(): Place {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
     const turn = (): void => {
       setHash(location.hash);
       scrollTo(0, 0);
-      // Keyboards and screen readers continue in the new view, not in the menu.
+      // Move the focus to the new view, so that keyboards and screen readers continue there and not
+      // in the menu.
       document.getElementById('main')?.focus({ preventScroll: true });
     };
     addEventListener('hashchange', turn);
@@ -39,7 +43,7 @@ export function usePlace(): Place {
   return placeOf(hash);
 }
 
-/** The datacenter that the address names by `?dc=`; empty: that of the agent. */
+/** The datacenter in the URL's `?dc=` parameter; empty for the agent's own. */
 export function chosenDatacenter(): string {
   return new URLSearchParams(location.search).get('dc') ?? '';
 }

@@ -38,7 +38,9 @@ export function sizeOf(bytes: number): string {
     : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }
 
-/** The items in whose text every word of the search occurs, in any letter case. */
+/**
+ * Filters the items: an item matches if its text contains every word of the search, ignoring case.
+ */
 export function matching<Item>(
   items: readonly Item[],
   sought: string,

@@ -29,7 +29,8 @@ export function barPlot(options: BarPlotOptions): string {
   );
   const { left, right, bottom } = frame.area;
   const values = series.flatMap((one) => one.values);
-  // Include 0, because the lengths of bars can be compared only from 0 on. A logarithmic axis has no 0.
+  // Make the axis include 0, because bar lengths are only comparable if they start there. A
+  // logarithmic axis has no 0.
   const y = frame.vertical(axis, axis.scale === 'log' ? values : [0, ...values]);
   const groupWidth = (right - left) / Math.max(1, groups.length);
   const barWidth = (groupWidth * GROUP_FILL_RATIO) / Math.max(1, series.length);

@@ -5,7 +5,10 @@ import { sorted } from './statistics.js';
 /** One distribution. */
 export interface CdfSeries {
   readonly label: string;
-  /** Values in any order. A value that is not finite counts as never reached. */
+  /**
+   * The samples, in any order. A value that is not finite still counts toward the total, so the
+   * curve then ends below 1.
+   */
   readonly values: readonly number[];
 }
 
@@ -14,7 +17,10 @@ export interface CdfPlotOptions extends PictureOptions {
   readonly series: readonly CdfSeries[];
 }
 
-/** For each value, the share of values that are less or equal: steps from 0 up to 1. */
+/**
+ * The points of the cumulative distribution: for each value, the share of values that are less or
+ * equal. The curve rises in steps from 0 to 1.
+ */
 export function cdfPoints(values: readonly number[]): Point[] {
   const finite = sorted(values);
   const [first] = finite;

@@ -44,7 +44,10 @@ const DEFAULT_HEIGHT = 420;
 const MARGIN = { left: 66, right: 18, bottom: 52 } as const;
 const SUBTITLE_ROW_HEIGHT = 18;
 const LEGEND_ROW_HEIGHT = 18;
-/** Fits any digit or letter of the sans-serif fonts in use, at 12 px. */
+/**
+ * Estimated width of a character in pixels: enough for any digit or letter of the sans-serif fonts
+ * in use, at 12 px.
+ */
 const CHARACTER_WIDTH = 7;
 const LEGEND_MARK_WIDTH = 34;
 

@@ -17,8 +17,8 @@ export interface HeatGridOptions extends PictureOptions {
 
 const LEFT_MARGIN = 110;
 /**
- * Opacity for the smallest and for the largest value. Above the second one, the number in the
- * cell would be hard to read.
+ * Opacity of the cells with the smallest and the largest value. Above `OPACITY_MAX`, the number in
+ * the cell would be hard to read.
  */
 const OPACITY_MIN = 0.06;
 const OPACITY_MAX = 0.75;

@@ -13,7 +13,10 @@ export interface Series {
   readonly points: readonly Point[];
   /** `steps` keeps each value until the next point; `points` draws dots without lines. Default `line`. */
   readonly style?: 'line' | 'steps' | 'points';
-  /** Use it for models and published figures beside our own. Default false. */
+  /**
+   * Draws the line dashed, to set models and published figures apart from our own measurements.
+   * Default false.
+   */
   readonly isDashed?: boolean;
   /** Index of the colour in the palette. Default the index of the series. */
   readonly colourIndex?: number;

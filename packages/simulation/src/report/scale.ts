@@ -1,4 +1,4 @@
-/** The distribution of values along an axis. */
+/** How values map to positions on an axis. */
 export type ScaleType = 'linear' | 'log';
 
 /** A mark on an axis. */
@@ -39,8 +39,8 @@ const SIZE_MAX = 1e100;
 /** Values that differ by less than this share of their size count as equal. */
 const RESOLUTION = 1e-9;
 /**
- * Values that differ by less than this count as equal too. It is far below the smallest
- * value of a logarithmic scale.
+ * Values whose absolute difference is below this also count as equal. This limit is far below the
+ * smallest value that a logarithmic scale shows.
  */
 const DIFFERENCE_MIN = 1e-110;
 const TICK_COUNT_MAX = 40;
@@ -95,7 +95,10 @@ function logScale(options: ScaleOptions): Scale {
   };
 }
 
-/** Marks at powers of ten; if there are few, also at two and five times each. */
+/**
+ * Ticks at the powers of ten. If the range has only a few of those, also at 2 and 5 times each
+ * power.
+ */
 function logTicks(min: number, max: number): Tick[] {
   const firstPower = Math.floor(Math.log10(min) + 1e-9);
   const lastPower = Math.ceil(Math.log10(max) - 1e-9);
@@ -129,7 +132,7 @@ function trim(value: number): string {
 }
 
 function formatTick(value: number, step: number): string {
-  // Sums of steps have rounding errors such as 0.30000000000000004.
+  // Round the tick, because adding up steps gives errors such as 0.30000000000000004.
   const digits = Math.max(0, Math.min(12, 1 - Math.floor(Math.log10(step))));
   const rounded = Number(value.toFixed(digits));
   return step >= 1000 || step < 1e-3 ? formatNumber(rounded) : String(rounded);
@@ -152,8 +155,8 @@ function extent(
   high = options.max ?? high;
   const size = Math.max(Math.abs(low), Math.abs(high));
   if (high - low > Math.max(size * RESOLUTION, DIFFERENCE_MIN)) return [low, high];
-  // Give a single value space on both sides. Both ends of a positive value stay positive, as
-  // a logarithmic scale needs.
+  // All values are practically equal, so widen the range on both sides. For a positive value both
+  // ends stay positive, as a logarithmic scale requires.
   const room = size >= DIFFERENCE_MIN ? size / 2 : 0.5;
   return [low - room, low + room];
 }

@@ -12,7 +12,10 @@ export interface Span {
 
 const ROW_HEIGHT = 14;
 const ROW_COUNT_MAX = 4;
-/** Fits any letter of the sans-serif fonts in use, at 11 px. */
+/**
+ * Estimated width of a character in pixels: enough for any letter of the sans-serif fonts in use,
+ * at 11 px.
+ */
 const CHARACTER_WIDTH = 6;
 const LABEL_GAP = 8;
 
@@ -28,7 +31,8 @@ export function drawSpans(frame: Frame, x: Scale, spans: readonly Span[]): strin
     rowEnds[row] = start + width;
     return { span, start, row };
   });
-  // Events beyond the last row have no name; otherwise the names would take the space of the data.
+  // Limit the rows of labels, so that they do not crowd out the data. Events that do not fit into
+  // these rows get no label.
   const rowCount = Math.min(ROW_COUNT_MAX, rowEnds.length);
   const { top } = frame.area;
   frame.reserveTop(rowCount * ROW_HEIGHT);

@@ -9,7 +9,7 @@ export interface Bin {
 
 const BIN_COUNT = 120;
 const BIN_MS_MIN = 1_000;
-/** In a short run, an interval takes at most this share of the run. */
+/** In a short run, the bins are shortened so that each covers at most this share of the run. */
 const SHARE_MAX = 1 / 20;
 
 /** The length of one interval in a plot. */

@@ -19,16 +19,17 @@ type Described = Pick<SimulationDescription, 'groups' | 'actions' | 'faults' | '
 const seconds = (ms: number): string => `${Math.round(ms) / 1000}s`;
 
 /**
- * Goes through a description in the order of time and finds the first event without effect: after the end of
- * the run, on a member that has not joined yet or is gone, or on the same member twice.
+ * Goes through a description in time order and finds the first event that would have no effect.
+ * Such an event comes after the end of the run, targets a member that has not joined yet or is
+ * gone, or names the same member twice.
  */
 export function findHappeningProblem(described: Described): HappeningProblem | undefined {
   return findLateProblem(described) ?? new Rehearsal(described).findProblem();
 }
 
 /**
- * Checks a description that was changed after it was read, for example by `--members`.
- * Its messages name no lines.
+ * Checks a description that was changed after it was read, for example by `--members`. Its error
+ * messages have no line numbers.
  *
  * @throws SimulationError `DESCRIPTION_SYNTAX`.
  */
@@ -62,7 +63,10 @@ function findLateProblem({
   return undefined;
 }
 
-/** Follows which members are present at each instant, as far as the description tells. */
+/**
+ * A dry run of a description: tracks which members are present at each instant, as far as the
+ * description alone shows.
+ */
 class Rehearsal {
   readonly #described: Described;
   readonly #joinAtMs: ReadonlyMap<string, number>;
@@ -88,7 +92,10 @@ class Rehearsal {
     return undefined;
   }
 
-  /** An action on a site affects its present members. A member that is named itself must be present. */
+  /**
+   * Applies a kill or a leave. If the action names a site, it affects those members of the site
+   * that are present. If it names a single member, that member must be present.
+   */
   #act({ type, atMs, who }: SimulationAction): string | undefined {
     const doubled = this.#findDoubled(who);
     if (doubled !== undefined) return doubled;

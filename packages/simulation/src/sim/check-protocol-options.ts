@@ -25,8 +25,8 @@ export function checkProtocolOptions(
 }
 
 /**
- * The option to blame: the last one without which the protocol accepts the rest, or else one that causes
- * the same message by itself.
+ * Finds the option that caused the error: the last option whose removal makes the protocol accept
+ * the rest. If there is none, it is an option that causes the same error message on its own.
  */
 function findCulprit(
   protocol: SimulatedProtocol,

@@ -20,7 +20,7 @@ export interface SiteLink {
   readonly link: LinkOptions;
 }
 
-/** A single event. `who` has names of members or sites. */
+/** A kill or a leave at one instant. `who` lists names of members or sites. */
 export interface SimulationAction {
   readonly type: 'kill' | 'leave';
   readonly atMs: number;
@@ -45,7 +45,10 @@ export interface SimulationDescription {
   readonly optionLines?: ReadonlyMap<string, number>;
 }
 
-/** The names of all members of each group. Numbers continue over groups of the same site. */
+/**
+ * The names of all members of each group. If several groups have the same site, the numbering
+ * continues from one group to the next.
+ */
 export function memberNames(groups: readonly MemberGroup[]): string[][] {
   const counts = new Map<string, number>();
   return groups.map(({ site, count }) => {

@@ -3,7 +3,7 @@ import type { MemberChange } from '../simulated-protocol.js';
 /** A member ends without notice (`crash`), or tells the others that it leaves. */
 export type EndCause = 'crash' | 'leave';
 
-/** How the other members noticed the end of one member. */
+/** How the other members noticed that one member crashed or left. */
 export interface Detection {
   readonly member: string;
   readonly cause: EndCause;
@@ -12,7 +12,10 @@ export interface Detection {
   readonly firstMs: number;
   /** Time that each member took to notice, in the order of noticing. */
   readonly latenciesMs: readonly number[];
-  /** Members that were present at that moment, without those that ended themselves before they noticed. */
+  /**
+   * Number of members that could have noticed: those present at the crash or leave, minus those
+   * that crashed or left themselves before noticing.
+   */
   readonly observerCount: number;
 }
 
@@ -27,26 +30,29 @@ interface End {
   readonly member: string;
   readonly cause: EndCause;
   readonly atMs: number;
-  /** Its number in the sequence of all starts and ends. */
+  /** The position of this crash or leave in the sequence of all starts, crashes and leaves. */
   readonly order: number;
   observerCount: number;
   readonly noticedAtMs: Map<string, number>;
 }
 
 /**
- * Records which member noticed the end of which other one, and when; and which running
- * members were declared failed.
+ * Records when each member noticed that another one had crashed or left. Also records false
+ * positives: running members that were declared failed.
  */
 export class DetectionLog {
   readonly falsePositives: FalsePositive[] = [];
-  /** The latest end of each member that is still away. */
+  /** The latest crash or leave of each member that has not started again. */
   readonly #ends = new Map<string, End>();
   readonly #past: End[] = [];
   /** The present members, with the sequence number of their start. */
   readonly #present = new Map<string, number>();
   #order = 0;
 
-  /** A member has started, maybe again. Later reports about it do not concern an earlier end. */
+  /**
+   * Records that a member has started or restarted. Later reports about it are not counted as
+   * detections of its earlier crash or leave.
+   */
   started(member: string): void {
     this.#order += 1;
     this.#present.set(member, this.#order);
@@ -59,7 +65,8 @@ export class DetectionLog {
     if (startOrder === undefined) return;
     this.#present.delete(member);
     for (const end of this.#ends.values()) {
-      // A member that is gone can no longer notice earlier ends, so do not count it as an observer of them.
+      // This member is gone, so it can no longer notice earlier crashes and leaves. Stop counting
+      // it as an observer of those that it has not noticed.
       if (startOrder < end.order && !end.noticedAtMs.has(member)) end.observerCount -= 1;
     }
     this.#order += 1;

@@ -23,9 +23,9 @@ const PLACE_COUNT_MAX = 10_000;
 const LATENCY_MS_MAX = 3_600_000;
 
 /**
- * Reads a square table of numbers. It may have a first line of names after a corner cell, with the same names
- * in front of the lines. Cells are separated by commas, semicolons (decimals may then have a comma), tabs or
- * spaces. The diagonal may be empty.
+ * Reads a square table of numbers. The first line may hold the names of the places, after a corner
+ * cell; each further line then begins with its place's name. Cells are separated by commas,
+ * semicolons (which allow decimal commas), tabs or spaces. The diagonal may be empty.
  *
  * @throws SimulationError `DESCRIPTION_SYNTAX` with the line.
  */
@@ -54,13 +54,14 @@ export function parseLatencyMatrix(text: string, options: MatrixOptions): Latenc
 }
 
 /**
- * Whether the first line holds latencies instead of names. If its cells do not tell, the table has no names
- * when the whole diagonal is empty.
+ * Whether the first line holds latencies instead of names. If that line alone is ambiguous, the
+ * table counts as having no names when its whole diagonal is empty and all other cells are numbers.
  */
 function hasNoNames(rows: readonly Row[]): boolean {
   const head = rows[0]?.cells ?? [];
   if (head.every(isNumber)) return true;
-  // A first line of consecutive numbers from 0 or 1 on numbers the places; it holds no latencies.
+  // A first line that counts up from 0 or 1 is a header with the numbers of the places, not a row
+  // of latencies.
   if (['0,1,2', '1,2,3'].includes(head.slice(1, 4).join())) return false;
   return rows.every(({ cells }, row) =>
     cells.every((cell, column) => (row === column ? isEmpty(cell) : isNumber(cell))),

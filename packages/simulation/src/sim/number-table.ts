@@ -33,7 +33,8 @@ export function readTable(text: string): readonly Row[] {
 /** The separator of the cells; undefined for spaces. */
 function separatorOf(lines: readonly string[]): string | undefined {
   const sign = [';', '\t', ','].find((each) => lines.some((line) => line.includes(each)));
-  // If every comma stands between digits and the numbers are separated by spaces, the commas begin decimals.
+  // Commas are decimal commas, not separators, if every comma is between digits and the numbers are
+  // separated by spaces.
   const isDecimal = lines.every((line) => /\d\s+\d/.test(line) && !/(^|\D),|,(\D|$)/.test(line));
   return sign === ',' && isDecimal ? undefined : sign;
 }
@@ -47,8 +48,8 @@ function splitAtBlanks({ line, content }: { line: number; content: string }): Ro
 }
 
 /**
- * Adds the cells that cannot be seen between spaces when they are empty: the corner above
- * the names, or the diagonal.
+ * In a table separated by spaces, empty cells are lost when a line is split. This puts them back:
+ * the corner cell before the names, or the diagonal.
  */
 function alignBlanks(rows: readonly Row[]): readonly Row[] {
   const [head, second] = rows;

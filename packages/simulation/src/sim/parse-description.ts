@@ -34,22 +34,22 @@ interface Draft {
   readonly optionLines: Map<string, number>;
   /** The line that is being read. */
   lineNumber: number;
-  /** Directives that may stand only once and have been read. */
+  /** The directives that have been read so far and may appear only once. */
   readonly settled: Set<string>;
 }
 
 /** The words of a directive, and how to read the files that it names. */
 interface Line {
   readonly words: readonly string[];
-  /** The text behind the name, unchanged. */
+  /** The raw text after the directive's name. */
   readonly rest: string;
   readonly readFile: (path: string) => string;
 }
 
 export interface ParseOptions {
   /**
-   * Reads a file that the description names, by its relative path. Default: a description
-   * that names a file is refused.
+   * Reads a file that the description refers to, by its relative path. Without this function, a
+   * description that refers to a file is refused.
    */
   readonly readFile?: (path: string) => string;
 }

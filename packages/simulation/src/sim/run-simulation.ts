@@ -64,7 +64,7 @@ class Run {
   readonly #log = new DetectionLog();
   readonly #meter: LoadMeter;
   readonly #members = new Map<string, SimulatedMember>();
-  /** The number of the present process of each member. */
+  /** For each member, the number that identifies its current process. */
   readonly #incarnations = new Map<string, number>();
   /** Members that were killed for good: the end of a `crash` fault must not restart them. */
   readonly #killed = new Set<string>();
@@ -180,7 +180,10 @@ class Run {
     this.#members.set(name, member);
   }
 
-  /** The first member starts without seeds. When it starts again, it joins through the other seeds. */
+  /**
+   * The seeds other than the one at `address`. The first member needs them after a restart, because
+   * it first started without seeds.
+   */
   #otherSeeds(address: string): Endpoint[] {
     return this.#seeds.filter(({ host }) => host !== address);
   }

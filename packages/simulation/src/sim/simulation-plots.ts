@@ -175,7 +175,10 @@ function endsOver(results: readonly SimulationResult[]): string {
 
 type ViewFigure = 'seenMin' | 'seenMean' | 'seenMax' | 'agreeingRatio' | 'correctRatio';
 
-/** Leaves out instants at which no view counts, because all present members are still joining. */
+/**
+ * Groups a figure about the members' views into time intervals. Samples without any counted view,
+ * because all present members are still joining, are left out.
+ */
 function viewBins({ views, description }: SimulationResult, key: ViewFigure): Bin[] {
   const figureOf = (view: ViewSample): number =>
     view.presentCount > view.joiningCount ? view[key] : Number.NaN;

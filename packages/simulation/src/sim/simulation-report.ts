@@ -95,7 +95,7 @@ function noticeFigures(
   return (['crash', 'leave'] as const).flatMap((cause): [string, string][] => {
     const ends = all.filter((one) => one.cause === cause);
     if (ends.length === 0) return [];
-    // Leave out ends without observers, which no member could notice.
+    // Leave out crashes and leaves that had no observers, since no member could notice them.
     const seen = ends.filter(({ observerCount }) => observerCount > 0);
     const last = seen.map(({ latenciesMs, observerCount }) =>
       latenciesMs.length >= observerCount ? (latenciesMs.at(-1) ?? Number.NaN) : Number.NaN,

@@ -10,7 +10,8 @@ export function expandFault(fault: Fault, sites: SiteMembers): readonly Fault[] 
     case 'partition':
       return [{ ...fault, groups: fault.groups.map((group) => group.flatMap(members)) }];
     case 'cut':
-      // A member may be cut off from its own site, so take it out of the site's side.
+      // A pair may cut a member off from its own site. Remove that member from the site's group, so
+      // that it is not on both sides.
       return fault.pairs.map(([left, right]) => ({
         type: 'partition',
         groups: [

@@ -11,9 +11,10 @@ export interface Place {
 const PLAIN: LinkOptions = {};
 
 /**
- * The options of the link between two hosts, by their sites and the matrix; undefined when all links are
- * equal. The places of the matrix are given to members in turn. Between members at the same place of the
- * matrix, the options of their sites or of all links apply.
+ * Creates the function that gives the options of the link between two hosts, from their sites and
+ * the latency matrix. Returns undefined when all links are equal. Members are assigned to the
+ * places of the matrix round-robin. Between members at the same place, the options of their sites
+ * apply, or else those of all links.
  */
 export function createLinkBetween(
   { matrix, siteLinks }: SimulationDescription,

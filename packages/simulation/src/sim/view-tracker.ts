@@ -17,7 +17,9 @@ export interface ViewSample {
    * count in the figures below.
    */
   readonly joiningCount: number;
-  /** Number of members in the smallest, mean and largest view that counts. */
+  /**
+   * The size of the smallest, the mean and the largest view, without the views of joining members.
+   */
   readonly seenMin: number;
   readonly seenMean: number;
   readonly seenMax: number;
@@ -28,7 +30,10 @@ export interface ViewSample {
   readonly correctRatio: number;
 }
 
-/** Time for a new member to see another one, before its view counts. */
+/**
+ * How long a new member that sees no other member counts as joining. Its view is left out of the
+ * figures meanwhile.
+ */
 const JOINING_MS = 5_000;
 
 /** A hash of 64 bits in two parts, so that different views do not get the same hash by chance. */
@@ -45,10 +50,10 @@ interface View extends Digest {
 }
 
 /**
- * Follows the views of all members, change by change. Each view has a hash, so that comparing all views takes
- * one pass over the members instead of over all their views.
+ * Tracks the views of all members, change by change. Each view has a hash, so comparing all views
+ * takes one hash per member instead of a pass through every view.
  *
- * Source: hashing of sets by exclusive or, as in Zobrist's tables for positions of chess.
+ * Source: hashing of sets by exclusive or, as in Zobrist's tables for chess positions.
  */
 export class ViewTracker {
   readonly #rng: Rng = seededRng(1);

@@ -5,8 +5,9 @@ import type { AckMessage, DeadMessage, NackMessage, SuspectMessage } from './mes
 import { sendWithPiggyback } from './packets.js';
 
 /**
- * The message that tells our belief about a member: suspected, dead or left. A member that left is named as
- * its own accuser, because it announced that itself.
+ * Builds the message that says that a member is suspected, dead or has left, according to our
+ * table. For a member that left, the accuser is the member itself, because it announced its own
+ * leave.
  */
 export function accusationOf(
   context: SwimContext,
@@ -23,7 +24,8 @@ export function accusationOf(
 /**
  * Answers a ping, or a request to ping another member. If we consider the asking member suspect or
  * dead, the answer carries this accusation, so that the member can refute it at once. The member
- * may have missed the accusation when it was gossiped, and later nobody contacts a dead member.
+ * may have missed the accusation in gossip, and once it counts as dead, nobody contacts it any
+ * more.
  *
  * Source: extension; Lifeguard's Buddy System (IV-C) in the other direction.
  */
@@ -38,9 +40,9 @@ export function answerProbe(
 }
 
 /**
- * The suspected or dead member that this answer goes to, if any. Only the address that a member
- * announced itself counts. Otherwise a stranger could name another member in a ping and make us send
- * accusations to any address.
+ * The suspected or dead member that this answer goes to, if any. The member is looked up by the
+ * address that it announced itself, not by the name in the ping. Otherwise a stranger could put a
+ * member's name in a ping and make us send accusations to any address.
  */
 function accusedAt(context: SwimContext, to: Endpoint): MemberRecord | undefined {
   if (!context.config.isRecoveryEager) return undefined;
@@ -48,7 +50,7 @@ function accusedAt(context: SwimContext, to: Endpoint): MemberRecord | undefined
   if (table.countOf('suspect') + table.countOf('dead') === 0) return undefined;
   const record = table.at(to);
   if (record?.state !== 'suspect' && record?.state !== 'dead') return undefined;
-  // Match by address alone if the ping has no source name, as in old releases.
+  // Match by address alone if the ping has no source name, as in old releases of memberlist.
   const isNamed = to.name !== undefined && to.name !== '';
   return isNamed && to.name !== record.name ? undefined : record;
 }

@@ -6,6 +6,9 @@ export interface AckWaiter {
   onAck(ack: AckMessage, receivedAtMs: number): void;
   /** A relay reports that it got no ack. An ack may still come. */
   onNack?(): void;
-  /** We received our own ping, so the pinged address is another one of ours. Our ack follows. */
+  /**
+   * Called when our ping arrives at this member itself, which shows that the pinged address is one
+   * of our own. The ack still follows.
+   */
   onOwnPing?(): void;
 }

@@ -14,7 +14,7 @@ import { endSuspicion } from './suspicion-timer.js';
 
 /** The source of an announcement. */
 export interface AliveSource {
-  /** The peer that sent it; rejects name this peer. */
+  /** The peer that sent the announcement. A rejection is reported with this address. */
   readonly from: Endpoint;
   /** Whether it is our own announcement. We must not refute it. */
   readonly isOwn?: boolean;
@@ -54,10 +54,10 @@ export function applyAlive(
 }
 
 /**
- * Checks first whether an announcement only repeats what we know, because nearly all announcements
- * in gossip and exchanges do.
+ * Whether an announcement only repeats what we already know. This is checked first, because nearly
+ * all announcements in gossip and push-pull exchanges are repeats.
  *
- * @returns true if so; the sender is then noted as a member that knows this already.
+ * @returns true for a repeat; the sender is then recorded as already having this update.
  */
 export function isOldNews(
   context: SwimContext,
@@ -84,7 +84,10 @@ function withPort(context: SwimContext, message: AliveMessage): AliveMessage {
   return { ...message, port: context.local.port };
 }
 
-/** The reason to reject an announcement, whichever member it is about. */
+/**
+ * The reason to reject an announcement, from the checks that do not depend on which member it is
+ * about.
+ */
 function findFlaw(context: SwimContext, message: AliveMessage): SwimRejectReason | undefined {
   if (!isMemberName(message.node)) return 'bad-name';
   if (!isAddress(message.address)) return 'bad-address';
@@ -96,8 +99,9 @@ function findFlaw(context: SwimContext, message: AliveMessage): SwimRejectReason
 }
 
 /**
- * Every release of memberlist announces six version bytes. A member without them stops members of old
- * releases and makes every full exchange fail (memberlist#180), so it is rejected and not passed on.
+ * Whether an announcement has the six version bytes that every release of memberlist sends. An
+ * announcement without them crashes members of old releases and makes every push-pull exchange fail
+ * (memberlist#180), so it is rejected and not passed on.
  */
 function hasVersions({ versions }: AliveMessage): boolean {
   const [min = 0, max = 0] = versions;
@@ -137,8 +141,9 @@ function welcome(context: SwimContext, message: AliveMessage, source: AliveSourc
 }
 
 /**
- * Adds an unknown member to the table. If the table is full, it takes the place of a member that is gone.
- * @returns false when there was no place.
+ * Adds an unknown member to the table. If the table is full, the new member replaces one that is
+ * dead or has left.
+ * @returns false if the table is full and no member can be replaced.
  */
 function findRoom({ table, config, rng, local }: SwimContext, record: MemberRecord): boolean {
   if (table.size >= config.memberCountMax) {
@@ -180,16 +185,17 @@ function move(
 }
 
 /**
- * Notes that a peer has our name at another address, as suspect or dead. This happens after we were killed
- * and came back elsewhere: the peer does not see us until it has declared the former member dead.
+ * Notes that a peer lists our name at another address, as suspect or dead. This happens after we
+ * were killed and restarted at a new address: the peer does not accept us until it has declared our
+ * old entry dead.
  */
 export function noteAccusedNamesake(context: SwimContext, node: NodeStateRecord): void {
   const { local, nowMs } = context;
   if (node.name !== local?.name || isSamePlace(local, node)) return;
   const endpoint = { host: formatAddress(node.address), port: node.port };
-  // If the peer already considers our former entry dead, this exchange frees the name for us, so a
-  // join need not report a conflict. The name stays blocked for a moment only if that entry died
-  // just now.
+  // If the peer already considers our old entry dead, this exchange frees the name for us, so a
+  // join need not report a conflict. Only if that entry died just now does the name stay blocked a
+  // moment longer.
   const heardAtMs = node.state === 'dead' ? Number.NEGATIVE_INFINITY : nowMs;
   context.nameHolder = { endpoint, heardAtMs };
 }
@@ -261,9 +267,10 @@ function accept(
 }
 
 /**
- * Answers a member that announces an incarnation below that of an accusation. After a restart it
- * may not know that others consider it dead. We send it the accusation so that it can refute it;
- * otherwise it would stay dead. Our addition to SWIM: memberlist does not answer (memberlist#311).
+ * Answers a member that announces a lower incarnation than that of an accusation against it. After
+ * a restart it may not know that others consider it dead. We send it the accusation so that it can
+ * refute it; otherwise it would stay dead. This is an extension: memberlist does not answer
+ * (memberlist#311).
  */
 function answerStale(context: SwimContext, record: MemberRecord): void {
   if (!context.config.isRecoveryEager) return;

@@ -1,19 +1,19 @@
 /**
- * Members that are recorded per update, for each of the two lists. Beyond that, a member
- * may get an update it knows.
+ * Maximum length of each of the two lists in an {@link Audience}. A member that does not fit into
+ * them may be sent an update that it already has.
  */
 const RECORDED_COUNT_MAX = 64;
 
 /**
- * The members that need no more copies of an update: those that told it to us, and those that we
- * sent it to. Our packets may have been lost, so only the first are certain to know it. Receivers
- * are compared by identity.
+ * The members that need no more copies of an update: those that we received it from, and those that
+ * we sent it to. Only the first group is certain to have it, since our packets may have been lost.
+ * Members are compared by object identity.
  */
 export class Audience {
   #heard: object[] | undefined;
   #told: object[] | undefined;
 
-  /** @param heardFrom - the member that told us the update. */
+  /** @param heardFrom - the member that we received the update from. */
   constructor(heardFrom?: object) {
     this.#heard = heardFrom === undefined ? undefined : [heardFrom];
   }
@@ -22,7 +22,7 @@ export class Audience {
     return this.#told?.includes(receiver) === true || this.#heard?.includes(receiver) === true;
   }
 
-  /** Records that this receiver told us the update. */
+  /** Records that we received the update from this member. */
   hear(receiver: object): void {
     if (this.#heard === undefined) this.#heard = [receiver];
     else if (this.#heard.length < RECORDED_COUNT_MAX && !this.#heard.includes(receiver)) {

@@ -1,8 +1,8 @@
 import { Audience } from './audience.js';
 
 /**
- * Stands for "no limit". A small integer, because JavaScript engines store these more
- * cheaply than larger numbers.
+ * Stands for "no limit". The value is kept small because JavaScript engines store small integers
+ * more cheaply than larger numbers.
  */
 const COUNT_UNBOUNDED = 2 ** 24;
 
@@ -16,7 +16,7 @@ export interface Broadcast {
   readonly bytes: Uint8Array;
   /** A newer update with the same name replaces this one. Without a name it is never replaced. */
   readonly name?: string;
-  /** The member that told us the update; it gets no copy. */
+  /** The member that we received the update from. The update is not sent back to it. */
   readonly heardFrom?: object | undefined;
   /** The largest number of transmissions. Updates with more transmissions left are sent first. */
   readonly sendCountMax?: number | undefined;
@@ -44,8 +44,8 @@ export interface BroadcastQueueOptions {
 }
 
 /**
- * One update in the queue. It is a class with its own copies of all fields that sorting reads, because a busy
- * queue spends most of its time with them.
+ * One update in the queue. It keeps its own copies of the fields that sorting reads, because a busy
+ * queue spends most of its time reading those fields.
  */
 class Queued {
   readonly bytes: Uint8Array;
@@ -78,12 +78,14 @@ class Queued {
 }
 
 /**
- * Updates that wait to be sent in packets, each a limited number of times. The least sent updates go first;
- * among these the longest, and among equally long ones the newest. If an update does not fit into a packet,
- * shorter ones are taken. A named receiver gets no update that it told us or was sent already.
+ * Updates that wait to be sent in packets, each a limited number of times. The least sent updates
+ * go first; among these the longest, and among equally long ones the newest. If an update does not
+ * fit into a packet, shorter ones are taken. If the caller names the receiver, updates that came
+ * from it or were already sent to it are skipped.
  *
- * Source: SWIM 4.1; order and selection are those of memberlist's `TransmitLimitedQueue`. Remembering
- * receivers is an extension: if every packet goes to random members, some member soon misses an update.
+ * Source: SWIM 4.1; order and selection are those of memberlist's `TransmitLimitedQueue`.
+ * Remembering receivers is an extension: if every packet goes to random members, some member soon
+ * misses an update.
  */
 export class BroadcastQueue {
   readonly #options: BroadcastQueueOptions;
@@ -134,7 +136,7 @@ export class BroadcastQueue {
     return this.#named.get(name)?.sendCountMax;
   }
 
-  /** Records that this member told us the update with this name. */
+  /** Records that we received the update with this name from this member. */
   hear(name: string, from: object): void {
     this.#named.get(name)?.audience.hear(from);
   }
@@ -146,9 +148,9 @@ export class BroadcastQueue {
   }
 
   /**
-   * Handles the updates that all given receivers already have. If we sent an update to some of
-   * them, it is sent to all again, until it was sent often enough. If we received it from all of
-   * them, it is finished. All updates start over together, so that they can share packets.
+   * Handles each update that has already reached all given receivers. If we sent it to any of them,
+   * it becomes eligible for sending again, up to its transmission limit. If we only received it
+   * from them, it is finished. All updates start over together, so that they can share packets.
    */
   startOver(receivers: readonly object[]): void {
     const finished: Queued[] = [];
@@ -293,7 +295,10 @@ function firstThatFits(tier: readonly Queued[], roomBytes: number, from: number)
   return low;
 }
 
-/** The index of this update in its tier: behind all longer ones, and behind newer ones of the same length. */
+/**
+ * The index of this update in its tier: after all longer updates, and after newer ones of the same
+ * length.
+ */
 function position(tier: readonly Queued[], wanted: Queued): number {
   const wantedBytes = wanted.lengthBytes;
   let low = 0;

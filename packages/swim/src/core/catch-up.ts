@@ -4,29 +4,33 @@ import type { PushPull } from './push-pull.js';
 import type { SwimTimer } from './timer.js';
 
 /**
- * Share of the cluster that must change for an extra exchange. After so many changes, gossip has
- * probably missed some members.
+ * An extra push-pull exchange is made when this share of the cluster has changed. After that many
+ * changes, gossip has probably failed to reach some members.
  */
 const BURST_RATIO = 1 / 8;
 /**
- * Two membership changes belong to one burst if at most this many times `catchUpDelayMs` lies
- * between them.
+ * Two membership changes belong to the same burst if the gap between them is at most this multiple
+ * of `catchUpDelayMs`.
  */
 const BURST_GAP_DELAY_COUNT = 2;
 /**
- * The extra state exchange waits for the end of a burst, when it can fetch the most missed updates,
- * but no longer than this many times `catchUpDelayMs`.
+ * The longest wait for a burst to end, as a multiple of `catchUpDelayMs`. The extra exchange waits
+ * for the end of a burst, because it can then fetch the most missed updates.
  */
 const PATIENCE_DELAY_COUNT = 8;
-/** Extra exchanges that may follow each other. Each regular interval allows one more. */
+/**
+ * Size of the token bucket for extra exchanges: this many may happen in a row. One token is added
+ * per regular push-pull interval.
+ */
 const EXCHANGE_BURST_COUNT = 4;
 
 /**
- * Makes one extra exchange with a random member soon after much of the cluster has changed: after our own
- * join, after many members came or went, and after we learn that we were declared dead. Gossip sometimes
- * misses a member, which would otherwise learn of a change only in the next regular exchange.
+ * Makes one extra push-pull exchange with a random member soon after much of the cluster has
+ * changed: after our own join, after many members came or went, and after we learn that we were
+ * declared dead. Gossip sometimes misses a member, which would otherwise learn of a change only in
+ * the next regular exchange.
  *
- * Source: extension. Peers only see an exchange that comes earlier.
+ * Source: extension. To peers it looks like an ordinary exchange that comes early.
  */
 export class CatchUp {
   readonly #context: SwimContext;

@@ -63,7 +63,8 @@ export class Commands {
     };
     applyAlive(this.#context, message, { from: { host: '', port: 0 }, isOwn: true });
     const local = this.#context.table.get(this.#context.config.name);
-    // Our filter or delegate can refuse our own announcement too. Without an entry the member does nothing.
+    // Our address filter or delegate may have refused our own announcement. We then have no entry
+    // in the table, and the member does not start.
     if (local === undefined) return;
     const { address, port, name: node } = local;
     this.#context.local = local;
@@ -112,8 +113,9 @@ export class Commands {
   }
 
   /**
-   * A payload above the packet limit is sent unchanged; the network may lose it. Only a known member whose
-   * protocol supports it gets a checksum.
+   * Sends a user message in one datagram. A payload above the packet limit is sent anyway, and the
+   * network may lose it. A checksum is added only if the receiver is a known member whose protocol
+   * supports checksums.
    */
   sendUser({ to, payload }: CommandOf<'send-user'>): void {
     const bytes = this.#context.codec.encodeMessage({ type: 'user', payload });

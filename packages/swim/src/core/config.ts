@@ -20,29 +20,32 @@ export interface SwimConfig {
    * the newest protocol it supports, not on this.
    */
   readonly protocolVersion: number;
-  /** Versions of the protocol above, such as Serf; all 0 without one. */
+  /**
+   * The versions of the protocol that runs on top of SWIM, such as Serf; all 0 if there is none.
+   */
   readonly delegateVersions: VersionRange;
 
   /** Time between probe rounds. Default 1,000 (WAN 5,000). 0 turns failure detection off. */
   readonly probeIntervalMs: number;
   /**
-   * Wait for a direct ack before other members are asked to ping. Must be below `probeIntervalMs`. Default
-   * 500 (WAN 3,000, local 200).
+   * How long to wait for a direct ack before other members are asked to ping. Must be below
+   * `probeIntervalMs`. Default 500 (WAN 3,000, local 200).
    */
   readonly probeTimeoutMs: number;
   /** Number of other members that are asked to ping for us. Default 3 (local 1). SWIM's k. */
   readonly indirectProbeCount: number;
   /**
-   * Number of probes of a member that must fail in a row before the member is suspected. One failed probe is
-   * enough if the member's machine refuses a stream, or if other members suspect it too. The suspicion counts
-   * from the end of the first failed probe. Default 2; the papers have 1. Extension.
+   * Number of probes of a member that must fail in a row before the member is suspected. One failed
+   * probe is enough if the member's machine refuses a connection, or if other members suspect it
+   * too. The suspicion's timeout counts from the end of the first failed probe. Default 2; the SWIM
+   * and Lifeguard papers use 1. Extension.
    */
   readonly probeAttemptCount: number;
   /** Also ping over a stream when a direct ack is late. Default true. */
   readonly isStreamPingEnabled: boolean;
   /**
-   * In clusters of up to 17 members, probe rounds follow each other at the gossip interval until each member
-   * was probed once. Default true. Extension.
+   * In clusters of up to 17 members, probe at the shorter gossip interval until each member has
+   * been probed once. Default true. Extension.
    */
   readonly isFirstProbeEager: boolean;
   /**
@@ -81,7 +84,8 @@ export interface SwimConfig {
    */
   readonly isRecoveryEager: boolean;
   /**
-   * Upper end of the factor on the probe interval. The health score runs from 0 to this minus 1. Default 8.
+   * The largest factor by which a bad health score stretches the probe interval. The health score
+   * runs from 0 to this value minus 1. Default 8.
    */
   readonly healthMultiplierMax: number;
   /** Shortest suspicion, in units of `probeIntervalMs * max(1, log10(n))`. Default 4 (WAN 6, local 3). */
@@ -110,8 +114,8 @@ export interface SwimConfig {
    */
   readonly retransmitMultiplier: number;
   /**
-   * Remember which members have an update, and send it to all others before any member gets it again. Default
-   * true; false draws random members for every packet. Extension.
+   * Remember which members already have an update, and send it to all others before any member gets
+   * it again. Default true; with false, each packet goes to randomly chosen members. Extension.
    */
   readonly isAudienceKept: boolean;
   /**
@@ -121,7 +125,10 @@ export interface SwimConfig {
   readonly isEagerGossipEnabled: boolean;
   /** How long an extra round waits for further updates. Default 2 (WAN 10). */
   readonly eagerGossipDelayMs: number;
-  /** Extra rounds that may follow each other; each gossip interval allows one more. Default 16. */
+  /**
+   * Maximum number of extra gossip rounds in a row. The allowance refills by one round per gossip
+   * interval. Default 16.
+   */
   readonly eagerGossipBurstCount: number;
 
   /**
@@ -130,8 +137,9 @@ export interface SwimConfig {
    */
   readonly pushPullIntervalMs: number;
   /**
-   * After our join, and after much of the cluster has changed, one extra exchange follows within one to two
-   * times this. Default 500 (WAN 1,250). 0 turns it off. Extension.
+   * After our join, and after much of the cluster has changed, one extra push-pull exchange follows
+   * after a random delay of one to two times this value. Default 500 (WAN 1,250). 0 turns it off.
+   * Extension.
    */
   readonly catchUpDelayMs: number;
   /**
@@ -150,25 +158,28 @@ export interface SwimConfig {
    */
   readonly acceptedStreamCountMax: number;
   /**
-   * Bytes of incomplete messages that all accepted streams may hold together. Above this, the stream that
-   * holds most is closed. The buffers may be twice as large. Default 64 MiB. Extension.
+   * Maximum bytes of incomplete messages that all accepted streams may hold together. Above this,
+   * the stream that holds the most is closed. The allocated buffers may take twice this much
+   * memory. Default 64 MiB. Extension.
    */
   readonly acceptedStreamBytesMax: number;
 
   /** Largest datagram. Default 1,400. */
   readonly packetBytesMax: number;
   /**
-   * Updates that are handled per turn of the event loop, for each of two priorities. Further ones are dropped
-   * and counted. Default 1,024.
+   * Maximum number of received updates that are handled per turn of the event loop. The limit
+   * applies separately to each of the two priorities. Further updates are dropped and counted.
+   * Default 1,024.
    */
   readonly handOffCountMax: number;
   /**
-   * Members in the table. If it is full, a new member replaces the one that has been gone for longest; if
-   * none is gone, the new member is rejected and counted. Default 65,536.
+   * Maximum number of members in the table. If it is full, a new member replaces the one that has
+   * been gone for longest; if none is gone, the new member is rejected and counted. Default 65,536.
    */
   readonly memberCountMax: number;
   /**
-   * Payloads of `broadcast` that may wait; above this, the most sent ones are dropped first. Default 4,096.
+   * Maximum number of `broadcast` payloads in the queue. Above this, those that were sent most
+   * often are dropped first. Default 4,096.
    */
   readonly broadcastCountMax: number;
   /**
@@ -181,10 +192,11 @@ export interface SwimConfig {
   /** Networks that members must be in, for example `10.0.0.0/8`. Default empty: all networks. */
   readonly allowedCidrs: readonly string[];
   /**
-   * A tick that is this much too late, beyond the 64 ms by which drivers share timers, counts as a stall of
-   * our own process. After a stall, verdicts on other members wait for this time, so that messages that
-   * arrived meanwhile are read first. Members that we ask for help with a late probe also get their full
-   * time. Default 100 (WAN 500). 0 turns both off. Extension.
+   * Our own process counts as stalled when a timer fires more than this much late, on top of the 64
+   * ms by which drivers may delay timers to batch them. After a stall, no member is suspected or
+   * declared dead for this long, so that the messages that arrived meanwhile are read first. Also,
+   * if we are late in asking other members for indirect pings, they still get their full time.
+   * Default 100 (WAN 500). 0 turns both behaviours off. Extension.
    */
   readonly stallThresholdMs: number;
   /** Time between samples of the broadcast queue's length. Default 30,000. 0 turns them off. */

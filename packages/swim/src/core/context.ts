@@ -16,17 +16,17 @@ import type { SwimTimer } from './timer.js';
 
 /** The origin of an update, and how to spread it. */
 export interface NewsOrigin {
-  /** The peer that told us; it gets no copy. */
+  /** The peer that we received the update from. The update is not sent back to it. */
   readonly from?: Endpoint | undefined;
   /** The largest number of transmissions; 0 if all other members get the update from elsewhere. */
   readonly sendCountMax?: number | undefined;
   /** Called when the update was sent often enough, or was replaced. */
   readonly onSpread?: (() => void) | undefined;
-  /** For an accusation: the instant from which the member has not answered. Default now. */
+  /** For an accusation: since when the member has not answered. Default: the current time. */
   readonly sinceMs?: number;
 }
 
-/** Another address at which peers have a member with our name. */
+/** Another member that holds our name, according to peers. */
 export interface NameHolder {
   readonly endpoint: Endpoint;
   /**
@@ -76,9 +76,9 @@ export class SwimContext {
   probeSource: { readonly source?: ProbeSource } = {};
   /** Set once the host has given the `leave` command. From then on we do not refute. */
   isLeaving = false;
-  /** True while our datagrams pile up in this machine instead of leaving. */
+  /** True while outgoing datagrams pile up in this machine's send queue. */
   areDatagramsBlocked = false;
-  /** When datagrams last began to leave again. */
+  /** When the transport last became able to send datagrams again. */
   writableSinceMs: number = Number.NEGATIVE_INFINITY;
   /** When we last refuted an accusation. */
   announcedAtMs: number = Number.NEGATIVE_INFINITY;
@@ -88,7 +88,7 @@ export class SwimContext {
   hasFreshBroadcast = false;
   /** Number of members that came, went or changed since this was last reset. */
   changeCount = 0;
-  /** Number of announcements of live members for which the table had no place. */
+  /** Number of announcements of live members that were rejected because the table was full. */
   turnedAwayCount = 0;
   readonly #counts = new Map<string, number>();
   #effects: SwimEffect[] = [];
@@ -191,12 +191,18 @@ export class SwimContext {
     this.hasFreshBroadcast = true;
   }
 
-  /** The member at this address, for queues to remember; undefined if `isAudienceKept` is off. */
+  /**
+   * The member at this address, which the queues use to track who has an update; undefined if
+   * `isAudienceKept` is off.
+   */
   receiverAt(endpoint: Endpoint): MemberRecord | undefined {
     return this.config.isAudienceKept ? this.table.at(endpoint) : undefined;
   }
 
-  /** Records that this peer knows our latest update about the member, so it gets no copy. */
+  /**
+   * Records that this peer already has our latest update about the member `name`, so that we do not
+   * send it there.
+   */
   noteEcho(name: string, from: Endpoint): void {
     if (!this.updates.has(name)) return;
     const sender = this.receiverAt(from);

@@ -4,12 +4,12 @@ import type { MemberEvent } from './event.js';
 import type { Member } from './member.js';
 
 /**
- * The protocol above, for example Serf. Every method is optional and synchronous, and is called
- * during a call of the core: it must not throw and must not call the core. Inputs for the core must
- * wait until that call has returned.
+ * The hooks of the protocol that runs on top of SWIM, for example Serf. Every method is optional
+ * and synchronous. It is called from within the core, so it must not throw and must not call the
+ * core. Inputs for the core must wait until the core's current call has returned.
  *
- * @remarks Event effects come after all delegate calls of the same core call. A delegate that must see member
- * changes and messages in their order uses `onMemberEvent`.
+ * @remarks The core returns its event effects only after all delegate calls of the same step. A
+ * delegate that needs member changes and messages in their true order must use `onMemberEvent`.
  */
 export interface SwimDelegate {
   /**
@@ -26,7 +26,7 @@ export interface SwimDelegate {
   onUserMessage?(payload: Uint8Array, from: Endpoint, sender?: object): void;
   /** The state to send in an exchange. */
   localState?(isJoin: boolean): Uint8Array;
-  /** Takes the state that a peer sent in an exchange. Never empty. */
+  /** Merges the state that a peer sent in a push-pull exchange. `bytes` is never empty. */
   mergeRemoteState?(bytes: Uint8Array, isJoin: boolean): void;
   /** @returns a reason to refuse joining this cluster, or undefined to accept it. */
   vetoMerge?(members: readonly Member[]): string | undefined;

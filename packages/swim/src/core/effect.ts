@@ -55,8 +55,8 @@ export type SwimOutcome =
        */
       readonly nameHeldBy?: Endpoint;
       /**
-       * The number of live members that the peers reported and our full table refused; see
-       * `memberCountMax`. Undefined for none.
+       * The number of live members that the peers reported but that did not fit into our member
+       * table; see `memberCountMax`. Undefined for none.
        */
       readonly turnedAwayCount?: number;
     }
@@ -66,7 +66,9 @@ export type SwimOutcome =
       readonly type: 'pong';
       readonly rttMs: number;
       readonly payload: Uint8Array;
-      /** True if the pinged address is our own, maybe another one than we announce. */
+      /**
+       * True if the pinged address is one of our own. It need not be the address that we announce.
+       */
       readonly isOwn: boolean;
     }
   | { readonly type: 'failed'; readonly reason: SwimFailureReason; readonly detail: string };

@@ -12,8 +12,8 @@ export type MemberEvent =
   /** The member's meta changed. */
   | { readonly type: 'member-updated'; readonly member: Member }
   /**
-   * The member does not answer, and can still refute the suspicion of `from`. Our addition to SWIM:
-   * memberlist does not report this.
+   * The member does not answer, and `from` suspects it. The member can still refute that. This
+   * event is an extension: memberlist does not report suspicions.
    */
   | { readonly type: 'member-suspected'; readonly member: Member; readonly from: string }
   /** The member refuted the suspicion in time. Our addition to SWIM: memberlist does not report this. */
@@ -24,7 +24,10 @@ export type SwimEvent =
   | MemberEvent
   /** Two members use the same name. `existing` stays in the table, `other` is rejected. */
   | { readonly type: 'member-conflict'; readonly existing: Member; readonly other: Member }
-  /** A message of the protocol above or the host. `from` is the sender's address, as the transport saw it. */
+  /**
+   * A user message, sent by the host or by the protocol on top of SWIM. `from` is the sender's
+   * address, as the transport saw it.
+   */
   | { readonly type: 'user-message'; readonly payload: Uint8Array; readonly from: Endpoint }
   /** Our own health score changed; 0 is healthy. */
   | { readonly type: 'health-changed'; readonly score: number };

@@ -7,13 +7,13 @@ import type { MemberRecord } from './membership-table.js';
 import { dropUnsendable, gossipBudgetBytes, sendParts, takeUpdates } from './packets.js';
 import type { SwimTimer } from './timer.js';
 
-/** Most rounds in the time of one regular round, however many updates wait. */
+/** The largest factor by which gossip rounds are sped up, however many updates wait. */
 const SPEED_UP_MAX = 16;
 
 /**
- * Sends new updates to random members in rounds. Without updates there are no rounds. A new update starts
- * an extra round within milliseconds, as long as there were not too many of these lately (extension; peers
- * only see the update earlier).
+ * Sends new updates to random members in rounds. Without updates there are no rounds. A new update
+ * starts an extra round within milliseconds, unless there were too many extra rounds lately. Extra
+ * rounds are an extension; for peers, the update merely arrives earlier.
  *
  * Source: SWIM 4.1; memberlist's gossip rounds.
  */
@@ -21,7 +21,7 @@ export class Gossiper {
   readonly #context: SwimContext;
   #bucket: TokenBucket | undefined;
   #deadline: Deadline<SwimTimer> | undefined;
-  /** One instant of the regular gossip schedule; all later ones follow from it. */
+  /** The time of one regular gossip round. Later rounds follow at whole intervals from it. */
   #beatMs = 0;
   /** Whether the scheduled round is an extra one, ahead of the regular schedule. */
   #isEager = false;
@@ -47,7 +47,8 @@ export class Gossiper {
   /** Schedules a round if there are updates. Called after each step. */
   arrange(): void {
     if (this.#bucket === undefined || !this.#isNeeded()) return;
-    // While no other member is here, keep the updates marked as new until one comes.
+    // The early return above leaves this flag set while we are alone, so the updates still count as
+    // new when another member arrives.
     const isFresh = this.#context.hasFreshBroadcast;
     this.#context.hasFreshBroadcast = false;
     const isEager = isFresh && this.#mayHurry() && this.#bucket.hasToken(this.#context.nowMs);
@@ -80,7 +81,7 @@ export class Gossiper {
   /** Sends the next updates to random members that do not have them yet. */
   #round(): void {
     const { config, table, rng, queues } = this.#context;
-    // While no other member is here, keep the updates until one comes.
+    // If there is no member to gossip to, keep the updates until one arrives.
     if (!table.order.some((record) => this.#isListener(record))) return;
     dropUnsendable(this.#context);
     const budgetBytes = gossipBudgetBytes(this.#context);
@@ -99,7 +100,10 @@ export class Gossiper {
     }
   }
 
-  /** If every member has all updates of the queue, start over with those that were not sent often enough. */
+  /**
+   * Once an update has reached every member, allows it to be sent again if it has not been sent
+   * often enough.
+   */
   #startOver(queue: BroadcastQueue): void {
     const { order } = this.#context.table;
     const isNextForSome = (): boolean =>
@@ -109,7 +113,9 @@ export class Gossiper {
     }
   }
 
-  /** Members that died recently also get updates, so that they can refute. */
+  /**
+   * Whether a member gets gossip. Members that died recently get it too, so that they can refute.
+   */
   #isListener(record: MemberRecord): boolean {
     const { local, nowMs, config } = this.#context;
     if (record === local) return false;
@@ -134,7 +140,7 @@ export class Gossiper {
     return config.gossipIntervalMs / Math.min(SPEED_UP_MAX, Math.max(1, packetCount));
   }
 
-  /** Moves the next round forward, unless it comes as soon anyway. */
+  /** Schedules an extra round after `eagerGossipDelayMs`, unless a round is due by then anyway. */
   #scheduleEager(): void {
     const { nowMs, config } = this.#context;
     const atMs = nowMs + config.eagerGossipDelayMs;

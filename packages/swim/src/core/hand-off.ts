@@ -1,7 +1,7 @@
 import type { Endpoint } from '@konsul/runtime/core';
 import type { AliveMessage, DeadMessage, SuspectMessage, UserMessage } from './messages.js';
 
-/** All messages that are news: everything but probes and their answers. */
+/** "News" means all packet messages except probes and their answers. */
 export type NewsMessage = AliveMessage | SuspectMessage | DeadMessage | UserMessage;
 
 /** A waiting message with its sender. */
@@ -11,12 +11,12 @@ export interface News {
 }
 
 /**
- * The news of one turn of the event loop. It is handled after all probes of the turn were answered, and
- * announcements of live members come before accusations. So a flood of news delays no acks, and does
- * not push out a refutation.
+ * Queues the news (alive, suspect, dead and user messages) received in one turn of the event loop.
+ * It is handled after all probes of the turn were answered, and alive messages come before
+ * accusations. So a flood of news delays no acks, and cannot displace a refutation.
  *
- * @remarks memberlist handles the newest message first. Here messages of one kind keep their order, because
- * the news of a turn is limited and all of it is handled before the turn ends.
+ * @remarks memberlist handles the newest message first. Here messages of one kind keep their order,
+ * because the news of a turn is limited and all of it is handled before the turn ends.
  */
 export class HandOff {
   readonly #countMax: number;

@@ -19,8 +19,8 @@ export class HeldTimers {
   }
 
   /**
-   * Also forgets timers that were cancelled while they were suspended, since it is
-   * unknown when `release` comes.
+   * Suspends a timer. Also drops suspended timers that have been cancelled, because `release` may
+   * not be called for a long time.
    */
   hold(deadline: Deadline<SwimTimer>): void {
     for (const held of this.#dueAtMs.keys()) if (!held.isPending) this.#dueAtMs.delete(held);

@@ -21,7 +21,10 @@ export interface InboxParts {
   readonly pushPull: PushPull;
 }
 
-/** Handles messages from peers: probes and answers at once, news at the end of the turn. */
+/**
+ * Handles messages from peers: probes and their answers at once, all other messages ("news") at the
+ * end of the turn.
+ */
 export class Inbox {
   readonly #context: SwimContext;
   readonly #relays: Relays;
@@ -63,7 +66,7 @@ export class Inbox {
     }
   }
 
-  /** Handles the news of this turn. */
+  /** Handles the alive, suspect, dead and user messages that were queued in this turn. */
   takeNews(): void {
     for (const news of this.#handOff.takeAll()) this.#onNews(news);
   }

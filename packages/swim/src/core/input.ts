@@ -54,7 +54,10 @@ export type SwimWorldInput =
    * Extension.
    */
   | { readonly type: 'datagrams-blocked' }
-  /** Datagrams leave again. Timers that became due meanwhile fire now, each kind once. */
+  /**
+   * The transport can send datagrams again. Timers that became due meanwhile fire now, each kind
+   * once.
+   */
   | { readonly type: 'datagrams-writable' };
 
 /** Commands of the host. Each command with a `commandId` is answered by one `complete` effect. */
@@ -79,7 +82,10 @@ export type SwimCommand =
     }
   /** Send one datagram to one peer. It may be lost. */
   | { readonly type: 'send-user'; readonly to: Endpoint; readonly payload: Uint8Array }
-  /** Send one message to one peer over a stream. Completes when the peer has closed the stream in order. */
+  /**
+   * Send one message to one peer over a stream. Completes when the peer has closed the stream
+   * cleanly.
+   */
   | {
       readonly type: 'send-user-stream';
       readonly commandId: CommandId;

@@ -14,14 +14,14 @@ interface Join {
   readonly startedAtMs: number;
   contactedCount: number;
   /**
-   * The number of members that our full table refused: the maximum over all peers. A sum would
+   * The number of members that did not fit into our table: the maximum over all peers. A sum would
    * count members twice, because the peers know mostly the same ones.
    */
   turnedAwayCount: number;
   activeCount: number;
 }
 
-/** Exchanges state with every peer of a join, a few at a time, and reports the sum of the results. */
+/** Exchanges state with every peer of a join, a few at a time, and reports the combined result. */
 export class Joins {
   readonly #context: SwimContext;
   readonly #pushPull: PushPull;

@@ -1,7 +1,7 @@
 /**
- * Our own health score: Lifeguard's local health multiplier minus 1. 0 is healthy; every sign that we
- * receive or answer badly raises it. With a higher score we probe more slowly, since silence of a
- * peer may be our own fault.
+ * Our own health score: Lifeguard's local health multiplier minus 1. 0 is healthy; every sign that
+ * this member is slow to receive or answer raises it. With a higher score we probe more slowly,
+ * since a peer's silence may be our own fault.
  *
  * Source: Lifeguard IV-A.
  */

@@ -47,9 +47,9 @@ export interface Look {
 
 /**
  * Starts a probe attempt. It lasts one probe interval, or several while our health score is above
- * 0. Consecutive attempts do not repeat the long wait: together they last as long as a single
- * attempt with our present score, plus one interval for each attempt after the first. So the probe
- * ends in good time even if we can receive nothing. Extension.
+ * 0. Repeated attempts for the same member share that extra time: together they last as long as one
+ * attempt at our current score, plus one interval for each further attempt. This keeps the whole
+ * probe short even if we can receive nothing. Extension.
  */
 export function newLook(
   context: SwimContext,
@@ -93,7 +93,7 @@ export function pingOf(context: SwimContext, { record, seqNo }: Look): PingMessa
   return { type: 'ping', seqNo, node: record.name, ...context.probeSource };
 }
 
-/** Pings the member. If it is suspected, the packet tells it so. */
+/** Pings the member. If the member is suspected, the packet also carries the suspicion. */
 export function pingTarget(context: SwimContext, look: Look): void {
   const { record } = look;
   const ping = pingOf(context, look);
@@ -130,7 +130,7 @@ export function askHelpers(context: SwimContext, look: Look): void {
 
 /**
  * Chooses the members to ask for indirect pings. Prefers members that were not asked in earlier
- * attempts, because whatever kept those from helping may continue.
+ * attempts, because the cause of their failure may persist.
  */
 function chooseHelpers(context: SwimContext, look: Look): readonly MemberRecord[] {
   const { table, config, rng, local } = context;

@@ -4,8 +4,8 @@ import type { AddressBytes, VersionVector, WireMemberState } from './messages.js
 export type MemberState = WireMemberState;
 
 /**
- * A member at one instant. It never changes; a change makes a new object. The table uses the same object, so
- * do not write to it or its bytes.
+ * An immutable view of a member at one instant; a change makes a new object. The table shares this
+ * object, so do not write to it or its byte arrays.
  */
 export interface Member {
   readonly name: string;
@@ -15,7 +15,10 @@ export interface Member {
   readonly host: string;
   /** The port for datagrams and for streams. */
   readonly port: number;
-  /** Data of the protocol above or the host, at most {@link META_BYTES_MAX} bytes. */
+  /**
+   * Metadata set by the host or by the protocol on top of SWIM, at most {@link META_BYTES_MAX}
+   * bytes.
+   */
   readonly meta: Uint8Array;
   readonly state: MemberState;
   /**

@@ -28,7 +28,8 @@ export interface Announcement {
 }
 
 /**
- * A member in the table. Only the table and the rules may change it; all other code uses its {@link view}.
+ * A member in the table. Only the table and the handlers of alive, suspect and dead messages may
+ * change it; all other code uses its {@link view}.
  */
 export class MemberRecord {
   readonly name: string;
@@ -64,7 +65,7 @@ export class MemberRecord {
     this.#endpoint = toEndpoint(this.#view);
   }
 
-  /** The member at this moment. The same object until something changes. */
+  /** An immutable view of the member. The same object is returned until the member changes. */
   get view(): Member {
     return this.#view;
   }
@@ -112,8 +113,8 @@ export class MemberRecord {
   }
 
   /**
-   * Takes over the member's announcement. Only the table may call this, because it keeps an index of
-   * addresses. Meta is copied, since it may be a view of a large message.
+   * Updates the record from the member's announcement. Only the table may call this, because it
+   * keeps an index of addresses. Meta is copied, since it may be a view of a large message.
    */
   take({ address, port, meta, incarnation, versions }: Announcement): void {
     const old = this.#view;
@@ -154,7 +155,10 @@ export class MembershipTable {
   /** Dead members and members that left, longest gone first. */
   readonly #gone = new Set<MemberRecord>();
   #order: MemberRecord[] = [];
-  /** The address of the latest lookup and its result. All news of one packet comes from the same address. */
+  /**
+   * Caches the latest lookup by address and its result, because all messages of one packet come
+   * from the same address.
+   */
   #askedPlace: Endpoint | undefined;
   #foundThere: MemberRecord | undefined;
 
@@ -219,7 +223,7 @@ export class MembershipTable {
     return false;
   }
 
-  /** Takes over a member's announcement about itself. */
+  /** Updates a member's record from its announcement about itself. */
   take(record: MemberRecord, announcement: Announcement): void {
     const { endpoint } = record;
     record.take(announcement);

@@ -7,14 +7,14 @@
 export type AddressBytes = Uint8Array;
 
 /**
- * Six version bytes: protocol min, max, current, then min, max, current of the protocol above. Kept as
- * received; a peer may send fewer.
+ * Six version bytes: min, max and current version of memberlist's protocol, then the same for the
+ * protocol on top of it. Kept as received; a peer may send fewer.
  */
 export type VersionVector = Uint8Array;
 
 /**
- * The address for the answer to a probe; missing in messages of old releases. Never change such an object: a
- * codec may reuse what it wrote for it.
+ * The address for the answer to a probe; missing in messages of old memberlist releases. Never
+ * change such an object, because a codec may cache its encoded bytes.
  */
 export interface ProbeSource {
   readonly address: AddressBytes; // SourceAddr
@@ -82,7 +82,7 @@ export interface DeadMessage {
   readonly from: string;
 }
 
-/** Data of the protocol above or the host. */
+/** A message of the host, or of the protocol on top of SWIM. */
 export interface UserMessage {
   readonly type: 'user';
   readonly payload: Uint8Array;
@@ -116,7 +116,7 @@ export interface PushPullMessage {
   readonly type: 'push-pull';
   readonly isJoin: boolean;
   readonly nodes: readonly NodeStateRecord[];
-  /** Data of the protocol above; empty if there are none. */
+  /** The state of the protocol on top of SWIM, such as Serf; empty if there is none. */
   readonly userState: Uint8Array;
 }
 

@@ -1,16 +1,21 @@
 import type { SwimContext } from './context.js';
 import type { PushPull } from './push-pull.js';
 
-/** Number of probe intervals between two exchanges. */
+/**
+ * Number of probe intervals between two push-pull exchanges while another member holds our name.
+ */
 const PACE_INTERVAL_COUNT = 4;
-/** Number of exchanges in a row. If the name is not free by then, it belongs to another member. */
+/**
+ * Maximum number of exchanges in a row to claim our name. If the name is not free by then, it
+ * really belongs to another member.
+ */
 const EXCHANGE_COUNT_MAX = 15;
 
 /**
- * Makes us visible after we were killed and came back at another address. Until the other members have
- * declared our former entry dead, they reject our announcement and send us no gossip, so we would learn of
- * our success only in the next regular exchange. Instead we exchange every few probe intervals, until a
- * member has our name at our present address.
+ * Reclaims our name after we were killed and restarted at another address. Until the other members
+ * have declared our old entry dead, they reject our announcement and send us no gossip. We would
+ * learn that the name is free only in the next regular push-pull exchange. So we exchange state
+ * every few probe intervals, until a member lists our name at our current address.
  *
  * Source: extension. Peers only see more exchanges.
  */

@@ -12,7 +12,7 @@ const COMPOUND_PART_COUNT_MAX = 255;
 /** Peers that support checksums announce this protocol or a newer one. */
 const CHECKSUM_PROTOCOL = 5;
 
-/** Bytes for updates in a packet that has nothing else. */
+/** The bytes available for updates in a packet that carries nothing else. */
 export function gossipBudgetBytes(context: SwimContext): number {
   return (
     context.config.packetBytesMax - COMPOUND_HEADER_BYTES - context.codec.packetOverheadBytes()
@@ -25,9 +25,9 @@ export function broadcastBytesMax(context: SwimContext): number {
 }
 
 /**
- * Drops updates that no longer fit into a packet, because they would wait for ever. Encryption may have
- * been turned on after they were queued, and the protocol above passes on messages of other members.
- * Extension; memberlist keeps them.
+ * Drops updates that do not fit into a packet, because they would stay queued for ever. That can
+ * happen if encryption was turned on after they were queued, or if the protocol on top of SWIM
+ * relays another member's message. Extension; memberlist keeps them.
  */
 export function dropUnsendable(context: SwimContext): void {
   const payloadBytesMax = broadcastBytesMax(context);
@@ -37,11 +37,12 @@ export function dropUnsendable(context: SwimContext): void {
 }
 
 /**
- * Sends one or two messages. If the receiver is a member, waiting updates fill the rest of the packet.
+ * Sends one or two messages. If the receiver is a member, waiting updates fill the rest of the
+ * packet.
  *
- * @remarks A ping names the address for the answer, so a stranger chooses where it goes. If answers to
- * strangers had updates too, an attacker could direct large packets at any victim, and use up updates
- * that members need. Extension.
+ * @remarks Non-members get no updates. A ping names the address for the answer, so an attacker
+ * could otherwise direct large packets at any victim, and use up the transmissions of updates that
+ * members need. Extension.
  */
 export function sendWithPiggyback(
   context: SwimContext,

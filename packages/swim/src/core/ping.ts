@@ -12,7 +12,10 @@ export function answerTo(source: ProbeSource | undefined, from: Endpoint): Endpo
   return { host: formatAddress(source.address), port: source.port, name: source.node };
 }
 
-/** Answers a ping, unless it names another member, which may have had this address before. */
+/**
+ * Answers a ping, unless it is addressed to another member's name. That member may have had our
+ * address before.
+ */
 export function onPing(context: SwimContext, ping: PingMessage, from: Endpoint): void {
   if (isForOther(context, ping)) {
     context.reject(from, 'wrong-node');

@@ -4,8 +4,8 @@ import type { MemberRecord } from './membership-table.js';
 import { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 
 /**
- * The order of probes: every member once in each round through the table, in a random order that changes with
- * every round. So the time until a failure is noticed is limited.
+ * The order of probes. Each member is probed once per pass through the table, and the order is
+ * shuffled for every pass. This bounds the time until a failure is noticed.
  *
  * Source: SWIM 4.3.
  */
@@ -21,8 +21,8 @@ export class ProbeSchedule {
   next(): MemberRecord | undefined {
     const { table } = this.#context;
     for (let looks = 0; looks < table.size; looks += 1) {
-      // Restarting at the head of the list does not count as an iteration. memberlist counts it as
-      // one, so there a small cluster sometimes has an interval without a probe.
+      // Wrapping around to the start of the list does not use up an iteration of this loop. In
+      // memberlist it does, so a small cluster there sometimes has an interval without a probe.
       if (this.#index >= table.size) this.#restart();
       const record = table.order[this.#index];
       this.#index += 1;
@@ -42,7 +42,7 @@ export class ProbeSchedule {
     );
   }
 
-  /** Forgets members that have been gone for long, and begins the next round. */
+  /** Forgets members that have been gone for long, and begins the next pass through the table. */
   #restart(): void {
     const { table, config, nowMs, rng } = this.#context;
     this.#index = 0;

@@ -60,9 +60,9 @@ export class Prober {
   }
 
   /**
-   * Time between rounds. In small clusters, unknown members are probed soon, so that it is known early
-   * whether they can be reached and how far away they are. Our addition to SWIM: at WAN intervals this would take half
-   * a minute for six members.
+   * Time between probe rounds. It is shorter while a small cluster has members that were never
+   * probed, so that their reachability and round-trip time are known early. This is an extension:
+   * at the WAN interval, probing six members would take half a minute.
    */
   #roundMs(): number {
     const { config } = this.#context;
@@ -84,9 +84,9 @@ export class Prober {
   }
 
   /**
-   * While our health score is above 0, a probe attempt lasts several intervals. Ping again in each
-   * of them, to learn soon that we can receive again and which accusations were spread about us.
-   * Extension.
+   * While our health score is above 0, a probe attempt lasts several intervals. This pings again in
+   * each of them, so that we notice soon when we can receive again, and learn which accusations
+   * were spread about us. Extension.
    */
   onAgain(seqNo: number): void {
     const look = this.#look;
@@ -131,7 +131,10 @@ export class Prober {
     return attempt >= this.#context.config.probeAttemptCount || record.state !== 'alive';
   }
 
-  /** If our own process was late to notice the timeout, give the members that we ask now their full time. */
+  /**
+   * If our own process noticed the timeout of the direct ack late, extends the deadline, so that
+   * the indirect pings still get their full time.
+   */
   #giveOthersTime(look: Look): void {
     const { nowMs, config } = this.#context;
     if (config.stallThresholdMs === 0) return;
@@ -200,8 +203,8 @@ export class Prober {
   #onStreamFailure(look: Look, failure: StreamFailure): void {
     look.streamId = undefined;
     if (failure.reason !== 'refused') return;
-    // The machine is reachable but refuses the connection, so the process is gone. Waiting would bring no
-    // more information, and our own health is not in question.
+    // The machine is reachable but refuses the connection, so the process is gone. Waiting would
+    // tell us nothing more, and the refusal shows that our own network works.
     if (this.#context.config.isRefusalTrusted) this.#suspect(look);
   }
 
@@ -215,8 +218,8 @@ export class Prober {
   }
 
   /**
-   * Whether the ping left at once. If it waited in our own queue, its round trip says
-   * nothing about the network.
+   * Whether the ping was sent without waiting in our own send queue. If it waited there, its
+   * round-trip time says nothing about the network.
    */
   #hasLeftAtOnce({ startedAtMs }: Look): boolean {
     const { areDatagramsBlocked, writableSinceMs } = this.#context;

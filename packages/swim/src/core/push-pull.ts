@@ -61,7 +61,8 @@ export class PushPull {
 
   onDeadline(deadline: Deadline<SwimTimer>): void {
     this.#context.deadlines.reschedule(deadline, this.#context.nowMs + this.#intervalMs());
-    // The first deadline only starts the interval, since the cluster's size was not known before.
+    // The first deadline starts no exchange. It only schedules the next one, whose interval depends
+    // on the cluster's size, which was not known at the start.
     if (this.#isStaggering) {
       this.#isStaggering = false;
       return;
@@ -155,9 +156,9 @@ export class PushPull {
   }
 
   /**
-   * How often to gossip the updates that we learn from a peer's answer. The peer's own cluster gets
-   * them from other members, so 0 is enough. But if we know live members that the peer does not
-   * know, these may get the updates only from us. Extension.
+   * How often to gossip the updates that we learn from a peer's answer. Usually 0, because the
+   * peer's cluster gets them from other members. But if we know live members that the peer does not
+   * know, we may be their only source, so we gossip the updates. Extension.
    */
   #worthOfAnswer({ nodes }: PushPullMessage): number | undefined {
     const { config, table, local } = this.#context;

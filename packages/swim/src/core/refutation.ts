@@ -29,9 +29,10 @@ export function refute(
 }
 
 /**
- * Repeats a refutation, because a peer still accuses us of what we have refuted: the refutation was lost.
- * Does nothing if we refuted just now. Our addition to SWIM: memberlist refutes each accusation only once, so a healthy
- * member whose refutation nobody received is declared dead.
+ * Repeats our refutation when a peer still spreads an accusation that we have refuted, since the
+ * refutation must have been lost. Does nothing if we refuted a moment ago. This is an extension:
+ * memberlist refutes each accusation only once, so a healthy member whose refutation nobody
+ * received is declared dead.
  */
 export function refuteAgain(context: SwimContext, local: MemberRecord): void {
   const { nowMs, config, isLeaving, announcedAtMs } = context;

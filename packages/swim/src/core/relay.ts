@@ -11,8 +11,9 @@ import type { SwimTimer } from './timer.js';
 /** Most pings for other members at one time; further requests are rejected. */
 const RELAY_COUNT_MAX = 1_024;
 /**
- * Send a nack after this share of the timeout, so that it arrives before the asking member decides; its
- * interval is often twice the timeout. Source: Lifeguard IV-A; memberlist waits for the whole timeout.
+ * Send a nack after this share of the timeout, so that it arrives before the asking member ends its
+ * probe. That member's probe interval is often twice the timeout. Source: Lifeguard IV-A;
+ * memberlist waits for the whole timeout.
  */
 const NACK_TIMEOUT_RATIO = 0.8;
 const NO_PAYLOAD: Uint8Array = new Uint8Array(0);
@@ -31,10 +32,13 @@ interface Relay {
   readonly deadline: Deadline<SwimTimer>;
 }
 
-/** Pings members for others that do not reach them. Source: SWIM 3.1. */
+/**
+ * Handles indirect pings: pings a member on behalf of another one that cannot reach it. Source:
+ * SWIM 3.1.
+ */
 export class Relays {
   readonly #context: SwimContext;
-  /** By the sequence number of our ping. */
+  /** The running relays, by the sequence number of our ping. */
   readonly #relays = new Map<number, Relay>();
 
   constructor(context: SwimContext) {
@@ -80,8 +84,8 @@ export class Relays {
   }
 
   /**
-   * The suspected member at this address, if any: the ping tells it that it is
-   * suspected. Source: Lifeguard IV-C.
+   * The suspected member at this address, if any. Our ping to it then carries the suspicion.
+   * Source: Lifeguard IV-C.
    */
   #suspectAt(target: Endpoint): MemberRecord | undefined {
     const { config, table } = this.#context;
@@ -91,8 +95,8 @@ export class Relays {
   }
 
   /**
-   * The target did not answer. Send a nack even if our timer is late: it shows the asking member
-   * that its own receiving works.
+   * Handles a target that did not answer. The nack is sent even if our timer is late, because it
+   * proves to the asking member that it can still receive.
    */
   onTimeout(localSeqNo: number): void {
     const relay = this.#relays.get(localSeqNo);

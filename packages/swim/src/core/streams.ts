@@ -21,7 +21,7 @@ export interface StreamRequest {
   message(): StreamMessage;
   /** Called with the answer, at most once. Undefined when no answer is expected. */
   onAnswer?(message: StreamMessage): void;
-  /** Called when the peer closed the stream in order, if no answer is expected. */
+  /** Called when the peer has closed the stream cleanly, if no answer is expected. */
   onDone?(): void;
   /** Called at most once, and never together with `onAnswer` or `onDone`. */
   onFailure(failure: StreamFailure): void;
@@ -71,7 +71,8 @@ export class Streams {
     const id = this.#idNext;
     this.#idNext += 1;
     const { to, timeoutMs } = request;
-    // The driver should report a timeout in time. Our deadline is later and only serves as a safeguard.
+    // Normally the driver reports the timeout. Our own deadline is twice as long and is only a
+    // safeguard.
     this.#add({ id, remote: to, side: 'dialled', request }, timeoutMs * 2);
     this.#context.emit({ type: 'open-stream', streamId: id, to, timeoutMs });
     return id;
@@ -175,8 +176,8 @@ export class Streams {
   }
 
   /**
-   * Whether one more stream may be accepted. If all places are taken, the oldest stream without a complete
-   * message is closed, so that silent peers do not keep out others. Extension.
+   * Whether one more stream may be accepted. At the limit, the oldest stream without a complete
+   * message is closed, so that silent peers cannot lock out others. Extension.
    */
   #hasPlace(): boolean {
     if (this.#acceptedCount < this.#context.config.acceptedStreamCountMax) return true;

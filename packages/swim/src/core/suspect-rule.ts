@@ -5,7 +5,10 @@ import { refute, refuteAgain } from './refutation.js';
 import { SMALL_CLUSTER_COUNT_MAX } from './small-cluster.js';
 import { confirmSuspicion, startSuspicion } from './suspicion-timer.js';
 
-/** Further accusations of a suspected member are sent this share as often as other updates. */
+/**
+ * Further accusations of an already suspected member are gossiped less often than other updates, by
+ * this factor.
+ */
 const CONFIRMATION_SHARE = 0.5;
 
 /**
@@ -48,11 +51,11 @@ export function applySuspect(
 }
 
 /**
- * The largest number of transmissions for a further accusation of a suspected member; undefined for
- * the usual number. A member that misses it only waits longer before it declares the suspect dead,
- * and the first member that has heard all accusers announces the death to all. Two cases need the
- * usual number: an accusation that replaces a queued one, and small clusters, where every member
- * gets every update.
+ * The transmission limit for a further accusation of a suspected member; undefined means the usual
+ * limit. A lower limit is safe: a member that misses the accusation only waits longer before it
+ * declares the suspect dead, and the first member that has heard all accusers announces the death
+ * to all. There are two exceptions. Small clusters use the usual limit, because there every member
+ * gets every update. An accusation that replaces a queued one keeps that one's limit.
  */
 function confirmationSendCountMax(context: SwimContext, name: string): number | undefined {
   const { config, table, updates } = context;

@@ -7,13 +7,14 @@ import { Suspicion, suspicionTimeoutMinMs } from './suspicion.js';
 export interface SuspicionStart {
   /** The first accuser. */
   readonly from: string;
-  /** The instant from which the member has not answered; undefined for now. */
+  /** Since when the member has not answered; undefined means the current time. */
   readonly sinceMs: number | undefined;
 }
 
 /**
- * Starts the timeout of a suspicion. Time before the accusation in which the member did not answer counts
- * too, but the member always has at least half of the shortest suspicion to refute.
+ * Starts the timeout of a suspicion. If the member was already silent before the accusation, that
+ * time counts toward the timeout. But the member always gets at least half of the minimum timeout
+ * to refute.
  *
  * Source: Lifeguard IV-B; counting earlier time is an extension.
  */
@@ -28,8 +29,9 @@ export function startSuspicion(
     memberCount: table.size,
     probeIntervalMs: config.probeIntervalMs,
   });
-  // If the cluster has fewer possible accusers than wanted, do not wait for them. Members that left accuse
-  // nobody, though memberlist counts them; dead members may turn out to be alive.
+  // If the cluster is too small to supply the wanted number of confirmations, expect none. Members
+  // that left are not counted, since they accuse nobody (memberlist counts them). Dead members are
+  // counted, since they may turn out to be alive.
   const wanted = config.isSuspicionDynamic ? confirmationCountWanted(config) : 0;
   const confirmerCount = table.size - table.countOf('left') - 2;
   const suspicion = new Suspicion({

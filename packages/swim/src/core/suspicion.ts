@@ -47,7 +47,9 @@ export interface SuspicionOptions {
   readonly confirmationCountWanted: number;
 }
 
-/** The accusers of one member, and the instant at which the suspicion becomes a verdict. */
+/**
+ * Tracks the accusers of one suspected member, and the instant at which it is to be declared dead.
+ */
 export class Suspicion {
   readonly #options: SuspicionOptions;
   readonly #accusers: Set<string>;
@@ -65,7 +67,10 @@ export class Suspicion {
     return this.#accusers.size - 1;
   }
 
-  /** Whether fewer members accused than expected. This is a sign that our own network is at fault. */
+  /**
+   * Whether the suspicion has fewer accusers than expected. That suggests that our own network is
+   * at fault.
+   */
   get isPoorlyConfirmed(): boolean {
     return this.confirmationCount < this.#options.confirmationCountWanted;
   }

@@ -24,12 +24,13 @@ import { isProbeStep, isVerdict, type SwimTimer } from './timer.js';
 type WorldInput = Exclude<SwimInput, SwimCommand>;
 
 /**
- * One member of a SWIM cluster as a synchronous state machine. It knows which members are present and decides
- * what to send to them. It speaks memberlist's protocol through its codec.
+ * One member of a SWIM cluster as a synchronous state machine. It knows which members are present
+ * and decides what to send to them. It speaks memberlist's protocol through its codec.
  *
- * A packet goes this way: a `datagram` input is decoded, and probes and acks are answered in the same step.
- * News waits for `flush`. Then the rules (`applyAlive`, `applySuspect`, `applyDead`) decide on it, change the
- * table, and queue it for gossip. `nextDeadlineMs` tells when the next round is due.
+ * A packet takes this path: a `datagram` input is decoded, and probes and acks are handled in the
+ * same step. All other messages ("news") wait for `flush`. Then `applyAlive`, `applySuspect` and
+ * `applyDead` check them, change the table, and queue them for gossip. `nextDeadlineMs` tells when
+ * the next round is due.
  *
  * Source: Das, Gupta, Motivala, "SWIM" (2002); Dadgar, Phillips, Currey, "Lifeguard" (2018).
  */
@@ -123,7 +124,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     return this.#finishCall();
   }
 
-  /** Handles the news of the turn. */
+  /** Handles the alive, suspect, dead and user messages that were received in this turn. */
   flush(nowMs: number): readonly SwimEffect[] {
     this.#context.nowMs = nowMs;
     this.#inbox.takeNews();
@@ -256,7 +257,8 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     if (!this.#context.areDatagramsBlocked) return;
     this.#context.areDatagramsBlocked = false;
     this.#context.writableSinceMs = this.#context.nowMs;
-    // This input may come before the first tick after a stall.
+    // Check for a stall of our process here too, because this input may arrive before the first
+    // tick after the stall.
     this.#noticeStall();
     this.#held.release(isProbeStep);
     this.#takeDue();
@@ -265,16 +267,17 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   }
 
   /**
-   * Detects that our own process was stalled, by a deadline that is seen much too late. Silent members may
-   * have answered meanwhile, so the messages that wait in our sockets are read before any member is accused.
-   * Our addition to SWIM, in the spirit of Lifeguard's local health.
+   * Detects a stall of our own process: a timer is far overdue. Members that seem silent may have
+   * answered during the stall, so accusations are delayed until the messages in our sockets have
+   * been read. This is an extension, in the spirit of Lifeguard's local health.
    */
   #noticeStall(): void {
     const { config, deadlines, nowMs } = this.#context;
     const earliestMs = deadlines.nextMs();
     if (config.stallThresholdMs === 0 || earliestMs === undefined) return;
     const lateMs = nowMs - earliestMs;
-    // Drivers delay timers by up to this much on purpose.
+    // Drivers deliberately delay timers by up to `SHARED_WAKE_LATE_MS_MAX`, which does not count as
+    // a stall.
     if (lateMs <= config.stallThresholdMs + SHARED_WAKE_LATE_MS_MAX) return;
     this.#verdictsWaitUntilMs = nowMs + config.stallThresholdMs;
     this.#context.measure('sample', 'stall', lateMs);

@@ -5,7 +5,7 @@ export type SwimTimer =
   | { readonly type: 'probe-round' }
   /** The direct ack of a probe is late. */
   | { readonly type: 'probe-timeout'; readonly seqNo: number }
-  /** Ping again during the long probe of a member with a poor health score. */
+  /** Time to ping again. Probes last several intervals while our own health score is above 0. */
   | { readonly type: 'probe-again'; readonly seqNo: number }
   /** The probe ends without any ack. */
   | { readonly type: 'probe-deadline'; readonly seqNo: number }
@@ -24,7 +24,10 @@ export function isProbeStep(timer: SwimTimer): boolean {
   return timer.type === 'probe-timeout' || timer.type === 'probe-again';
 }
 
-/** Whether the timer counts a peer's silence against it. */
+/**
+ * Whether the timer treats a peer's silence as a failure: a probe's timeout or deadline, or the end
+ * of a suspicion.
+ */
 export function isVerdict(timer: SwimTimer): boolean {
   return (
     timer.type === 'probe-timeout' || timer.type === 'probe-deadline' || timer.type === 'suspicion'

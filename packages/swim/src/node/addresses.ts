@@ -19,7 +19,7 @@ export const systemLookup: HostLookup = async (host) => {
 
 /** Options for resolving addresses. */
 export interface ResolveOptions {
-  /** The port of addresses that name none. */
+  /** The port to use for an address that has none. */
   readonly defaultPort: number;
   readonly lookup: HostLookup;
 }
@@ -100,11 +100,12 @@ async function resolveHost(host: string, lookupHost: HostLookup): Promise<readon
 }
 
 /**
- * The address that a member announces: `advertise` if given, with the bound port in place of port 0;
- * otherwise the bound address.
+ * The address that a member announces: `advertise` if given, with the bound port in place of port
+ * 0; otherwise the bound address.
  *
- * A member that is bound to all addresses announces the first private IPv4 address of this machine; without
- * one, the first address that is not a loopback address; without any, the loopback address.
+ * A member that is bound to all addresses announces the first private IPv4 address of this machine.
+ * If there is none, it announces the first address that is not a loopback address, and as a last
+ * resort the loopback address.
  */
 export function announcedEndpoint(bound: Endpoint, advertise: Endpoint | undefined): Endpoint {
   if (advertise === undefined) return { host: announcedHost(bound.host), port: bound.port };
@@ -147,7 +148,7 @@ function announcedHost(boundHost: string): string {
   return found?.address ?? (boundHost === '::' ? '::1' : '127.0.0.1');
 }
 
-/** Source: RFC 1918 and RFC 6598. */
+/** Whether the host is a private IPv4 address. Source: RFC 1918 and RFC 6598. */
 function isPrivate(host: string): boolean {
   return /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.)/.test(
     host,

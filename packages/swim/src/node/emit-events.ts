@@ -2,7 +2,9 @@ import { type EventHub, unreachable } from '@konsul/runtime';
 import type { MemberEvent, SwimEvent } from '../core/event.js';
 import type { SwimEvents } from '../events.js';
 
-/** Emits the events of one turn: each event by itself, then all member changes together. */
+/**
+ * Emits the events of one turn: first each event individually, then all member changes as one list.
+ */
 export function emitEvents(hub: EventHub<SwimEvents>, events: readonly SwimEvent[]): void {
   const changes: MemberEvent[] = [];
   for (const event of events) {

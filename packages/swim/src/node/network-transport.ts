@@ -21,7 +21,10 @@ export interface NetworkTransportOptions {
   readonly metrics?: Metrics;
 }
 
-/** Number of tries, if the port that the system chose for TCP is not free for UDP. */
+/**
+ * How often to try binding. Another try is needed if the port that the system chose for TCP is not
+ * free for UDP.
+ */
 const ATTEMPT_COUNT_MAX = 16;
 
 /** The transports that are bound to the same port. */

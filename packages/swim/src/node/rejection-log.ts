@@ -7,14 +7,19 @@ import {
 } from '@konsul/runtime';
 import { hintAt } from './command-result.js';
 
-/** Reasons without a log line: they are normal, or the refusing side logs them with more details. */
+/**
+ * Reject reasons that are not logged: they are normal, or the refusing side logs them with more
+ * details.
+ */
 const UNREMARKABLE = ['wrong-node', 'vetoed', 'name-conflict', 'remote-error'];
 
 /** The options of a {@link RejectionLog}. */
 export interface RejectionLogOptions {
   readonly logger: Logger;
   readonly clock: Clock;
-  /** Further reasons without a log line, for a protocol above. Default none. */
+  /**
+   * Further reject reasons that are not logged, added by a protocol on top of SWIM. Default none.
+   */
   readonly unremarkable?: readonly string[];
 }
 
@@ -34,7 +39,7 @@ export function createRejectionLog(options: RejectionLogOptions): RejectionLog {
     const hint = hintAt(reason);
     log.warn(reason, 'gossip was refused', {
       reason,
-      // A reject of our own announcement has no address.
+      // Leave out the address if the rejected announcement is our own, which has no sender address.
       ...(peer === undefined || peer.host === '' ? {} : { from: formatEndpoint(peer) }),
       ...(hint === undefined ? {} : { hint }),
     });

@@ -14,7 +14,7 @@ export interface RetryJoinOptions {
 
 /** The functions and signals of one join with retries. */
 export interface RetryJoin<Result> extends Omit<RetryJoinOptions, 'signal'> {
-  /** Makes one attempt. Returns undefined when only we ourselves answered. */
+  /** Makes one attempt to join. Returns undefined if only our own address answered. */
   readonly attempt: () => Promise<Result | undefined>;
   /** Whether another attempt may succeed after this error. */
   readonly isPassing: (error: unknown) => boolean;
@@ -65,9 +65,9 @@ async function settle<Result>(
 }
 
 /**
- * Begins the work, and waits for it until a signal is aborted. Rejects with that signal's reason.
- * Each call has its own abort promise: a shared one would keep the handlers of every call in
- * memory.
+ * Starts the work and waits for it. If a signal is aborted first, rejects with that signal's
+ * reason. Each call has its own abort promise: a shared one would keep the handlers of every call
+ * in memory.
  */
 async function unlessAborted<Value>(
   signals: readonly AbortSignal[],

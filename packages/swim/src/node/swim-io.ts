@@ -34,11 +34,11 @@ export type SwimIoEffect = Exclude<SwimEffect, { readonly type: 'notify' | 'comp
 const DEFAULT_DATAGRAM_COUNT_PER_TURN_MAX = 4_096;
 
 /**
- * Executes a core's effects on a transport, and turns the transport's events into inputs. It has no protocol
- * logic, so any driver whose core contains a `SwimCore` can use it.
+ * Executes a core's effects on a transport, and turns the transport's events into inputs. It has no
+ * protocol logic, so any driver whose core contains a `SwimCore` can use it.
  *
- * Counts `udp.sent`, `udp.received` and `tcp.sent` in bytes, and `reject` by reason. `udp.blocked` and
- * `udp.writable` count when datagrams begin and stop to pile up.
+ * Counts `udp.sent`, `udp.received` and `tcp.sent` in bytes, and `reject` by reason. `udp.blocked`
+ * counts how often the send queue filled up, and `udp.writable` how often it drained again.
  */
 export class SwimIo {
   readonly #options: SwimIoOptions;

@@ -321,7 +321,10 @@ class SwimNode implements Swim {
     return this.#commands.run((commandId) => this.#input(command(commandId)));
   }
 
-  /** Checks first whether the member runs: otherwise the error would say that the name is unknown. */
+  /**
+   * The address of the named member. Checks first that this member is running; otherwise the error
+   * would misleadingly say that the name is unknown.
+   */
   #endpointOf(name: string): Endpoint {
     this.#requireRunning();
     const member = this.#core.member(name);
@@ -333,7 +336,8 @@ class SwimNode implements Swim {
 }
 
 /**
- * Peers may come from a configuration file, in which a single address instead of a list is a common mistake.
+ * Checks that the peers are a list. They may come from a configuration file, where a single address
+ * instead of a list is a common mistake.
  */
 function checkPeers(peers: readonly string[]): void {
   const problem = option.texts(peers, 'peers');

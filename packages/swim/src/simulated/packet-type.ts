@@ -9,8 +9,8 @@ const NAMES: ReadonlyMap<number, string> = new Map(
 );
 
 /**
- * The type of a packet, from its first bytes: the type of its message, or of its first one. An encrypted or
- * compressed packet has the name of that envelope.
+ * The type of a packet, from its first bytes: the type of its only or first message. For an
+ * encrypted or compressed packet, it is the name of that envelope.
  */
 export function packetType(bytes: Uint8Array): string {
   let offset = 0;

@@ -4,8 +4,9 @@ import { lanConfig } from '../core/config.js';
 import { refuseOption } from '../errors.js';
 
 /**
- * Tuning options from text: numbers, `true` and `false`, by the names of the configuration. Any other text
- * stays as it is, and `resolveConfig` refuses it with the allowed values.
+ * Parses tuning options that are given as text, keyed by the configuration's field names. Numbers,
+ * `true` and `false` are converted. Any other text is passed on, so that `resolveConfig` can refuse
+ * it and name the allowed values.
  *
  * @throws SwimError INVALID_CONFIG for an unknown name.
  */

@@ -146,8 +146,8 @@ const together: readonly SwimTransportCase[] = [
 ];
 
 /**
- * All requirements on a {@link SwimTransport}: those on any datagrams and any streams, and
- * those on the two together.
+ * All requirements on a {@link SwimTransport}: the datagram contract, the stream contract, and the
+ * cases that use both together.
  */
 export const swimTransportContract: readonly SwimTransportCase[] = [
   ...together,

@@ -1,5 +1,5 @@
-// Import `Buffer`, because the global one is a getter. This saves a tenth of the
-// time to read a short message.
+// Import `Buffer`, because each use of the global calls a getter. The import saves a tenth of the
+// time that it takes to read a short message.
 import { Buffer } from 'node:buffer';
 
 /** The same bytes as a Buffer, without a copy. */

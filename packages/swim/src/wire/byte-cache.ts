@@ -4,15 +4,19 @@ const CACHED_BYTES_MAX = 16;
 const SLOT_COUNT = 256;
 
 /**
- * Usually returns the same array for equal bytes. Addresses and version vectors repeat in nearly every message: a hit
- * allocates nothing, and members share equal arrays.
+ * A cache that interns short byte arrays: equal bytes usually give the same array. Addresses and
+ * version vectors repeat in nearly every message, so a hit saves an allocation, and members share
+ * equal arrays.
  *
  * @remarks Direct-mapped, with 256 slots of at most 16 bytes. Never write to the returned arrays.
  */
 export class ByteCache {
   readonly #slots: (Uint8Array | undefined)[] = new Array<Uint8Array | undefined>(SLOT_COUNT);
 
-  /** @returns bytes that do not keep the input in memory. */
+  /**
+   * @returns an array with these bytes. It is not a view of the input, so the input can be
+   * garbage-collected.
+   */
   read(bytes: Uint8Array, start: number, length: number): Uint8Array {
     if (length > CACHED_BYTES_MAX) return Uint8Array.from(bytes.subarray(start, start + length));
     const slot = hashOf(bytes, start, start + length) & (SLOT_COUNT - 1);

@@ -23,7 +23,10 @@ export interface CodecLimits {
   readonly packetDepthMax: number;
   /** Member records in one exchange. Default 1,048,576. */
   readonly pushPullNodeCountMax: number;
-  /** Bytes of the protocol above in one exchange. Default 20 MiB. */
+  /**
+   * Bytes of user state (the data of the protocol on top of SWIM) in one push-pull exchange.
+   * Default 20 MiB.
+   */
   readonly userStateBytesMax: number;
   /** Bytes of one user message on a stream. Default 20 MiB. */
   readonly userMessageBytesMax: number;

@@ -17,8 +17,8 @@ export function compoundBytes(parts: readonly Uint8Array[]): number {
   const partBytesMax = partCount === 1 ? Number.POSITIVE_INFINITY : PART_BYTES_MAX;
   let totalBytes = partCount === 1 ? 0 : HEADER_BYTES + LENGTH_BYTES * partCount;
   for (const { length } of parts) {
-    // An empty part crashes members of old releases, and the length of a part above the limit does
-    // not fit into its field.
+    // Refuse an empty part, which crashes members of old memberlist releases, and a part whose
+    // length does not fit into its length field.
     if (length < 1 || length > partBytesMax) {
       invariant(false, `a part of this packet has 1 to ${partBytesMax} bytes, not ${length}`);
     }
@@ -44,7 +44,7 @@ export function writeCompound(target: Buffer, start: number, parts: readonly Uin
 
 /** The positions of the parts in a received compound. */
 export interface CompoundReading {
-  /** Offsets of the complete parts, and as last element the end of the last one. */
+  /** The start offset of each complete part, followed by the end offset of the last part. */
   readonly offsets: readonly number[];
   /** Number of announced parts that are missing or incomplete. */
   readonly missingCount: number;

@@ -17,7 +17,10 @@ const ENVELOPE_BYTES_MAX = 1 + 1 + 5 + 1 + 4 + 5;
 /** The content of a compress envelope, or the reason why it cannot be read. */
 export type CompressEnvelope =
   | { readonly type: 'content'; readonly compressed: Uint8Array }
-  /** The envelope is incomplete. `headBytes` of the bytes so far are not compressed data. */
+  /**
+   * The envelope is incomplete. `headBytes` is the number of bytes so far that belong to the
+   * envelope itself, not to the compressed data.
+   */
   | { readonly type: 'incomplete'; readonly headBytes: number }
   | { readonly type: 'reject'; readonly reason: RejectReason };
 
@@ -81,6 +84,6 @@ export class Compression {
 
 /** The largest possible envelope around a text of this length. */
 export function compressedEnvelopeBytesMax(plainBytes: number): number {
-  // At worst each byte becomes a code of 12 bits. The clear code and the end code come on top.
+  // At worst each byte becomes a code of 12 bits. The clear code and the end code add a few bytes.
   return ENVELOPE_BYTES_MAX + Math.ceil(plainBytes * 1.5) + 8;
 }

@@ -69,7 +69,8 @@ describe.each([0, 1] as const)('a text that is encrypted in version %d', (versio
 
 describe('an encrypted text of version 0', () => {
   test.each([0, 17, 25])('is refused if its padding has the value %d', (padding) => {
-    // A member can write any padding by encrypting with version 1 and changing the version byte to 0.
+    // A peer that has the key can produce any padding, by encrypting with version 1 and then
+    // changing the version byte to 0.
     const plain = Buffer.alloc(24, padding);
     const bytes = seal(plain, {
       key: keyOf(1),

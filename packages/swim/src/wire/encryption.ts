@@ -40,7 +40,7 @@ export function createCipherKey(bytes: Uint8Array): CipherKey | undefined {
     : { bytes: Uint8Array.from(bytes), cipher, secret: createSecretKey(bytes) };
 }
 
-/** Most bytes that encryption adds; packet limits count with it. */
+/** The maximum number of bytes that encryption adds. Packet size limits allow for it. */
 export function sealOverheadBytesMax(version: EncryptionVersion): number {
   return version === 0 ? OVERHEAD_BYTES + BLOCK_BYTES : OVERHEAD_BYTES;
 }
@@ -128,7 +128,7 @@ function decrypt(envelope: Uint8Array, key: CipherKey, associated: Uint8Array): 
     decipher.final();
     return plain;
   } catch {
-    // Wrong key, or not from a member. The caller tries the next key.
+    // The key is wrong, or the message is not from a member. The caller tries the next key.
     return undefined;
   }
 }

@@ -19,11 +19,17 @@ export function labelPrefix(label: Uint8Array): Uint8Array {
 export interface LabelExpectation {
   /** The label that a peer must have; empty for none. */
   readonly label: Uint8Array;
-  /** Another program in front of us has removed the label already, so no label may be left. */
+  /**
+   * True if another program has already removed the label from incoming data. Data that still have
+   * a label are then rejected.
+   */
   readonly isStripped: boolean;
 }
 
-/** The length of an accepted prefix, or the reason to reject it. `truncated` may need more bytes. */
+/**
+ * The length of an accepted label prefix, or the reason to reject it. With `truncated`, the rest of
+ * the label may still arrive.
+ */
 export type LabelCheck =
   | number
   | Extract<RejectReason, 'truncated' | 'malformed' | 'label-mismatch'>;

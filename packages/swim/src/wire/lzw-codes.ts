@@ -1,6 +1,6 @@
 /** Number of literal codes: each stands for the byte with the same value. */
 export const LITERAL_COUNT = 256;
-/** Clears the table and returns to the first width. */
+/** The code that clears the table and resets the code width to `FIRST_WIDTH_BITS`. */
 export const CLEAR_CODE: number = LITERAL_COUNT;
 /** Ends the data. The first table entry has the next code. */
 export const END_CODE: number = LITERAL_COUNT + 1;

@@ -56,7 +56,8 @@ export class LzwDecoder {
     let offset = 0;
     let width = FIRST_WIDTH_BITS;
     let nextCode = END_CODE + 1;
-    // Position of the previous string; it has no length directly after a clear code.
+    // Position and length of the previous string in the output. The length is 0 directly after a
+    // clear code.
     let lastStart = 0;
     let lastLength = 0;
     for (;;) {
@@ -90,7 +91,8 @@ export class LzwDecoder {
       this.#append(code, length);
       lastStart = start;
       lastLength = length;
-      // The width already counts the entry that the next code will add.
+      // Widen the codes one step early: the width must already cover the table entry that the next
+      // code will add.
       if (nextCode === 1 << width && width < WIDTH_BITS_MAX) width += 1;
     }
   }

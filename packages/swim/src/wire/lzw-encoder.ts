@@ -8,14 +8,14 @@ const GENERATION_MAX = 2 ** 12 - 1;
 const KEPT_BYTES_MAX = 64 * 1024;
 
 /**
- * Compresses like Go's compress/lzw with least significant bits first and literals of 8 bits. The output
- * is the same, byte for byte.
+ * Compresses like Go's compress/lzw with least significant bits first and literals of 8 bits. The
+ * output is the same, byte for byte.
  *
- * @remarks The table is never cleared: a new generation makes all old slots invalid. So a small packet costs
- * only its own bytes. One encoder takes about 50 KB.
+ * @remarks The hash table is never cleared: starting a new generation makes all old slots invalid.
+ * So the time for a small packet depends only on its size. One encoder takes about 50 KB.
  *
- * Source: Welch, "A Technique for High-Performance Data Compression", 1984; widths and the clear code
- * as in GIF89a, appendix F.
+ * Source: Welch, "A Technique for High-Performance Data Compression", 1984; widths and the clear
+ * code as in GIF89a, appendix F.
  */
 export class LzwEncoder {
   readonly #keys = new Int32Array(SLOT_COUNT);
@@ -84,7 +84,10 @@ export class LzwEncoder {
     return true;
   }
 
-  /** Writes the code of the last string and the end code, whose width counts one more table entry. */
+  /**
+   * Writes the code of the last string, and then the end code. The end code's width is chosen as if
+   * the last string had added a table entry.
+   */
   #finish(code: number, lastCode: number, width: number): void {
     this.#emit(code, width);
     const next = lastCode + 1;

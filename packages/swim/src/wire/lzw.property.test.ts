@@ -13,7 +13,10 @@ function compress(input: Uint8Array): Uint8Array {
   return Uint8Array.from(output);
 }
 
-/** A model as in the literature: the dictionary holds strings, and the codes form a list. */
+/**
+ * A textbook LZW encoder to compare with: its dictionary holds strings, and it returns the codes as
+ * a list.
+ */
 function modelCodes(input: Uint8Array): { code: number; width: number }[] {
   const codes: { code: number; width: number }[] = [{ code: 256, width: 9 }];
   let table = new Map<string, number>();

@@ -50,7 +50,10 @@ const DEFAULT_PACKET_COMPRESSION_BYTES_MIN = 600;
  * mebibyte takes about 50 ms.
  */
 const STREAM_COMPRESSION_BYTES_MAX = 1024 * 1024;
-/** For longer messages, only this much is compressed first, as a sample. */
+/**
+ * For a message longer than this, a sample of this size is compressed first, to see whether
+ * compression pays off.
+ */
 const SAMPLE_BYTES = 64 * 1024;
 /** If the sample does not shrink to this, the rest is not compressed either. */
 const SAMPLE_COMPRESSED_BYTES_MAX = SAMPLE_BYTES * 0.9;
@@ -61,13 +64,17 @@ export interface MemberlistCodecOptions {
   /** The cluster's name, which begins every packet and stream; 0 to 255 bytes of UTF-8. Default none. */
   readonly label?: string;
   /**
-   * Another program in front of us has removed the label of incoming data already; data that still have one
-   * are rejected. Our own data are still sent with the label, and encryption authenticates it. Default false.
+   * Set this if another program has already removed the label from incoming data; data that still
+   * have a label are then rejected. Our own data are still sent with the label, and encryption
+   * authenticates it. Default false.
    */
   readonly skipInboundLabelCheck?: boolean;
   /** The keys for encryption. With an empty keyring nothing is encrypted. The keys may change at any time. */
   readonly keyring?: Keyring;
-  /** Use 0 only in clusters with protocol 1. Default 1. */
+  /**
+   * The version of the encryption format. Use 0 only in clusters with memberlist protocol 1.
+   * Default 1.
+   */
   readonly encryptionVersion?: EncryptionVersion;
   /**
    * Reject incoming data that are not encrypted, if there are keys. Default true. Set it to false while
@@ -80,8 +87,9 @@ export interface MemberlistCodecOptions {
    */
   readonly verifyOutgoing?: boolean;
   /**
-   * Compress packets that become smaller by it, and stream messages of up to 1 MiB; above 64 KiB only if they
-   * become smaller. Compressed data are always accepted. Default true.
+   * Whether to compress outgoing data. A packet is compressed only if that makes it smaller. A
+   * stream message is always compressed up to 64 KiB, and up to 1 MiB only if that makes it
+   * smaller. Compressed data from peers are always accepted. Default true.
    */
   readonly compression?: boolean;
   /**
@@ -110,7 +118,7 @@ const RULES: OptionRules<MemberlistCodecOptions> = {
   },
 };
 
-/** The rule for these options inside the options of a member. */
+/** The validation rule for these options when they are nested in a member's options. */
 export const wireRule: OptionRule = nestedOptions(RULES);
 
 /**
@@ -252,8 +260,9 @@ class MemberlistCodec implements SwimCodec {
   }
 
   /**
-   * Compresses a stream message. A short one is compressed even if it becomes larger, as peers do. Our addition to SWIM:
-   * a long one stays as it is if compression would take long or save little.
+   * Compresses a stream message. A short one is compressed even if it becomes larger, as memberlist
+   * does. Unlike in memberlist, a long one stays uncompressed if compression would take long or
+   * save little.
    */
   #compressed(plain: Uint8Array): Uint8Array {
     const { compression } = this.#workspace;

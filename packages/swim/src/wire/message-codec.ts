@@ -46,7 +46,7 @@ export function encodePacketMessage(writer: MsgpackWriter, message: PacketMessag
   return writer.finish();
 }
 
-/** Decodes the message whose type byte is at `start`. Bytes behind it are ignored. */
+/** Decodes the message whose type byte is at `start`. Bytes after the message are ignored. */
 export function decodePacketMessage(
   reader: MsgpackReader,
   bytes: Buffer,

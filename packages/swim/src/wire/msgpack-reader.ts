@@ -40,7 +40,7 @@ export class MsgpackReader {
   readonly #strings: StringCache;
   readonly #shared = new ByteCache();
   #bytes: Buffer = EMPTY;
-  /** The memory behind the bytes, once a view of them was requested. */
+  /** The ArrayBuffer that backs `#bytes`, cached when the first view of it is requested. */
   #memory: ArrayBufferLike | undefined;
   #offset = 0;
   #end = 0;
@@ -51,7 +51,7 @@ export class MsgpackReader {
     this.#strings = strings;
   }
 
-  /** Starts at `start` of other bytes, and clears the failure. */
+  /** Starts reading a new input at `start`, and clears the failure. */
   reset(bytes: Uint8Array, start = 0, end: number = bytes.length): this {
     if (bytes !== this.#bytes) {
       this.#bytes = bufferView(bytes);
@@ -76,7 +76,10 @@ export class MsgpackReader {
     return this.#failure;
   }
 
-  /** Stops reading, for a value that is well formed but not allowed here. */
+  /**
+   * Marks the read as failed. Decoders call it for a value that is well formed but not allowed
+   * here.
+   */
   fail(failure: MsgpackFailure): 0 {
     this.#failure ??= failure;
     this.#offset = this.#end;
@@ -149,8 +152,9 @@ export class MsgpackReader {
   }
 
   /**
-   * Short bytes that repeat often, such as addresses. Equal ones are often the same object, so never write to
-   * them. They do not keep the input in memory.
+   * Reads a short byte array that repeats often, such as an address. Equal arrays are often the
+   * same cached object, so never write to them. The result is not a view, so it does not keep the
+   * input in memory.
    */
   readSharedBytes(): Uint8Array {
     const head = this.#next();
@@ -189,7 +193,8 @@ export class MsgpackReader {
   readStructHeader(): number {
     const head = this.#next();
     const isArray = (head & 0xf0) === 0x90 || head === 0xdc || head === 0xdd;
-    // The sign tells arrays from maps: -1 is an empty array.
+    // The result encodes the kind in its sign: a map's length is returned as it is, an array's as
+    // `~length` (-1 for an empty array).
     return isArray ? ~this.#containerLength(head, 0x90) : this.#containerLength(head, 0x80);
   }
 

@@ -15,7 +15,10 @@ function extent(lengthWidth: number, fixedBytes: number, valuesPerCount: number)
   return { lengthWidth, fixedBytes, valuesPerCount };
 }
 
-/** The first bytes 0xc0 to 0xdf in order. 0xc1 is undefined, because the specification never uses it. */
+/**
+ * The extents of the values whose first byte is 0xc0 to 0xdf, in that order. The entry for 0xc1 is
+ * undefined, because the specification never uses that byte.
+ */
 const EXTENTS: readonly (Extent | undefined)[] = [
   ...[extent(0, 0, 0), undefined, extent(0, 0, 0), extent(0, 0, 0)], // nil, never used, booleans
   ...[extent(1, 0, 0), extent(2, 0, 0), extent(4, 0, 0)], // bin 8, 16, 32
@@ -32,8 +35,8 @@ const EXTENTS: readonly (Extent | undefined)[] = [
 /**
  * The end of the value at `start`, whatever its type.
  *
- * @remarks Nested values are counted instead of visited, so depth takes no stack, and the work is
- * limited by the available bytes.
+ * @remarks A counter of pending nested values replaces recursion, so deep nesting uses no stack.
+ * The work is bounded by the available bytes.
  */
 export function skippedValue(bytes: Buffer, start: number, end: number): number | MsgpackFailure {
   let offset = start;

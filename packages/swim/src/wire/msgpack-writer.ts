@@ -13,11 +13,13 @@ export interface MsgpackWriterOptions {
 }
 
 /**
- * Writes MessagePack, value by value. Messages share blocks of 8 KiB and are returned as views of them,
- * without a copy. A message that is kept keeps its block in memory. A large message has a block of its own.
+ * Writes MessagePack, value by value. Messages share blocks of 8 KiB and are returned as views of
+ * them, without a copy. Holding on to a message therefore keeps its whole block in memory. A large
+ * message has a block of its own.
  *
- * The bytes are the same as those of Go's encoders. So integers take the least space, and non-negative ones
- * are always unsigned. The caller must write the fields of a structure in ascending order of their names.
+ * The bytes are the same as those of Go's encoders. So integers take the least space, and
+ * non-negative ones are always unsigned. The caller must write the fields of a structure in
+ * ascending order of their names.
  *
  * Source: MessagePack specification, before and after str 8 and bin were added in 2013.
  */
@@ -75,8 +77,8 @@ export class MsgpackWriter {
   }
 
   /**
-   * Writes a value with `write`. If the same object comes several times in a row, its bytes are copied from
-   * the third time on. The object must never change.
+   * Writes a value with `write`. If the same object is passed several times in a row, its encoded
+   * bytes are cached and reused from the third time on. The object must therefore never change.
    */
   writeRecurring<Value extends object>(
     value: Value,

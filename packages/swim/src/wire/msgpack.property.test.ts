@@ -21,7 +21,10 @@ const leaf: fc.Arbitrary<Value> = fc.oneof(
   fc.uint8Array({ maxLength: 300 }),
 );
 
-/** The independent codec refuses this single key, which has a meaning in JavaScript objects. */
+/**
+ * Exclude the key `__proto__`: the third-party codec that we compare with refuses it, because it
+ * has a special meaning in JavaScript objects.
+ */
 const key = fc.string({ maxLength: 20 }).filter((text) => text !== '__proto__');
 
 const value: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) => ({
@@ -87,7 +90,8 @@ function isList(value: Value): value is readonly Value[] {
 function written(value: Value, specification: 'old' | 'new'): Uint8Array {
   const writer = new MsgpackWriter({ specification });
   write(writer, value);
-  // The independent decoder returns a view of the same class as its input.
+  // Copy into a plain Uint8Array, because the third-party decoder returns views of the same class
+  // as its input.
   return Uint8Array.from(writer.finish());
 }
 

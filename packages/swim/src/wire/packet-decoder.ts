@@ -111,8 +111,8 @@ export class PacketDecoder {
     }
     const content = compression.expand(opened.compressed, this.#expandableBytes);
     if (typeof content === 'string') {
-      // The failed part may have been decompressed nearly up to the limit. Allow no more work
-      // for the rest of the packet.
+      // The failed part may have been decompressed nearly up to the limit, so allow no further
+      // decompression in this packet.
       this.#expandableBytes = 0;
       this.#reject(content);
       return;

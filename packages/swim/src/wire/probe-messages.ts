@@ -13,7 +13,7 @@ import { MsgpackFields } from './msgpack-fields.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import type { MsgpackWriter } from './msgpack-writer.js';
 
-// The names stand in the order in which memberlist declares the fields.
+// The fields are listed in the order in which memberlist declares them.
 type SourceField = 'SourceAddr' | 'SourcePort' | 'SourceNode';
 const PING: MsgpackFields<'SeqNo' | 'Node' | SourceField> = new MsgpackFields([
   'SeqNo',
@@ -95,7 +95,7 @@ function sourceFieldCount(source: ProbeSource | undefined): number {
   );
 }
 
-/** Writes the fields of a source, nearly always our own. */
+/** Writes the source fields of a probe. The source is nearly always our own address. */
 function writeSource(writer: MsgpackWriter, source: ProbeSource): void {
   if (source.address.length > 0) {
     writer.writeRaw(KEY.SourceAddr);

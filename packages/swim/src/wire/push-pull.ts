@@ -7,7 +7,7 @@ import { MsgpackFields } from './msgpack-fields.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import type { MsgpackWriter } from './msgpack-writer.js';
 
-// The names stand in the order in which memberlist declares the fields.
+// The fields are listed in the order in which memberlist declares them.
 const HEADER: MsgpackFields<'Nodes' | 'UserStateLen' | 'Join'> = new MsgpackFields([
   'Nodes',
   'UserStateLen',
@@ -61,7 +61,7 @@ function writeNodeState(writer: MsgpackWriter, node: NodeStateRecord): void {
   writer.writeBytesOrNil(node.versions);
 }
 
-/** Reads the header behind the type byte. Negative counts are malformed. */
+/** Reads the header that follows the type byte. Negative counts are malformed. */
 export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
   let nodeCount = 0;
   let userStateBytes = 0;
@@ -89,8 +89,8 @@ export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
  * Reads one member record.
  *
  * @returns undefined for a record with an unknown state, an invalid address or a name that is not
- * UTF-8. The other records stay valid. Otherwise one odd member, which peers in other languages may
- * accept, would split the cluster.
+ * UTF-8. Only that record is skipped. If the whole exchange were rejected, one odd member, which
+ * other implementations may accept, would split the cluster.
  */
 export function readNodeState(reader: MsgpackReader): NodeStateRecord | undefined {
   let name: string | undefined = '';

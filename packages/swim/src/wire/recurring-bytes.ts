@@ -27,8 +27,8 @@ export function sameBytes(one: BytesAt, other: BytesAt, length: number): boolean
 }
 
 /**
- * A hash for tables whose size is a power of two. It takes two bytes at a time, because each multiplication
- * must wait for the one before.
+ * A hash for tables whose size is a power of two. It consumes two bytes per step to halve the
+ * number of multiplications, each of which must wait for the previous one.
  */
 export function hashOf(bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start;

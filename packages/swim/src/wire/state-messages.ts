@@ -7,7 +7,7 @@ import { MsgpackFields } from './msgpack-fields.js';
 import type { MsgpackReader } from './msgpack-reader.js';
 import type { MsgpackWriter } from './msgpack-writer.js';
 
-// The names stand in the order in which memberlist declares the fields.
+// The fields are listed in the order in which memberlist declares them.
 const ACCUSATION: MsgpackFields<'Incarnation' | 'Node' | 'From'> = new MsgpackFields([
   'Incarnation',
   'Node',

@@ -225,7 +225,8 @@ describe('the limits of streams', () => {
         decoding = decoder.push(new Uint8Array(1024).fill(0x91));
       }
       expect(decoding).toEqual({ type: 'reject', reason: 'too-large' });
-      // Every new piece makes the decoder read the incomplete value again, so the value must be limited.
+      // The value is refused at 16 KiB. The limit is needed because the decoder reads an incomplete
+      // value again with every new piece.
       expect(pieceCount).toBe(16);
     }
   });

@@ -30,7 +30,10 @@ export interface StreamDecoderContext {
 /** The steps of decoding: the label, the decision whether the message is encrypted, and the content. */
 type Stage = 'label' | 'framing' | 'content' | 'done';
 
-/** Decodes the single message of a stream, whatever pieces it arrives in. Bytes behind it are ignored. */
+/**
+ * Decodes the single message of a stream, however it is split into pieces. Bytes after the message
+ * are ignored.
+ */
 export class MemberlistStreamDecoder implements StreamDecoder {
   readonly #context: StreamDecoderContext;
   readonly #side: StreamSide;
@@ -110,7 +113,8 @@ export class MemberlistStreamDecoder implements StreamDecoder {
       return this.#reject('decrypt-failed', 'no installed keys could decrypt the message');
     }
     const decoding = plain.length === 0 ? this.#reject('empty') : this.#content(plain);
-    // An encrypted message is complete, so missing content will never come.
+    // The encrypted envelope has arrived in full, so if its content is incomplete, the rest will
+    // never come.
     return decoding.type === 'incomplete' ? this.#reject('truncated') : decoding;
   }
 
@@ -140,7 +144,10 @@ export class MemberlistStreamDecoder implements StreamDecoder {
     return { type: 'message', message: reading };
   }
 
-  /** @param text - explains the reason to a dialler. A reject on the dialling side sends no answer. */
+  /**
+   * @param text - the explanation that is sent to the peer that opened the stream. If we opened the
+   * stream, nothing is sent.
+   */
   #reject(reason: RejectReason, text?: string): StreamDecoding {
     return text === undefined || this.#side === 'dialled'
       ? { type: 'reject', reason }

@@ -14,8 +14,9 @@ import {
 } from './push-pull.js';
 
 /**
- * Limit for one msgpack value of a stream. The longest one, a member record, has 512 bytes of meta and a
- * name, and is far smaller. An incomplete value is read again with every new piece; this limits the cost.
+ * Maximum size of one msgpack value in a stream. The longest valid value is far smaller: a member
+ * record, with a name and 512 bytes of meta. An incomplete value is read again with every new
+ * piece, and this limit bounds that cost.
  */
 export const STREAM_VALUE_BYTES_MAX: number = 16 * 1024;
 

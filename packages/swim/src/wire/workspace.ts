@@ -12,8 +12,9 @@ export interface Workspace {
 let workspace: Workspace | undefined;
 
 /**
- * The workspace of all codecs in this process. A codec's call ends before the next codec is called, so all
- * can share it. This takes about 90 KB once instead of per member, and members share equal strings.
+ * The workspace that all codecs in this process share. Sharing is safe because each call of a codec
+ * ends before the next begins. It takes about 90 KB once instead of per member, and lets members
+ * share equal strings.
  */
 export function sharedWorkspace(): Workspace {
   workspace ??= {

@@ -34,7 +34,10 @@ const TYPE_NAMES: Readonly<Record<number, string>> = {
 
 const { packetExpandedBytesMax } = LIMITS;
 const { packetMessageCountMax } = DEFAULT_CODEC_LIMITS;
-/** The limit for decompressed data, and as much again for copies of short fields. */
+/**
+ * The most memory that decoding may allocate: the limit for decompressed data, plus the same amount
+ * for copies of short fields.
+ */
 const ALLOCATED_BYTES_MAX = packetExpandedBytesMax * 2;
 const PART_COUNT_MAX = 6;
 
@@ -156,7 +159,10 @@ const openers = {
   }),
 } as const;
 
-/** Damage inside the encryption, so that the packet can be decrypted, and damage of the encrypted bytes. */
+/**
+ * Draws an encrypted packet. It may be damaged before encryption, so that it still decrypts, and
+ * also after encryption.
+ */
 function drawSealed(rng: Rng): Uint8Array {
   if (randomBelow(rng, 8) === 0) return drawPacket(rng);
   if (randomBelow(rng, 8) === 0) return foreignKeyCodec.encodePacket([KEY], { checksum: false });

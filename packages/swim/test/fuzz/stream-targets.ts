@@ -18,7 +18,10 @@ import {
 } from './wire-inputs.js';
 
 const SIDES: readonly StreamSide[] = ['accepted', 'dialled'];
-/** Both sides decode the input at once and in pieces, with a buffer that doubles as it grows. */
+/**
+ * The most memory that one input may allocate. The input is decoded as both sides of a stream,
+ * whole and in pieces, with a buffer that doubles as it grows.
+ */
 const ALLOCATED_BYTES_MAX = LIMITS.streamBytesMax * 8;
 
 const TYPE_NAMES: Readonly<Record<number, string>> = {
@@ -63,7 +66,10 @@ function verdictOf(decoding: StreamDecoding): string {
   return decoding.type === 'message' ? `read ${decoding.message.type}` : 'incomplete';
 }
 
-/** A record takes at least one byte, or about a thousandth of a byte when it is compressed. */
+/**
+ * Throws if a message has more member records than its input could hold. A record takes at least
+ * one byte, or about a thousandth of a byte when compressed.
+ */
 function examine(message: StreamMessage, input: Uint8Array): void {
   if (message.type !== 'push-pull') return;
   if (message.nodes.length > Math.max(1, input.length) * 4_096) {
@@ -80,7 +86,7 @@ const messages = STREAMS.flatMap((bytes): StreamMessage[] =>
   }),
 );
 
-/** Damaged content in the envelopes of a codec, which are not damaged. */
+/** Draws damaged content and wraps it in a codec's intact envelopes. */
 function drawWrapped(rng: Rng, codecs: readonly SwimCodec[]): Uint8Array {
   const codec = drawn(rng, codecs);
   const written = codec.encodeStream(drawn(rng, messages), { side: 'dialled' });

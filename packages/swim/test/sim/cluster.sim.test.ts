@@ -157,7 +157,8 @@ describe('a simulated cluster', () => {
       const cluster = new SimCluster({
         seed,
         tuning: { stallThresholdMs, probeAttemptCount: 1 },
-        // Direct answers are often late, so that the process also sleeps while other members are being asked.
+        // With this latency, direct acks are often late. So some pauses of the process fall into
+        // the phase of indirect pings.
         link: { latency: { type: 'uniform', minMs: 200, maxMs: 300 } },
       });
       await cluster.grow(3);

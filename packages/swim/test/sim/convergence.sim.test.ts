@@ -3,8 +3,8 @@ import { type SwimConfig, wanConfig } from '../../src/index.js';
 import { SimCluster } from '../support/sim-cluster.js';
 
 /**
- * Seeds for each case. With `SIM_SEEDS` the test runs more seeds than the suite has
- * time for, and prints figures.
+ * `SIM_SEEDS` sets the number of seeds for each case. Use it for more runs than the suite has time
+ * for; the test then also prints its measurements.
  */
 const seedsWanted = process.env['SIM_SEEDS'];
 /** Longest time after the last join until each member is seen. */

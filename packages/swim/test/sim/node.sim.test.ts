@@ -5,7 +5,7 @@ import { createSwim, type Swim, type SwimOptions } from '../../src/index.js';
 
 const PORT = 7_946;
 
-/** Whole members, created as users do, in a world with one seed. */
+/** Adds complete members to a seeded world, creating them as a user of the package would. */
 function populate(
   world: World,
   names: readonly string[],

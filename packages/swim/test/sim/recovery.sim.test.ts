@@ -7,7 +7,9 @@ const DEAF_MS = 20_000;
 const WELL_MS = 20_000;
 
 /**
- * Makes a member unable to receive for a while, several times. @returns how long it was missing each time.
+ * Cuts a member's incoming traffic for a while, several times.
+ * @returns for each time, how long it took after the cut ended until all members saw it as alive
+ * again.
  */
 async function recoveries(seed: number, memberCount: number): Promise<readonly number[]> {
   const cluster = new SimCluster({ seed });

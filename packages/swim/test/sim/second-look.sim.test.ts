@@ -16,7 +16,8 @@ const MEMBER_COUNT = 20;
 const STEP_MS = 50;
 
 /**
- * Makes one member after the other unable to receive: its messages wait. Several of these run independently.
+ * Stops one random member after another from receiving for a while; its incoming messages wait
+ * meanwhile. Several instances can run independently.
  */
 class Deafness {
   readonly #cluster: SimCluster;
@@ -38,7 +39,8 @@ class Deafness {
       this.#isDeaf = false;
       network.release(this.#host);
     }
-    // The member reads its waiting messages before it can be chosen again.
+    // Pause before choosing the next member, so that the last one can read its waiting messages
+    // before it may be chosen again.
     if (nowMs < this.#nextAtMs) return;
     taken.delete(this.#host);
     const free = [...nodes.values()].map(({ host }) => host).filter((host) => !taken.has(host));
@@ -56,8 +58,8 @@ interface Verdicts {
   /** Number of times that a member suspected a live member after its own probe. */
   readonly suspicionCount: number;
   /**
-   * Number of live members that were declared dead. If a refutation comes late, all members
-   * consider the same one dead.
+   * Number of distinct live members that were declared dead. Each counts once, although after a
+   * late refutation all members consider it dead.
    */
   readonly deadCount: number;
 }
