@@ -20,7 +20,10 @@ import {
 } from './fake-mesh.js';
 
 const hello = await helloFor(nameOf('db'));
-/** Records of one byte each that announce a hello of 16,000 bytes: together they are far above the limit. */
+/**
+ * TLS records with one byte of payload each, which begin a hello of 16,000 bytes. With their
+ * headers they exceed the size limit.
+ */
 const crumbs = Buffer.concat(
   [1, 0, 0x3e, 0x80, ...Array(3000).fill(0)].map((byte) => Buffer.of(22, 3, 1, 0, 1, byte)),
 );

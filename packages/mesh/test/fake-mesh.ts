@@ -30,7 +30,7 @@ export function uriOf(service: string, datacenter = 'dc1'): string {
   return identityUri({ type: 'service', trustDomain: TRUST_DOMAIN, datacenter, service });
 }
 
-/** An agent with an authority for services. */
+/** A fake agent with a certificate authority that issues certificates to services. */
 export class FakeMesh {
   readonly agent: FakeAgent = new FakeAgent();
   readonly metrics: CountingMetrics = new CountingMetrics();
@@ -68,7 +68,10 @@ export class FakeMesh {
     return issued;
   }
 
-  /** Lists the instances of a service, or the gateways of a datacenter. */
+  /**
+   * Makes the fake agent answer `path` with one service instance or gateway for each of these
+   * ports.
+   */
   list(path: string, ports: readonly number[], host: string = HOST): void {
     const entry = (port: number) => ({
       Node: { Node: `node-${port}`, Address: host },
@@ -92,7 +95,7 @@ export class FakeMesh {
   }
 }
 
-/** A port that a plan can name. */
+/** Finds an unused port, for use in a `ProxyPlan`. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   const port = await listen(server);
@@ -107,7 +110,7 @@ export async function listen(server: Server): Promise<number> {
   return (server.address() as { port: number }).port;
 }
 
-/** A service that answers each piece with its own name and the piece. */
+/** Starts an echo service that answers each chunk of data with `<name>:<chunk>`. */
 export async function startService(name: string): Promise<{ port: number; callers: Socket[] }> {
   const callers: Socket[] = [];
   const server = createServer({ allowHalfOpen: true }, (socket) => {
@@ -178,7 +181,7 @@ export function openTo(port: number): Socket {
   return socket;
 }
 
-/** Everything that the other end sends until it ends its direction, or breaks. */
+/** Collects all bytes that the peer sends until it ends its side or the connection fails. */
 export function allOf(socket: Socket): Promise<Buffer> {
   const parts: Buffer[] = [];
   socket.on('data', (part: Buffer) => parts.push(part));
@@ -192,7 +195,7 @@ export function nameOf(service: string, subset = '', datacenter = 'dc1'): string
   return serverNameOf({ service, subset, datacenter }, TRUST_DOMAIN);
 }
 
-/** The first bytes of Node's own TLS to a server of this name. */
+/** The ClientHello that Node's TLS client sends for this server name. */
 export function helloFor(servername: string): Promise<Buffer> {
   return new Promise((resolve) => {
     const socket = new Duplex({ read: () => undefined, write: (bytes: Buffer) => resolve(bytes) });
@@ -208,7 +211,10 @@ export class Call {
     this.socket = openTo(port).setEncoding('utf8');
   }
 
-  /** Sends a text. @returns the next piece of the answer, or `ended`. */
+  /**
+   * Sends a text.
+   * @returns the next chunk of the answer, or `ended` if the connection has ended.
+   */
   async ask(text: string): Promise<string> {
     const answer = new Promise<string>((resolve) => {
       this.socket.once('data', resolve);

@@ -15,7 +15,10 @@ async function doorTo(members: readonly object[]) {
   const clock = new ManualClock();
   mesh.agent.set(MEMBERS, members);
   const door = new ServerDoor(mesh.world(clock), 'DC2');
-  /** The port and the source of a connection, or the number of the alert. */
+  /**
+   * Opens a connection. Returns its remote port and source datacenter, or the TLS alert code if it
+   * is refused.
+   */
   const open = async (name: string): Promise<unknown> => {
     const passage = await door.open(name);
     if ('alert' in passage) return passage.alert.at(-1);

@@ -45,9 +45,11 @@ test('a service is called by name, and one that cannot be registered closes its 
   const db = await serveAs('db', { ...options, port: String(port) as never });
   mesh.list('health/connect/db', [db.port]);
   expect(await text(await connectService('db', { as: 'web', agent }))).toBe('web in dc1');
-  // A process that serves one service calls as that service, at the same agent.
+  // A process that serves exactly one service needs no options here: it calls as that service and
+  // uses the same agent.
   expect(await text(await connectService('db'))).toBe('db in dc1');
-  // A socket has no requests that HTTP permissions could be applied to.
+  // A raw socket carries no HTTP requests to check, so an intention with HTTP permissions closes
+  // the connection.
   mesh.agent.setIntentions(() => ({
     permissions: [{ Action: 'allow' }],
     isAllowedByDefault: true,

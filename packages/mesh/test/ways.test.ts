@@ -84,7 +84,7 @@ test('many dead instances do not keep a call from the next datacenter, and long 
   expect(await callOnce(port)).toBe('far:hello');
   near.list('health/connect/db', [(await startBehindProxy(near, 'db', 'near')).port]);
   await turn();
-  // No connection ends here, as with the pool of a database.
+  // Keep all connections open, as a database's connection pool does.
   for (let count = 0; count < 2; count += 1) {
     clock.advanceBy(31_000);
     expect(await new Call(port).ask('?')).toBe('near:?');

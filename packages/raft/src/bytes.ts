@@ -1,8 +1,8 @@
 import { RaftError } from './errors.js';
 
 /**
- * Requires a `Uint8Array`. A text has a length too, and would otherwise be stored as that many
- * zeros.
+ * Requires a `Uint8Array`. Without this check, a string of n characters would be stored as n zero
+ * bytes.
  *
  * @param what the beginning of the message, with its article: `a command`.
  * @throws RaftError REFUSED naming the type of the value.

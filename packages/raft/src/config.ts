@@ -5,9 +5,9 @@ import { refuseOption } from './errors.js';
 /** Every setting of a Raft node. Durations are in milliseconds. */
 export interface RaftConfig extends RaftCoreConfig {
   /**
-   * Stretches the LAN defaults of every protocol duration that is not set by hand. 1 suits a LAN of
-   * healthy machines, 2 to 5 slow or overloaded machines, 5 and more a wide area.
-   * Default 1; 0.01 to 1,000.
+   * Multiplies the default of every protocol duration that is not set explicitly. 1 suits a LAN of
+   * healthy machines, 2 to 5 slow or overloaded machines, 5 and more a WAN. Default 1; 0.01 to
+   * 1,000.
    */
   readonly timeMultiplier: number;
   /**
@@ -16,9 +16,9 @@ export interface RaftConfig extends RaftCoreConfig {
    */
   readonly snapshotThresholdEntries: number;
   /**
-   * A snapshot is also taken once the commands applied since the last one are this many times as
-   * large as it, and at least 64 MiB; 0 means never. Source: dissertation, section 5.1.2.
-   * Default 4; 0 to 1,000.
+   * A snapshot is also taken once the commands applied since the last snapshot reach this multiple
+   * of that snapshot's size, and at least 64 MiB; 0 means never. Source: dissertation, section
+   * 5.1.2. Default 4; 0 to 1,000.
    */
   readonly snapshotSizeFactor: number;
   /** The number of snapshots kept on disk; older ones are removed. Default 2; 1 to 1,000. */
@@ -94,7 +94,7 @@ export function reloadConfig(current: RaftConfig, changes: ReloadableRaftConfig)
 /** The argument of {@link resolveConfig}; settings that are left out have their defaults. */
 export type RaftConfigOptions = Partial<RaftConfig>;
 
-/** The durations that `timeMultiplier` stretches. */
+/** The durations whose defaults are multiplied by `timeMultiplier`. */
 const stretchedKeys = [
   'heartbeatIntervalMs',
   'electionTimeoutMinMs',
@@ -157,7 +157,8 @@ export const defaultConfig: RaftConfig = {
  */
 export function resolveConfig(options: RaftConfigOptions = {}): RaftConfig {
   const given = withoutUndefined(options);
-  // Check the given values first, so that an error names them and not a value stretched by them.
+  // Check the given values first, so that an error names the setting that the user gave and not a
+  // duration derived from it.
   checkBounds(given);
   const timeMultiplier = given.timeMultiplier ?? defaultConfig.timeMultiplier;
   const stretched = Object.fromEntries(

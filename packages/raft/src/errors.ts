@@ -63,7 +63,7 @@ export type RaftErrorCode =
   | 'STORAGE_LOCKED'
   | 'STATE_MACHINE_FAILED';
 
-/** The reason of a refusal, for programs; the message gives it for people. */
+/** The machine-readable reason for a refusal; the error's message has the human-readable one. */
 export type RaftErrorReason =
   | ProposalRejection
   | MembershipRejection

@@ -1,7 +1,7 @@
 import type { EventNames } from '@konsul/runtime';
 import type { RaftNotification } from './core/effect.js';
 
-/** One kind of notification, without its discriminant. */
+/** The fields of one kind of notification, without `type`. */
 type Details<Type extends RaftNotification['type']> = Omit<
   Extract<RaftNotification, { type: Type }>,
   'type'
@@ -17,7 +17,10 @@ export type RaftEvents = {
   'configuration-changed': [change: Details<'configuration-changed'>];
   /** A configuration has been committed and will never be taken back. */
   'configuration-committed': [change: Details<'configuration-committed'>];
-  /** The leader sends to a follower in another way: probing, replicating, or by a snapshot. */
+  /**
+   * A follower's replication state on the leader has changed to probing, replicating, or sending a
+   * snapshot.
+   */
   'peer-state-changed': [change: Details<'peer-state-changed'>];
   /** A learner that should become a voter could not catch up. */
   'promotion-failed': [failure: Details<'promotion-failed'>];

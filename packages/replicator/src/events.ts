@@ -4,8 +4,8 @@ import type { FederationRecord, SetAside } from './core/index.js';
 /** The events of a replicator. */
 export type ReplicatorEvents = {
   /**
-   * The primary or the members have changed; undefined: this datacenter no longer belongs to a
-   * federation.
+   * The primary or the members have changed. The argument is undefined if this datacenter has left
+   * the federation.
    */
   'record-changed': readonly [FederationRecord | undefined];
   /** The digests have shown that this datacenter has the same data as its source. */

@@ -1,4 +1,4 @@
-// For programs that keep the global data of datacenters the same.
+// Exports for programs that replicate global data between datacenters.
 export { resolveReplicatorConfig } from './config.js';
 // For programs that run the reducer in their own replicated state, and the core on their leader.
 export * from './core/index.js';

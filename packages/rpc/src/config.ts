@@ -16,7 +16,10 @@ export const DEFAULT_HANDSHAKE_TIMEOUT_MS = 5_000;
 /** Default deadline of a call: 60 s. */
 export const DEFAULT_CALL_DEADLINE_MS = 60_000;
 
-/** Default silence after which a connection is tested, 30 s, and time to answer that test, 10 s. */
+/**
+ * Default silence before a keep-alive ping is sent: 30 s. The next constant is the default time to
+ * answer the ping: 10 s.
+ */
 export const DEFAULT_KEEP_ALIVE_INTERVAL_MS = 30_000;
 export const DEFAULT_KEEP_ALIVE_TIMEOUT_MS = 10_000;
 

@@ -29,7 +29,7 @@ const IDENTITY_RULES: OptionRules<IdentityOptions> = {
 export const identityRule: OptionRule = nestedOptions(IDENTITY_RULES);
 
 /**
- * Completes an identity with its defaults.
+ * Fills in the defaults of an identity.
  *
  * @throws RpcError `INVALID_CONFIG`.
  */

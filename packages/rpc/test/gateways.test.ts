@@ -11,7 +11,7 @@ afterEach(() => cluster.close());
 
 const authority = await createAuthority('Test CA');
 const tls = createTlsCredentials(await authority.issue({ dnsName: 'server.dc1.consul' }));
-/** Its own address leads nowhere. */
+/** A peer that is only reachable through a gateway: nothing listens at its own address. */
 const HIDDEN = { host: '127.0.0.1', port: 1, name: 'Alpha 1.dc1', datacenter: 'dc1' };
 const hello: RpcHandler = async () => text('hello');
 

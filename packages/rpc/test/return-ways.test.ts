@@ -37,8 +37,9 @@ interface Sides {
 }
 
 /**
- * A server `alpha` of dc1 that can be dialled, and a server `hidden` of dc2 that cannot. `peer` has
- * the address of `alpha` itself, as happens when two sites use the same private addresses.
+ * Starts a server `alpha` of dc1 that can be dialled, and a server `hidden` of dc2 that cannot. The
+ * returned `peer` stands for `hidden` but has the address of `alpha`, as happens when two sites use
+ * the same private addresses.
  */
 async function twoSides({ reachable, hidden, isWayEncrypted = true }: Sides = {}) {
   const credentials = (material: TlsMaterial | undefined) =>

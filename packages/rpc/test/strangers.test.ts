@@ -28,7 +28,10 @@ beforeAll(async () => {
   foreign = { ...issued, authorityPem: authority.pem };
 });
 
-/** A port that reads the hello of strangers, with one route that accepts some of them. */
+/**
+ * Starts a port that reads the hello of peers without a trusted certificate, with one route on
+ * which `judge` decides about them.
+ */
 async function hearing(judge: ProtocolRoute['strangerObjection'] = () => undefined) {
   const tls = createTlsCredentials(own);
   const fixture = await cluster.server({ greet }, { listener: { tls, areStrangersHeard: true } });

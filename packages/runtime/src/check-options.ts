@@ -3,8 +3,8 @@ import { nearestWord } from './core/index.js';
 /** Checks the value of one option. */
 export interface OptionRule {
   /**
-   * @returns the problem as a text that names the key, the bound and the value; undefined: the
-   * value is allowed.
+   * @returns a description of the problem that names the key, the bound and the value, or undefined
+   * if the value is allowed.
    */
   (value: unknown, key: string): string | undefined;
   /**
@@ -96,8 +96,8 @@ interface AnyRules {
 }
 
 /**
- * Whether an object cannot be a set of options: a list, a map, or an instance of another class
- * without fields of its own. Such an object would look like options without any values.
+ * Whether an object cannot be a set of options: an array, a map, or a class instance without fields
+ * of its own. It would otherwise be mistaken for an empty set of options.
  */
 export function isOtherThing(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -129,7 +129,10 @@ function findProblem(options: unknown, rules: AnyRules, path: string): string | 
   return undefined;
 }
 
-/** Where an option belongs: `key` itself, or `group.key`; undefined: no option has this name. */
+/**
+ * Finds where an option belongs: returns `key` itself or `group.key`, or undefined if no option has
+ * this name.
+ */
 function findPlace(key: string, rules: Readonly<Record<string, OptionRule>>): string | undefined {
   if (Object.hasOwn(rules, key)) return key;
   const group = Object.keys(rules).find((name) => rules[name]?.keys?.includes(key));

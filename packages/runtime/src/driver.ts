@@ -12,9 +12,9 @@ export interface DriverOptions<Input, Effect> {
   /** Called after each turn, when all its effects are executed. */
   readonly afterTurn?: () => void;
   /**
-   * Let timers fire a little late, so that the cores of one process wake together: by an eighth of
-   * the time, but at most 64 ms. With a hundred cores, waking up is half of their cost. Default
-   * false.
+   * Let timers fire a little late, so that the cores of one process wake together. The delay is at
+   * most an eighth of the remaining time, and at most 64 ms. With a hundred cores, waking up is
+   * half of their CPU cost. Default false.
    */
   readonly areWakesShared?: boolean;
   /**

@@ -6,7 +6,7 @@ import { callback } from './option-rules.js';
 /** Event names, with the arguments that their listeners get. */
 export type EventMap = Record<string, readonly unknown[]>;
 
-/** All names of an event map. The type demands every one of them. */
+/** An object with every event name of an event map as a key. The compiler reports a missing one. */
 export type EventNames<Events extends EventMap> = Readonly<Record<keyof Events, true>>;
 
 /** A listener of one event. */
@@ -26,7 +26,7 @@ export interface EventHub<Events extends EventMap> extends EventSource<Events> {
 }
 
 /**
- * Creates an event source that errors of its listeners cannot harm. If a listener throws or
+ * Creates an event source that is isolated from errors in its listeners. If a listener throws or
  * rejects, the error is logged and the next listener runs.
  *
  * @param names - the events that exist. Listening to any other name throws a TypeError. Default:

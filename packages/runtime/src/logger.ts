@@ -15,8 +15,8 @@ const ignore = (): void => undefined;
 export const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 
 /**
- * The methods of a pino logger that are used here. Any logger fits that expects the values before
- * the message.
+ * The methods of a pino logger that are used here. Any logger that takes the fields before the
+ * message fits.
  */
 export interface PinoLogger {
   debug(fields: object, message: string): void;

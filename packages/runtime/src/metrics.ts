@@ -8,8 +8,8 @@ export interface Metrics {
   /** Adds `by` to a counter; default 1. */
   increment(name: string, by?: number, labels?: MetricLabels): void;
   /**
-   * Sets a level, for example the length of a queue. NaN removes the metric, since nobody measures
-   * it any more.
+   * Sets a gauge, for example the length of a queue. Pass NaN to remove a gauge that is no longer
+   * measured.
    */
   gauge(name: string, value: number, labels?: MetricLabels): void;
   /** Adds one value to a distribution. Durations are in milliseconds. */

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { readReusing } from './reused-buffers.js';
 
-/** Bytes that two joined connections have passed on until now. */
+/** The number of bytes forwarded so far between two spliced connections, in each direction. */
 export interface Passed {
   /** From the caller to the service. */
   readonly sent: number;
@@ -10,8 +10,9 @@ export interface Passed {
 }
 
 /**
- * Joins a caller's connection with that to a service: bytes go both ways, no faster than the slower side reads,
- * and the end of one direction leaves the other open. If one side breaks, both end.
+ * Forwards bytes in both directions between a caller's connection and a connection to a service,
+ * with backpressure. When one direction ends, the other stays open. If one connection fails, both
+ * are closed.
  *
  * @param onClosed - called once, after both are closed.
  */
@@ -32,8 +33,8 @@ export function splice(caller: Socket, service: Socket, onClosed?: () => void): 
     if (side.destroyed) other.destroy();
     side.on('error', () => other.destroy());
     side.once('close', () => {
-      // After a regular end, the other side still takes the bytes that are on their way. It must close then,
-      // even if it has more to say: nobody would read that.
+      // If `side` ended normally, let `other` finish writing its pending bytes. Then close `other`,
+      // even if its peer is still sending: nobody would read that data.
       if (!side.readableEnded || other.writableFinished) other.destroy();
       else other.once('finish', () => other.destroy());
       open.delete(side);
@@ -46,9 +47,11 @@ export function splice(caller: Socket, service: Socket, onClosed?: () => void): 
 function copy(from: Socket, to: Socket, count: (bytes: number) => void): void {
   readReusing(from, (bytes, release) => {
     count(bytes.length);
-    // A write that fails is not released: the system may still be reading its bytes.
+    // Do not release the buffer of a failed write for reuse: the operating system may still be
+    // reading it.
     const isRoomLeft = to.write(bytes, release && ((error) => error || release()));
-    // A large write that the system took at once gives false, too, although nothing waits.
+    // `write` also returns false for a large write that the operating system accepted at once.
+    // Nothing is buffered then, so keep reading.
     return isRoomLeft || (to.writableLength === 0 && !to.destroyed);
   });
   to.on('drain', () => from.resume());

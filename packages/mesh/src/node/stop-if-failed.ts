@@ -1,4 +1,7 @@
-/** Waits for the start of a part. If it fails, stops the part: its open reads would keep the process running. */
+/**
+ * Waits for a component to start. If the start fails, stops the component: its pending requests
+ * would keep the process running.
+ */
 export async function stopIfFailed<T>(
   part: { readonly stop: () => void },
   start: () => Promise<T>,

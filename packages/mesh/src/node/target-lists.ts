@@ -4,22 +4,30 @@ import { type AddressedEntry, placeOf } from './addressed-entry.js';
 import type { CallingService } from './calling-service.js';
 import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
 
-/** One route to a target, with the query that returns its addresses. */
+/**
+ * One path to a target (directly or through a gateway), given as the API query that returns its
+ * addresses.
+ */
 interface Way {
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
-  /** Whether callers come from another datacenter, so that the WAN address counts. */
+  /**
+   * Whether the listed instances are in another datacenter than the caller, so that their WAN
+   * addresses are used.
+   */
   readonly isFar: boolean;
 }
 
 interface List {
   readonly followed: FollowedValue;
   places: readonly TargetPlace[];
-  /** The reason why the list was never read; undefined once it was. */
+  /**
+   * The error that has prevented the first read of this list; undefined once a read has succeeded.
+   */
   problem?: unknown;
 }
 
-/** The lists of one target: one for each way, the preferred one first. */
+/** A target and its address lists: one list for each `Way` to reach it, the preferred one first. */
 interface Route {
   readonly target: Target;
   readonly lists: readonly List[];
@@ -28,21 +36,24 @@ interface Route {
 }
 
 /**
- * Keeps the addresses of a service current: of its instances, or of the gateways of other datacenters, as its
- * `service-resolver` orders them.
+ * Keeps the list of addresses for a service up to date. The addresses are those of its instances or
+ * of other datacenters' gateways, in the order that its `service-resolver` gives.
  */
 export class TargetLists implements PlaceSource {
   readonly #caller: CallingService;
   readonly #wanted: Wanted;
   readonly #onChange: (places: readonly TargetPlace[]) => void;
-  /** All routes that are followed, by target and gateway mode. */
+  /** All routes whose address lists are being watched, by target and gateway mode. */
   readonly #routes = new Map<string, Route>();
-  /** The routes that calls take, in their order. A route comes here only after its first reads. */
+  /**
+   * The routes that calls use, in order of preference. A route is added only after the first
+   * attempt to read its lists.
+   */
   #inUse: readonly Route[] = [];
   #forgetEntries: readonly (() => void)[] = [];
   /** A target whose subset no `service-resolver` defines. */
   #undefined: Target | undefined;
-  /** Counts the runs of `#resolve`, so that a run notices that a later one has overtaken it. */
+  /** Counts the runs of `#resolve`, so that a run can detect that a newer one has started. */
   #round = 0;
   #latest: Promise<void> = Promise.resolve();
 
@@ -56,7 +67,7 @@ export class TargetLists implements PlaceSource {
     this.#onChange = onChange;
   }
 
-  /** Resolves when the first lists are there. */
+  /** Resolves after the first attempt to read the address lists. */
   async start(): Promise<void> {
     const { world, resolvers, defaults } = this.#caller;
     const resolve = (): void => {
@@ -108,7 +119,10 @@ export class TargetLists implements PlaceSource {
     return datacenter.toLowerCase() !== this.#caller.datacenter.toLowerCase();
   }
 
-  /** Finds the targets anew. Calls take the former routes until the new ones have their lists. */
+  /**
+   * Resolves the targets again. Calls keep using the old routes until the address lists of the new
+   * ones have been read.
+   */
   async #resolve(): Promise<void> {
     this.#round += 1;
     const round = this.#round;
@@ -168,7 +182,10 @@ export class TargetLists implements PlaceSource {
     return list;
   }
 
-  /** A list that cannot be read at first is read again later; until then it is empty. */
+  /**
+   * Starts watching a list. If the first read fails, the list stays empty until a later read
+   * succeeds.
+   */
   async #start(list: List): Promise<void> {
     await list.followed.start().catch((error: unknown) => {
       const { service } = this.#wanted;

@@ -5,7 +5,10 @@ export interface TargetPlace extends Place {
   readonly target: Target;
   /** Tells targets apart. */
   readonly targetKey: string;
-  /** Tells places apart. One gateway is a place of its own for each target behind it. */
+  /**
+   * Identifies this pair of address and target. One gateway has a different key for each target
+   * behind it.
+   */
   readonly key: string;
 }
 
@@ -15,7 +18,10 @@ export interface PlaceSource {
   readonly problem: unknown;
   start(): Promise<void>;
   stop(): void;
-  /** Called before each connection, if the source does not notice changes by itself. Never rejects. */
+  /**
+   * Called before each connection. Only sources that do not watch for changes implement it. Never
+   * rejects.
+   */
   refresh?(): Promise<void>;
 }
 

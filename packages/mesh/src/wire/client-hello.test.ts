@@ -9,7 +9,7 @@ const NAME = 'db.default.dc2.internal.11111111-2222-3333-4444-555555555555.consu
 let hello: Buffer;
 
 beforeAll(async () => {
-  // Node's own hello is the sample.
+  // Capture the ClientHello of Node's TLS client as the sample for these tests.
   const server = createServer();
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -23,7 +23,7 @@ beforeAll(async () => {
   server.close();
 });
 
-/** The same hello in records of this size. */
+/** The sample hello, split into TLS records of `size` bytes. */
 function inRecords(size: number): Buffer {
   const message = hello.subarray(5);
   const records = [];

@@ -1,4 +1,4 @@
-/** The server name that the first bytes of a connection ask for. */
+/** The result of parsing the first bytes of a connection for the TLS server name (SNI). */
 export type ClientHello =
   /** At least `missingBytes` more must come: reading the hello again before that is wasted work. */
   | { readonly type: 'incomplete'; readonly missingBytes: number }
@@ -59,7 +59,7 @@ function handshakeMessage(bytes: Buffer, start: number): Buffer | number | undef
   }
 }
 
-/** @throws RangeError if a length leads out of the message. */
+/** @throws RangeError if a length field points beyond the end of the message. */
 function readServerName(hello: Buffer): string {
   let at = 2 + 32;
   at += 1 + hello.readUInt8(at);

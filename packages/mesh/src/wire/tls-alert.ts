@@ -10,7 +10,10 @@ export interface Refusal {
   readonly alert: Uint8Array;
 }
 
-/** Makes a refusal with a fatal alert. It needs no key, since it comes before the handshake has any. */
+/**
+ * Creates a refusal with a fatal TLS alert. The alert is not encrypted, since the handshake has not
+ * produced keys yet.
+ */
 export function refusal(alert: number, reason: string): Refusal {
   return { reason, alert: Uint8Array.of(21, 3, 3, 0, 2, 2, alert) };
 }

@@ -13,8 +13,9 @@ export interface CliSurroundings {
 }
 
 /**
- * 0 sound or done, 1 damaged, 2 wrong usage or failed, 3 torn: the next start of the node will cut
- * it.
+ * The exit code of the command. 0: the log is intact or the command succeeded. 1: the log is
+ * damaged. 2: wrong usage or a failure. 3: the last write is torn, and the node will cut it off at
+ * its next start.
  */
 export type ExitCode = 0 | 1 | 2 | 3;
 

@@ -35,7 +35,7 @@ export function describeFindings({ findings }: LogSurvey): string[] {
   );
 }
 
-/** Describes everything that a cut removes. */
+/** Describes everything that truncating the log would remove. */
 export function describeCut({ at, cutBytes, removedSequences, before, after }: CutPlan): string[] {
   const [earlier, later] = [before.index, after.index];
   const lines = [`cut at segment ${at.sequence}, byte ${at.offset}: ${cutBytes} bytes`];

@@ -2,11 +2,11 @@ import { type Entry, entryBytes } from './entry.js';
 import type { RaftState } from './raft-state.js';
 
 /**
- * Gives committed entries that are durable here to the state machine. Entries that it has not
- * confirmed stay below `applyBytesMax` bytes.
+ * Passes committed entries to the state machine once they are durable on this server. The entries
+ * passed but not yet applied are limited by `applyBytesMax`.
  *
- * Source: dissertation, section 3.5; the wait for local durability is an extension, without which a
- * group of one could show a write and lose it.
+ * Source: dissertation, section 3.5. Waiting for local durability is an extension: without it, a
+ * group of one server could expose a write to readers and then lose it.
  */
 export function emitApply(state: RaftState): void {
   if (state.incoming !== undefined && state.incoming.stage !== 'receiving') return;

@@ -10,10 +10,11 @@ import {
 } from './transitions.js';
 
 /**
- * Whether this server may ask for votes: it is a voter in the configuration in force, or would be
- * one again if the latest, uncommitted configuration were taken back.
+ * Whether this server may ask for votes: it is a voter in the current configuration, or would be
+ * one again if the latest, uncommitted configuration were rolled back. It may not while it installs
+ * a snapshot.
  *
- * Source: dissertation, section 4.2.2; no campaign while a snapshot is being put in place.
+ * Source: dissertation, section 4.2.2.
  */
 export function mayCampaign(state: RaftState): boolean {
   if (state.role.type === 'leader' || state.isStorageStalled) return false;
@@ -35,8 +36,8 @@ export function startPreVote(state: RaftState, reason: RoleChangeReason): void {
 }
 
 /**
- * Begins a real election. The requests leave once the new term and this server's own vote are
- * durable.
+ * Begins a real election. The vote requests are sent once the new term and this server's own vote
+ * are durable.
  */
 export function startElection(
   state: RaftState,
@@ -72,7 +73,10 @@ export function countOwnVote(state: RaftState): void {
   countVotes(state);
 }
 
-/** Goes on to the next step, or back to follower, once the votes decide the (pre-)candidacy. */
+/**
+ * Acts on the votes once they are decisive. A won pre-vote starts the election, a won election
+ * makes this server leader, and a loss makes it a follower.
+ */
 export function countVotes(state: RaftState): void {
   const role = state.role;
   if (role.type !== 'pre-candidate' && role.type !== 'candidate') return;

@@ -2,9 +2,9 @@ import type { RaftState } from './raft-state.js';
 import { isInContact } from './step-down.js';
 
 /**
- * Drops the entries that a durable snapshot covers, except a tail of `trailingEntries`: a slightly
- * slow follower then needs no snapshot. The tail grows, up to `laggingEntriesMax`, while a follower
- * is still reading its way through it.
+ * Drops the entries that a durable snapshot covers, but keeps the last `trailingEntries` of them,
+ * so that a slightly slow follower needs no snapshot. Up to `laggingEntriesMax` are kept while a
+ * follower still needs them to catch up.
  *
  * Source: dissertation, section 5.1.
  */

@@ -9,9 +9,9 @@ const textBytesMax = 1_024;
 const flagAutomaticPromotion = 1;
 
 /**
- * The bytes of a configuration as they stand in the log: version, then three lists (voters,
- * outgoing voters, learners), each a 16-bit count and per server a flag byte and two texts with
- * 16-bit lengths. Big-endian. Part of the disk format: never changed without a new version.
+ * Encodes a configuration for the log: a version, then three lists (voters, outgoing voters,
+ * learners). Each list has a 16-bit count and, per server, a flag byte and two strings with 16-bit
+ * lengths. Big-endian. This is part of the disk format, so any change needs a new version.
  *
  * Source: Extension.
  */
@@ -43,7 +43,10 @@ function pushServers(bytes: number[], servers: readonly LearnerAddress[]): void 
   }
 }
 
-/** Reads what {@link encodeConfiguration} wrote. @returns undefined when the bytes are not that. */
+/**
+ * Decodes the output of {@link encodeConfiguration}.
+ * @returns undefined when the bytes are invalid.
+ */
 export function decodeConfiguration(data: Uint8Array): Configuration | undefined {
   const cursor = { data, position: 1 };
   if (data[0] !== formatVersion) return undefined;

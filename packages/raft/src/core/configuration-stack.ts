@@ -59,7 +59,7 @@ export class ConfigurationStack {
     if (keepFrom > 0) this.#items.splice(0, keepFrom);
   }
 
-  /** Starts anew from a snapshot's configuration. */
+  /** Replaces all configurations by the one from a snapshot. */
   reset(base: IndexedConfiguration): void {
     this.#items = [base];
   }

@@ -1,7 +1,7 @@
 /**
  * The settings of a core. All durations are in milliseconds of the clock that `nowMs` comes from.
- * `timeMultiplier` stretches the protocol's durations that are not set. `resolveConfig` checks all
- * of them; both ends of a range are allowed.
+ * Protocol durations that are not set get their default multiplied by `timeMultiplier`.
+ * `resolveConfig` checks all settings; ranges include both ends.
  */
 export interface RaftCoreConfig {
   /** How often a leader sends heartbeats. Default 50; 1 to 3,600,000. */
@@ -38,31 +38,30 @@ export interface RaftCoreConfig {
   /** How long a read waits for a leader's confirmation. Default 1,000; 1 to 3,600,000. */
   readonly readTimeoutMs: number;
   /**
-   * Lease reads: how much faster one server's clock may run than another's at most, as a ratio; 1.1
-   * allows for 10 %. Every server must have the same `electionTimeoutMinMs` and this setting. 0
-   * turns lease reads off. Source: dissertation, section 6.4.1.
-   * Default 0; 0 to 10. Nothing between 0 and 1.
+   * For lease reads: the largest assumed ratio between the speeds of two servers' clocks; 1.1
+   * allows for 10 %. All servers must agree on this setting and on `electionTimeoutMinMs`. 0 turns
+   * lease reads off. Source: dissertation, section 6.4.1. Default 0; must be 0, or 1 to 10.
    */
   readonly leaseClockRatioMax: number;
   /**
-   * How long a leader waits for an append that carries the new commit index, before it tells an
-   * idle follower by a heartbeat.
-   * Default 5; 0 to 3,600,000.
+   * After a commit, the leader waits this long for an append that could carry the new commit index.
+   * If there is none, it sends the index to the idle follower in a heartbeat. Default 5; 0 to
+   * 3,600,000.
    */
   readonly commitNoticeDelayMs: number;
   /**
-   * How long a peer may take to install a snapshot once all its bytes have left.
-   * Default 60,000; 1 to 86,400,000.
+   * How long a peer may take to install a snapshot once all its bytes have been sent. Default
+   * 60,000; 1 to 86,400,000.
    */
   readonly snapshotTimeoutMs: number;
   /**
-   * How long to leave a peer alone after a snapshot could not be sent or installed.
-   * Default 500; 1 to 3,600,000.
+   * How long to wait before offering a peer another snapshot after one could not be sent or
+   * installed. Default 500; 1 to 3,600,000.
    */
   readonly snapshotRetryDelayMs: number;
   /**
-   * Entries of one message, in bytes; a single larger entry still travels, alone.
-   * Default 1 MiB; 1 to 64 MiB.
+   * The maximum size of the entries in one message, in bytes; a larger entry is sent in a message
+   * of its own. Default 1 MiB; 1 to 64 MiB.
    */
   readonly messageBytesMax: number;
   /** Appends that one follower may leave unanswered. Default 64; 1 to 65,536. */
@@ -77,7 +76,10 @@ export interface RaftCoreConfig {
   readonly uncommittedBytesMax: number;
   /** The largest single command. Default 8 MiB; 1 to 64 MiB. */
   readonly commandBytesMax: number;
-  /** Bytes given to the state machine and not confirmed yet. Default 4 MiB; 1 to 1,024 MiB. */
+  /**
+   * The most bytes that may be passed to the state machine and not yet reported as applied. Default
+   * 4 MiB; 1 to 1,024 MiB.
+   */
   readonly applyBytesMax: number;
   /**
    * Bytes of durable entries kept in memory for followers that are slightly behind. Older entries
@@ -87,7 +89,7 @@ export interface RaftCoreConfig {
    */
   readonly cacheBytesMax: number;
   /**
-   * Reads that wait for confirmation. Above this limit reads are refused as `overloaded`.
+   * The most reads that may wait for confirmation. Further reads are refused as `overloaded`.
    * Default 65,536; 1 to 16,777,216.
    */
   readonly pendingReadsMax: number;

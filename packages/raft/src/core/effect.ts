@@ -8,27 +8,33 @@ import type { RaftMessage } from './message.js';
  */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
-/** Hands a message to the transport, which may lose it. It may leave at once. */
+/**
+ * Hands a message to the transport, which may lose it. The message need not wait for any disk
+ * write.
+ */
 export interface SendEffect {
   readonly type: 'send';
   readonly message: RaftMessage;
 }
 
 /**
- * Writes one unit durably, whole or not at all. At most one is open at a time. Answered by
- * `persisted`; an error of the store is final and stops the node.
+ * Asks the driver to write one unit (a batch of entries and hard state) durably and atomically. At
+ * most one such write is in progress at a time. Answered by `persisted`; an error of the store is
+ * final and stops the node.
  */
 export interface PersistEffect {
   readonly type: 'persist';
-  /** Counts up by one; `persisted` names it. */
+  /**
+   * The number of this write, one higher than the previous one. The `persisted` input repeats it.
+   */
   readonly sequence: number;
   /** Present when it differs from the one written last. */
   readonly hardState?: HardState;
   /** Replaces everything at and after `entries[0].index`; empty leaves the log as it is. */
   readonly entries: readonly Entry[];
   /**
-   * A snapshot is installed: the log is emptied and continues after it; `entries` then start right
-   * behind it. Part of the same unit.
+   * Present when a snapshot is being installed. The same atomic write then empties the log, and
+   * `entries` start right after the snapshot's index.
    */
   readonly snapshot?: SnapshotMetadata;
   /**
@@ -83,8 +89,8 @@ export interface AbortSnapshotEffect {
 
 /**
  * Replaces the state machine by a snapshot that is in the store. The log has already been reset
- * durably. Entries given to `apply` earlier and not yet applied are void. Answered by
- * `snapshot-installed`.
+ * durably. Entries from earlier `apply` effects that are not applied yet must be discarded.
+ * Answered by `snapshot-installed`.
  */
 export interface InstallSnapshotEffect {
   readonly type: 'install-snapshot';
@@ -119,11 +125,10 @@ export interface ReadFailedEffect {
 /**
  * Why a proposal was certainly not appended.
  *
- * - `not-leader`: ask `leader`, where it is known.
- * - `overloaded`: the uncommitted tail is full; try later.
- * - `transfer-in-progress`: leadership is being handed over.
- * - `too-large`: the command is above `commandBytesMax`.
- * - `leaving`: this leader is no voter of the latest configuration and takes nothing new.
+ * - `not-leader`: ask `leader`, if it is known. - `overloaded`: too many bytes are uncommitted; try
+ * later. - `transfer-in-progress`: leadership is being handed over. - `too-large`: the command is
+ * above `commandBytesMax`. - `leaving`: this leader is not a voter in the latest configuration and
+ * accepts no new proposals.
  */
 export type ProposalRejection =
   | 'not-leader'
@@ -133,10 +138,10 @@ export type ProposalRejection =
   | 'leaving';
 
 /**
- * The first `appendedCount` commands of a batch stand in the leader's log, from `firstIndex` on.
- * The others were refused for `reason` and will never be appended. An appended command is committed
- * once an entry of the same index and term is applied, and lost once an entry of another term is
- * applied at that index.
+ * The outcome of a batch of proposals. The first `appendedCount` commands are in the leader's log,
+ * from `firstIndex` on. The others were refused for `reason` and will never be appended. An
+ * appended command is committed once an entry of the same index and term is applied, and lost once
+ * an entry of another term is applied at that index.
  */
 export interface ProposalOutcomeEffect {
   readonly type: 'proposal-outcome';
@@ -183,8 +188,8 @@ export type MembershipRejection =
   | 'overloaded';
 
 /**
- * `appended`: the change stands in the log at (term, index); `configuration-committed` tells when
- * it is committed.
+ * The outcome of a membership change. `appended` means that it is in the log at (term, index); a
+ * later `configuration-committed` reports its commit.
  */
 export interface MembershipOutcomeEffect {
   readonly type: 'membership-outcome';
@@ -214,7 +219,8 @@ export interface TransferOutcomeEffect {
   readonly type: 'transfer-outcome';
   readonly id: number;
   /**
-   * `stepped-down`: another server has taken a higher term; `leader-changed` tells which one leads.
+   * `stepped-down` means that another server has started a higher term. The `leader-changed`
+   * notification names the new leader.
    */
   readonly outcome:
     | { readonly type: 'stepped-down' }

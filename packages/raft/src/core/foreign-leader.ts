@@ -12,14 +12,15 @@ const LEADER_SAYS: ReadonlySet<RaftMessage['type']> = new Set<RaftMessage['type'
 ]);
 
 /**
- * Finds out whether the sender of a leader's message cannot be the leader of this server's group.
+ * Checks a message that only leaders send, and rejects it if the sender cannot be the leader of
+ * this server's group.
  *
- * Two groups that were founded separately may have logs that match by index and term, so only their
- * members tell the groups apart. Nobody can lead the group of an only voter without that voter's
- * vote, and the voter would have learned the term when it voted. A message of an older term may
- * also be late: its sender led until it removed itself. Neither message is answered. An answer
- * would depose a leader that is right in its own group, and a leader that removed itself steps down
- * without one.
+ * Two groups that were bootstrapped separately may have logs that match by index and term, so only
+ * their members tell them apart. If this server is the only voter, nobody can lead its group
+ * without its vote, and voting would have told it the term. So a leader with a higher term belongs
+ * to another group. A message with an older term may also be a late one from a former leader that
+ * removed itself. Neither message is answered: an answer would depose the rightful leader of the
+ * other group, and a leader that removed itself steps down anyway.
  *
  * @returns the reason for refusing the message; undefined when the message is acceptable.
  *
@@ -32,8 +33,8 @@ export function findForeignLeader(
   if (!LEADER_SAYS.has(message.type)) return undefined;
   const isThisTerm = message.term === state.term;
   if (isThisTerm && state.role.type === 'leader') return 'second-leader';
-  // A leader that has removed itself leads until the removal is committed, and may need our vote
-  // for it.
+  // Accept the leader that we know or voted for in this term. A leader that has removed itself
+  // keeps leading until the removal is committed, and may need our vote to finish it.
   const isOurs = message.from === state.leader || message.from === state.votedFor;
   if (isThisTerm && isOurs) return undefined;
   if (!isOnlyVoter(state)) return undefined;

@@ -3,10 +3,10 @@ import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 
 /**
- * Tells one follower that the leader lives, and the commit index, but never beyond the entries that
- * the follower is known to hold.
+ * Sends a heartbeat to one follower. Its commit index is capped at the last entry that the follower
+ * is known to hold.
  *
- * Source: dissertation, section 3.4; the bound on the commit index is an extension.
+ * Source: dissertation, section 3.4; the cap is an extension.
  */
 export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Progress): void {
   const commitIndex = Math.min(progress.matchIndex, state.commitIndex);
@@ -33,7 +33,7 @@ export function beginHeartbeatRound(state: RaftState, leader: LeaderRole): void 
   }
 }
 
-/** Tells idle followers of a commit that no append has told them of. */
+/** Sends the new commit index to idle followers, which have had no append that carried it. */
 export function sendCommitNotices(state: RaftState, leader: LeaderRole): void {
   leader.commitNoticeDueAtMs = undefined;
   for (const progress of leader.progress.values()) {

@@ -3,7 +3,10 @@ import type { Entry, SnapshotMetadata } from './entry.js';
 import type { MembershipChange } from './membership-change.js';
 import type { RaftMessage } from './message.js';
 
-/** A message has arrived. A snapshot offer comes this way too, before its bytes are read. */
+/**
+ * A message has arrived. This includes snapshot offers, which arrive before the snapshot's bytes
+ * are read.
+ */
 export interface MessageInput {
   readonly type: 'message';
   readonly message: RaftMessage;
@@ -83,7 +86,10 @@ export interface LoadFailedInput {
   readonly requestId: number;
 }
 
-/** A snapshot of this server's own state machine is durable; the log before it may go. */
+/**
+ * A snapshot of this server's own state machine is durable, so the entries that it covers may be
+ * compacted.
+ */
 export interface SnapshotTakenInput {
   readonly type: 'snapshot-taken';
   readonly snapshot: SnapshotMetadata;
@@ -116,7 +122,7 @@ export interface SnapshotInstalledInput {
   readonly snapshotId: string;
 }
 
-/** A `send-snapshot` has ended: all bytes have left, or sending failed. */
+/** A `send-snapshot` has ended: all bytes were sent, or sending failed. */
 export interface SnapshotSentInput {
   readonly type: 'snapshot-sent';
   readonly to: string;

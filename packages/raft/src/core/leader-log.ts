@@ -7,8 +7,8 @@ import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 
 /**
- * Appends entries of the current term to the leader's own log; they leave for the followers when
- * the turn ends.
+ * Appends entries of the current term to the leader's own log. The next `flush` sends them to the
+ * followers.
  */
 export function appendAsLeader(
   state: RaftState,
@@ -36,7 +36,7 @@ export function appendConfiguration(
   alignProgress(state, leader);
 }
 
-/** Puts a configuration in force whose entry has just been added to the log. */
+/** Starts using a configuration whose entry has just been added to the log. */
 export function adoptConfiguration(state: RaftState, adopted: IndexedConfiguration): void {
   state.configurations.push(adopted);
   notifyConfiguration(state);

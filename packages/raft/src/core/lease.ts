@@ -2,16 +2,15 @@ import { quorumValue } from './quorum.js';
 import type { RaftState } from './raft-state.js';
 
 /**
- * The instant until which no other server can have been elected. A quorum answered a contact round
- * of this leader. From the round's beginning on, these servers vote for nobody else for the
- * shortest election timeout. Clocks may differ in speed by `leaseClockRatioMax`, so the timeout is
- * divided by it.
+ * Computes the end of the leader's lease: no other server can be elected before then. The lease
+ * starts with the latest heartbeat round that a quorum answered, because those servers refuse to
+ * vote for the shortest election timeout afterwards. Clocks may differ in speed, so that timeout is
+ * divided by `leaseClockRatioMax`.
  *
- * A leader that has told a server to campaign has no lease any more: voters then ignore the live
+ * A leader loses its lease once it has told a server to campaign: voters then ignore the live
  * leader, and the message may arrive at any time.
  *
- * @returns an instant of this server's clock; undefined when leases are off or this server has
- * none.
+ * @returns a time on this server's clock; undefined when leases are off or this server has none.
  *
  * Source: dissertation, section 6.4.1.
  */

@@ -130,7 +130,8 @@ function run(log: RaftLog, model: ModelLog, step: Step): void {
       log.evict(model.durableIndex, step.bytesMax);
       return;
     case 'reset': {
-      // A reset makes the write under way void; only a new write can make entries durable again.
+      // A write that began before the reset must not count; only a new write can make entries
+      // durable again.
       if (model.writing !== undefined) log.markWrittenDurable();
       const index = model.lastIndex + step.ahead;
       const term = Math.max(1, log.lastTerm) + step.termStep;

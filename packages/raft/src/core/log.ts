@@ -10,8 +10,8 @@ const evictionTargetRatio = 0.75;
  * and how much of it is durable.
  *
  * Invariant: `durableIndex` <= `writingIndex` <= `lastIndex`. Only truncation and a reset lower
- * them. Entries behind `writingIndex` go into the next persist unit. Entries older than the window
- * in memory are read from disk when needed.
+ * them. Entries after `writingIndex` go into the next disk write. Entries older than the window in
+ * memory are read from disk when needed.
  */
 export class RaftLog {
   readonly #terms: TermRuns;
@@ -22,8 +22,8 @@ export class RaftLog {
   #durableIndex: number;
   #writingIndex: number;
   /**
-   * The log was reset, and no persist unit has included the reset yet: the unit under way is of the
-   * old log.
+   * True from a reset of the log until a disk write includes that reset. A write in progress
+   * meanwhile belongs to the old log.
    */
   #isResetUnwritten = false;
 
@@ -71,7 +71,7 @@ export class RaftLog {
     return this.#terms.highestIndexOfTermAtMost(index, term);
   }
 
-  /** Adds entries behind the last one. */
+  /** Adds entries after the last one. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
       // Build the message only when the check fails: it costs more than the rest of the loop.
@@ -85,8 +85,8 @@ export class RaftLog {
   }
 
   /**
-   * Forgets everything at and after `index`. If a write of these entries is under way, its end does
-   * not make them durable.
+   * Removes all entries at and after `index`. If they are being written, they do not count as
+   * durable when that write finishes.
    */
   truncateFrom(index: number): void {
     for (;;) {
@@ -110,7 +110,7 @@ export class RaftLog {
   }
 
   /**
-   * The persist unit under way has become durable. Entries that were replaced meanwhile have not.
+   * Marks the entries of the finished write as durable, except those that were replaced meanwhile.
    */
   markWrittenDurable(): void {
     if (this.#isResetUnwritten) return;
@@ -171,7 +171,10 @@ export class RaftLog {
     this.#windowFirstIndex = index + 1;
   }
 
-  /** Starts again after a snapshot. Nothing is durable until the next persist unit is. */
+  /**
+   * Empties the log, which then continues after a snapshot. Nothing counts as durable until the
+   * next write has finished.
+   */
   reset(index: number, term: number): void {
     this.#terms.reset(index, term);
     this.#entries = [];

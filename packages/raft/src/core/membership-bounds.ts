@@ -12,7 +12,7 @@ export function isServerText(text: string): boolean {
 }
 
 /**
- * Checks a configuration on which a group shall be founded.
+ * Validates the initial configuration of a new group.
  *
  * @returns the reason why it cannot be used; undefined when it can.
  *

@@ -108,7 +108,8 @@ function setVoters(draft: Draft, voters: readonly ServerAddress[]): Refusal {
 
 /**
  * Refuses a new address that another member already has: each would receive the other's messages.
- * Members that the group already has may share one, since an old group may have been founded so.
+ * Unchanged addresses are not checked, since an old group may have been bootstrapped with
+ * duplicates.
  */
 function findTakenAddress(before: Configuration, draft: Draft): Refusal {
   const members: readonly ServerAddress[] = [...draft.voters, ...draft.learners];

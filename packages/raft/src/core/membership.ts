@@ -18,8 +18,8 @@ export interface LearnerAddress extends ServerAddress {
 }
 
 /**
- * The members of the group. A configuration is in force on a server as soon as it stands in that
- * server's log, committed or not.
+ * The members of the group. A server uses a configuration as soon as it is in that server's log,
+ * committed or not.
  *
  * While `votersOutgoing` is not empty the configuration is joint: every decision needs a majority
  * of `voters` and a majority of `votersOutgoing`.
@@ -59,7 +59,7 @@ export function isIncomingVoter(configuration: Configuration, id: string): boole
   return includes(configuration.voters, id);
 }
 
-/** Every voter once: both halves of a joint configuration. */
+/** All voters, old and new ones of a joint configuration, without duplicates. */
 export function allVoters(configuration: Configuration): readonly ServerAddress[] {
   if (!isJoint(configuration)) return configuration.voters;
   const outgoing = configuration.votersOutgoing.filter(
@@ -68,7 +68,7 @@ export function allVoters(configuration: Configuration): readonly ServerAddress[
   return [...configuration.voters, ...outgoing];
 }
 
-/** Every server that receives the log, once. */
+/** All servers that receive the log, without duplicates. */
 export function allMembers(configuration: Configuration): readonly LearnerAddress[] {
   const voters = allVoters(configuration);
   const learners = configuration.learners.filter((server) => !includes(voters, server.id));

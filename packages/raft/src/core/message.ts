@@ -7,8 +7,8 @@ interface Envelope {
   /** The receiver's identifier. A server with another identifier drops the message. */
   readonly to: string;
   /**
-   * The sender's term. In a pre-vote request, and in an answer that grants one, the term of the
-   * election that would follow.
+   * The sender's term. A pre-vote request, and an answer that grants it, carry the term of the
+   * proposed election instead.
    */
   readonly term: number;
 }
@@ -21,7 +21,10 @@ interface Envelope {
 export interface VoteRequest extends Envelope {
   readonly type: 'vote-request';
   readonly isPreVote: boolean;
-  /** The leader itself asked the sender to campaign, so a live leader is no reason to refuse. */
+  /**
+   * True in a leadership transfer: the leader asked the sender to campaign, so the receiver may
+   * vote although the leader is alive.
+   */
   readonly isTransfer: boolean;
   /** The index and term of the candidate's last entry. */
   readonly lastIndex: number;
@@ -71,7 +74,10 @@ export interface AppendResponse extends Envelope {
    * Refused: the `previousIndex` that did not match.
    */
   readonly index: number;
-  /** Refused: the highest index whose term may still agree; accepted: 0. */
+  /**
+   * In a refusal: the highest index at which the two logs may still match. 0 if the append was
+   * accepted.
+   */
   readonly hintIndex: number;
   /** Refused: the receiver's term at `hintIndex`; accepted: 0. */
   readonly hintTerm: number;
@@ -118,7 +124,10 @@ export interface SnapshotResponse extends Envelope {
    * false when it failed.
    */
   readonly isInstalled: boolean;
-  /** Installed: the receiver's log is durable and equal to the leader's up to here; else 0. */
+  /**
+   * If installed: the index up to which the receiver's log is durable and matches the leader's.
+   * Otherwise 0.
+   */
   readonly index: number;
 }
 

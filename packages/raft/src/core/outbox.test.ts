@@ -6,7 +6,7 @@ import { TermRuns } from './term-runs.js';
 
 const hardState = { term: 2, votedFor: undefined, commitIndex: 0 };
 
-/** An outbox whose change of term is being written. */
+/** Creates an outbox in which the disk write of a new term is in progress. */
 function writing(): { outbox: Outbox; log: RaftLog } {
   const outbox = new Outbox({ ...hardState, term: 1 });
   const log = new RaftLog(new TermRuns({ index: 0, term: 0 }, [], 0));

@@ -4,7 +4,7 @@ import type { HardState, SnapshotMetadata } from './entry.js';
 import type { RaftLog } from './log.js';
 import type { AppendResponse, RaftMessage } from './message.js';
 
-/** A message that may leave once everything up to `position` is durable. */
+/** A message that may be sent once all state changes up to `position` are durable. */
 interface HeldMessage {
   readonly message: RaftMessage;
   readonly position: number;
@@ -16,14 +16,14 @@ interface HeldMessage {
  */
 const heldCountMax = 16_384;
 
-/** The persist unit under way; there is at most one. */
+/** The disk write in progress; there is at most one. */
 interface OpenUnit {
   readonly sequence: number;
   readonly position: number;
   readonly startedAtMs: number;
 }
 
-/** The state from which {@link Outbox.persist} makes a unit. */
+/** The state from which {@link Outbox.persist} builds one disk write. */
 export interface PersistUnit {
   readonly hardState: HardState;
   readonly log: RaftLog;
@@ -31,12 +31,11 @@ export interface PersistUnit {
 }
 
 /**
- * Everything that is leaving a core: the effects of the present call, and messages that wait for
- * the disk.
+ * The output of a core: the effects of the current call, and messages that wait for the disk.
  *
- * Every change of durable state takes the next *position*. Units are written in order and one at a
- * time, so one number tells how much is durable. A message that depends on a change is held until
- * the durable position has reached that of the change.
+ * Each change of durable state gets a sequence number, its *position*. Writes happen in order and
+ * one at a time, so a single position tells which changes are durable. A message that depends on a
+ * change is held until that change's position is durable.
  *
  * Source: dissertation, section 3.8 (persist before responding) and 10.2.1 (write in parallel).
  */
@@ -66,7 +65,7 @@ export class Outbox {
     return this.#hardStatePosition;
   }
 
-  /** When the unit under way was emitted; undefined while there is none. */
+  /** When the disk write in progress began; undefined while there is none. */
   get openSinceMs(): number | undefined {
     return this.#openUnit?.startedAtMs;
   }
@@ -129,7 +128,7 @@ export class Outbox {
     this.#snapshot = snapshot;
   }
 
-  /** Emits one persist unit, unless one is under way or there is nothing to write. */
+  /** Emits one `persist` effect, unless a write is in progress or there is nothing to write. */
   persist(unit: PersistUnit, isCommitWanted: boolean): void {
     if (this.#openUnit !== undefined) return;
     const mustSync =
@@ -156,7 +155,7 @@ export class Outbox {
     this.#isHardStateDirty = false;
   }
 
-  /** The unit under way is durable: the messages that waited for it may leave. */
+  /** Records that the write in progress is durable, and sends the messages that waited for it. */
   completePersist(sequence: number): void {
     const unit = this.#openUnit;
     invariant(unit?.sequence === sequence, `persisted ${sequence} while ${unit?.sequence} is open`);
@@ -171,8 +170,8 @@ export class Outbox {
   }
 
   /**
-   * Merges acknowledgements that would leave after the same write into one, of the highest index. A
-   * deep pipeline then costs one answer per flush.
+   * Merges acknowledgements that wait for the same disk write into one with the highest index. The
+   * follower then sends one answer per flush, however many appends are pipelined.
    */
   #mergeAcknowledgement(position: number, message: RaftMessage): boolean {
     const last = this.#held.at(-1);
@@ -182,8 +181,8 @@ export class Outbox {
     const earlier = last.message;
     if (earlier.type !== 'append-response' || !earlier.isAccepted) return false;
     if (earlier.to !== message.to || earlier.session !== message.session) return false;
-    // Take the maximum of both: the earlier acknowledgement may have the higher index, and the
-    // later one may depend on a later write.
+    // Take the maximum of both the index and the position: the earlier acknowledgement may have the
+    // higher index, and the later one may wait for a later write.
     this.#held[this.#held.length - 1] = {
       position: Math.max(last.position, position),
       message: merged(earlier, message),

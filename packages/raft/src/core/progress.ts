@@ -41,8 +41,8 @@ export class Progress {
    */
   matchIndex = 0;
   /**
-   * The contact round in which `matchIndex` last moved. It distinguishes a refusal that merely
-   * arrives late from one that shows a lost disk.
+   * The contact round in which `matchIndex` last changed. A refusal of acknowledged entries from a
+   * later round means that the follower lost its disk; any other is merely late.
    */
   matchRound = 0;
   /** The next entry to send. In `replicate` it runs ahead of the acknowledgements. */
@@ -59,15 +59,15 @@ export class Progress {
   contactAtMs: number;
   /** The highest commit index that the follower has been told. */
   toldCommitIndex = 0;
-  /** The open `load` of entries for this follower. */
+  /** The id of the pending `load` effect that reads entries from disk for this follower. */
   loadId: number | undefined;
   /**
-   * In `snapshot`: the index of the snapshot being sent, and the deadline for its installation,
-   * which is undefined while bytes are still leaving.
+   * In state `snapshot`: the index of the snapshot being sent. `snapshotDeadlineMs` is the deadline
+   * for installing it, and is undefined until all bytes are sent.
    */
   snapshotIndex = 0;
   snapshotDeadlineMs: number | undefined;
-  /** The contact round that was under way when the last byte had left. */
+  /** The contact round that was current when the snapshot's last byte was sent. */
   snapshotSentRound = 0;
   /** No snapshot is offered before this instant. */
   snapshotRetryAtMs = 0;
@@ -80,7 +80,10 @@ export class Progress {
     this.contactAtMs = start.contactAtMs;
   }
 
-  /** Asks the follower again up to where the logs agree, starting at `nextIndex`. */
+  /**
+   * Goes back to probing: the leader searches for the last entry that the follower shares with it,
+   * starting at `nextIndex`.
+   */
   becomeProbe(nextIndex: number): void {
     this.state = 'probe';
     this.nextIndex = Math.max(nextIndex, this.matchIndex + 1);

@@ -7,8 +7,8 @@ import type { LeaderRole } from './roles.js';
 import { isInContact } from './step-down.js';
 
 /**
- * Makes learners voters that asked for it and have caught up. A learner has caught up when it
- * copies the entries of one round in less than an election timeout: as a voter it will not hold up
+ * Promotes learners that are marked for promotion and have caught up. A learner has caught up when
+ * it copies the entries of one round in less than an election timeout: as a voter it will not delay
  * commits for long.
  *
  * Source: dissertation, section 4.2.1.
@@ -37,8 +37,8 @@ function hasCaughtUp(state: RaftState, progress: Progress): boolean {
   };
   const rounds = progress.promotion;
   if (progress.state !== 'replicate' || progress.matchIndex < rounds.targetIndex) {
-    // A slow round alone does not end the promotion. Give up only when the learner has been silent
-    // for the time of all rounds.
+    // A slow round alone does not fail the promotion. Give up only if the learner is out of contact
+    // and this round has lasted as long as all permitted rounds together.
     const patienceMs = config.promotionRoundsMax * config.electionTimeoutMaxMs;
     const isSilent = !isInContact(state, progress) && nowMs - rounds.startedAtMs > patienceMs;
     if (isSilent) failPromotion(state, progress);

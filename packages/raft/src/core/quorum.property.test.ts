@@ -18,7 +18,10 @@ const configurations: fc.Arbitrary<Configuration> = fc
 const halves = (configuration: Configuration): readonly (readonly ServerAddress[])[] =>
   [configuration.voters, configuration.votersOutgoing].filter((half) => half.length > 0);
 
-/** True when these servers alone form a quorum, by definition: more than half of each half. */
+/**
+ * The definition of a quorum: true when `has` selects a majority of the voters and, in a joint
+ * configuration, of the outgoing voters too.
+ */
 function decides(configuration: Configuration, has: (id: string) => boolean): boolean {
   return halves(configuration).every(
     (half) => half.filter((voter) => has(voter.id)).length * 2 > half.length,

@@ -89,14 +89,14 @@ export class RaftCore implements ProtocolCore<RaftInput, RaftEffect> {
     return describe(this.#state);
   }
 
-  /** The server that this one takes for the leader, possibly itself; cheaper than `status`. */
+  /** The server that this one believes to be the leader, possibly itself; cheaper than `status`. */
   get leader(): string | undefined {
     return this.#state.leader;
   }
 
   /**
-   * The instant of this server's clock until which no other server can lead; undefined without a
-   * lease at `nowMs`.
+   * The end of this leader's lease on its own clock: no other server can lead before then.
+   * Undefined if there is no valid lease at `nowMs`.
    */
   leaseEndMs(nowMs: number): number | undefined {
     this.#state.nowMs = nowMs;

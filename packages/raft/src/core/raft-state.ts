@@ -25,13 +25,13 @@ const readIdStride = 2 ** 20;
 
 /** The options of a core. */
 export interface RaftCoreOptions {
-  /** This server's identifier. Never one that was used with another disk. */
+  /** This server's identifier. It must never have been used with another disk. */
   readonly id: string;
   readonly config: RaftCoreConfig;
   readonly rng: Rng;
   /** The state found on disk. */
   readonly recovered: RecoveredState;
-  /** The instant of the start, on the clock that `step` is told. */
+  /** The start time, on the same clock as the times passed to `step`. */
   readonly nowMs: number;
 }
 
@@ -69,17 +69,20 @@ export class RaftState {
   electionDeadlineMs: number;
   electionTimeoutMs: number;
   /**
-   * The election deadline was noticed late and has been put off once: the process may have been
-   * asleep.
+   * True once the election has been postponed because its timer fired late: the process may have
+   * been paused.
    */
   isElectionPutOff = false;
   /** When a leader was last heard; undefined before the first time. */
   leaderContactAtMs: number | undefined;
-  /** When a quorum last followed this server as leader; undefined until it has led and stopped. */
+  /**
+   * The last time that this server, as leader, was in contact with a quorum. Undefined until it has
+   * lost a leadership.
+   */
   ledUntilMs: number | undefined;
   /**
-   * No vote is given before this instant: before its restart this server may have promised a
-   * leader's lease not to vote. Source: Extension.
+   * This server grants no vote before this time. Before it restarted, it may have answered a leader
+   * whose lease relies on it not voting. Source: Extension.
    */
   readonly votesFromMs: number;
   /** This log is known to equal the log of the current term's leader up to here. */
@@ -100,8 +103,8 @@ export class RaftState {
   incoming: IncomingSnapshot | undefined;
 
   /**
-   * Reads on their way through the leader: not yet forwarded, forwarded and unanswered, and (in
-   * `confirmedReads`) confirmed.
+   * Reads that have not been forwarded to the leader yet. They move on to `forwardedReads` while
+   * they wait for its answer, and then to `confirmedReads`.
    */
   unforwardedTokens: number[] = [];
   readonly forwardedReads: Map<number, ForwardedRead> = new Map();
@@ -113,7 +116,10 @@ export class RaftState {
   confirmedReads: ConfirmedRead[] = [];
   pendingReadCount = 0;
 
-  /** When the commit index was last written by itself. */
+  /**
+   * When `flush` last allowed a disk write for the commit index alone. It allows one per heartbeat
+   * interval.
+   */
   commitWrittenAtMs: number;
 
   constructor(options: RaftCoreOptions) {
@@ -165,7 +171,7 @@ export class RaftState {
     return isVoter(this.configuration, this.id);
   }
 
-  /** True while the disk has not finished a write for longer than a leader may wait. */
+  /** True while the disk write in progress has taken longer than `storageStallTimeoutMs` allows. */
   get isStorageStalled(): boolean {
     const since = this.outbox.openSinceMs;
     return since !== undefined && this.nowMs - since >= this.config.storageStallTimeoutMs;

@@ -39,7 +39,7 @@ export function failLeaderReads(state: RaftState, leader: LeaderRole): void {
   leader.readBatches = [];
 }
 
-/** Fails the reads that were forwarded to a leader that leads no longer. */
+/** Fails the reads that were forwarded to a former leader. */
 export function failForwardedReads(state: RaftState): void {
   const tokens = [...state.unforwardedTokens];
   for (const read of state.forwardedReads.values()) tokens.push(...read.tokens);

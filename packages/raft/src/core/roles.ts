@@ -43,7 +43,7 @@ export interface RemoteRead {
 
 /** Leadership is being handed over. */
 export interface LeadershipTransfer {
-  /** The caller's number; undefined when the core itself began the transfer. */
+  /** The `id` of the `transfer-leadership` input, which the outcome repeats. */
   readonly id: number;
   readonly target: string;
   readonly deadlineMs: number;
@@ -66,7 +66,7 @@ export interface LeaderRole {
    * changed, only once it is committed.
    */
   readonly termStartIndex: number;
-  /** Counts contact rounds, anew for every leadership. */
+  /** Numbers the contact rounds, starting over for each leadership. */
   readonly rounds: RoundClock;
   heartbeatDueAtMs: number;
   /** When to tell idle followers of a commit; undefined when all have been told. */

@@ -7,8 +7,9 @@ interface Round {
 const roundsMax = 4_096;
 
 /**
- * Numbers a leader's contact rounds and remembers when each began. A follower that answers round
- * `n` was with the leader no earlier than when `n` began, however late its answer arrives.
+ * Numbers a leader's contact rounds and remembers when each began. An answer to round `n` proves
+ * that the follower accepted this leader at or after the start of `n`, however late the answer
+ * arrives.
  *
  * Source: dissertation, section 6.4 (reads) and 6.2 (deposed leaders); the numbering is an
  * extension.

@@ -9,7 +9,10 @@ export interface OfferOrigin {
   readonly session: number;
 }
 
-/** Tells a leader how its offer ended, once the log that the answer speaks of is durable. */
+/**
+ * Answers a leader's snapshot offer. The answer is held until the log is durable up to the index
+ * that it reports.
+ */
 export function answerOffer(
   state: RaftState,
   offer: OfferOrigin,

@@ -46,7 +46,9 @@ export function expireSnapshots(state: RaftState, leader: LeaderRole): void {
   }
 }
 
-/** Tells users how the leader sends to a follower from now on. */
+/**
+ * Emits a notification of the follower's new replication state: `probe`, `replicate` or `snapshot`.
+ */
 export function notifyState(state: RaftState, progress: Progress): void {
   const { id: peer, state: progressState } = progress;
   state.outbox.notify({ type: 'peer-state-changed', peer, state: progressState });

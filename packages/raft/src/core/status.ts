@@ -24,8 +24,8 @@ export interface RaftStatus {
   readonly votedFor: string | undefined;
   readonly leader: string | undefined;
   /**
-   * When this server last heard the leader, or last led with a quorum: its knowledge may be that
-   * old. Undefined on a leader, or before the first time.
+   * When this server last heard from the leader, or was itself a leader with a quorum. Its data may
+   * be stale since then. Undefined on a leader, and if neither has happened yet.
    */
   readonly leaderContactAtMs: number | undefined;
   readonly commitIndex: number;

@@ -89,7 +89,7 @@ export class TermRuns {
 
   /**
    * The highest index at or below `index` whose term is at most `term`: the last place where two
-   * logs can agree. The base counts as agreeing, since nothing is known below it.
+   * logs can match. The result is never below `baseIndex`, since earlier terms are unknown.
    *
    * Source: dissertation, section 3.5 (backing up by term instead of by entry).
    */

@@ -10,7 +10,7 @@ export function failTransfer(state: RaftState, id: number, reason: TransferFailu
 }
 
 /**
- * Begins to hand leadership over: the leader takes no new proposals, brings the target up to date
+ * Begins to hand leadership over: the leader accepts no new proposals, brings the target up to date
  * and then tells it to campaign.
  *
  * Source: dissertation, section 3.10.
@@ -69,7 +69,7 @@ export function pursueTransfer(state: RaftState, leader: LeaderRole): void {
   sendTimeoutNow(state, transfer.target);
 }
 
-/** Gives up a transfer that takes too long; the leader then takes proposals again. */
+/** Gives up a leadership transfer that takes too long; the leader then accepts proposals again. */
 export function expireTransfer(state: RaftState, leader: LeaderRole): void {
   const transfer = leader.transfer;
   if (transfer === undefined || transfer.deadlineMs > state.nowMs) return;

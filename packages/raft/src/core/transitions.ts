@@ -79,7 +79,8 @@ export function becomeFollower(
   }
   const isNewTerm = next.term > state.term;
   const wasLeader = state.role.type === 'leader';
-  // End the leader's open work while the term is still the one it led in.
+  // Step down first, in the old term, so that the leader's pending work ends in the term that it
+  // led.
   if (isNewTerm && wasLeader)
     enterRole(state, { type: 'follower', leader: undefined }, next.reason);
   if (isNewTerm) enterTerm(state, next.term, undefined);
@@ -108,7 +109,10 @@ export function becomeCandidate(
   state.redrawElectionTimer();
 }
 
-/** Leads the current term, beginning with an entry of its own. Source: section 6.4. */
+/**
+ * Becomes the leader of the current term and appends a no-op entry of that term. Source: section
+ * 6.4.
+ */
 export function becomeLeader(state: RaftState): void {
   const leader: LeaderRole = {
     type: 'leader',

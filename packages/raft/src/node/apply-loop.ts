@@ -26,7 +26,7 @@ export interface ApplyLoopOptions<Result> {
   readonly onFault: (error: unknown) => void;
 }
 
-/** An image and the last entry that it includes. */
+/** An image of the state machine, and the last entry that it includes. */
 export interface TakenImage {
   readonly position: LogPosition;
   readonly image: StateMachineSnapshot;
@@ -65,8 +65,8 @@ export class ApplyLoop<Result> {
   }
 
   /**
-   * The pieces received of the backup that is coming in; undefined when another leader has ended
-   * it.
+   * The pieces received so far of the backup being restored; undefined if none is in progress, as
+   * after a change of leader.
    */
   get stagedChunks(): readonly Uint8Array[] | undefined {
     return this.#staging.isOpen ? this.#staging.chunks : undefined;
@@ -93,7 +93,7 @@ export class ApplyLoop<Result> {
     this.#jobs.push({ type: 'install', metadata });
   }
 
-  /** Takes an image after everything given so far has been applied. */
+  /** Takes an image of the state machine once all entries queued so far have been applied. */
   take(onTaken: (taken: TakenImage) => void): void {
     this.#jobs.push({ type: 'take', onTaken });
     this.run();
@@ -210,7 +210,9 @@ export class ApplyLoop<Result> {
     await stateMachine.restore({ ...metadata, id: backupIdAt(index) }, streamOf(chunks));
   }
 
-  /** Takes the images that were asked for while a backup was coming in. */
+  /**
+   * Takes the state machine images that were postponed while the pieces of a backup were arriving.
+   */
   #takeDeferred(): void {
     if (this.#staging.isOpen || this.#deferred.length === 0) return;
     for (const onTaken of this.#deferred) this.#jobs.push({ type: 'take', onTaken });
@@ -258,7 +260,7 @@ export class ApplyLoop<Result> {
   }
 }
 
-/** @throws Error when a state machine does not answer each of its commands. */
+/** @throws Error when the state machine did not return exactly one result per command. */
 export function requireResults(results: unknown, commandCount: number): void {
   if (Array.isArray(results) && results.length === commandCount) return;
   const given = Array.isArray(results) ? `${results.length} results` : nameOf(results);

@@ -47,8 +47,8 @@ export class BackupCheck {
   }
 
   /**
-   * Gives the event loop a turn between two chunks: a leader that blocks it sends no heartbeats and
-   * is replaced.
+   * Yields to the event loop before each chunk. A leader that blocks the loop sends no heartbeats
+   * and loses its leadership.
    */
   async *#unhurried(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
     for (const chunk of chunks) {

@@ -13,7 +13,9 @@ import { backupBytesMax, type StagingOutcome } from './restore-staging.js';
 
 /** Describes a backup. Keep it beside the bytes; `restore` checks them against it. */
 export interface BackupMetadata {
-  /** The last entry of its group's log that the backup includes. */
+  /**
+   * The index of the last log entry that the backup includes, in the group that it was taken from.
+   */
   readonly index: number;
   readonly term: number;
   readonly sizeBytes: number;
@@ -39,8 +41,8 @@ const PIECE_BYTES_MAX = 256 * 1024;
 const PIECES_OPEN_MAX = 8;
 
 /**
- * Opens a snapshot as a backup and first reads it once to compute its checksum. Newer snapshots may
- * replace it meanwhile, so the file to return is opened before.
+ * Opens a snapshot as a backup, and reads it once to compute its checksum. The reader for the
+ * caller is opened first, since the snapshot may be pruned while the checksum is computed.
  */
 export async function openBackup(
   store: SnapshotStore,
@@ -59,10 +61,10 @@ export async function openBackup(
 }
 
 /**
- * Refuses to put a backup in the log while a member runs a release that is not known to read it
- * there.
+ * Refuses to write a backup to the log unless every member is known to run a release that supports
+ * such entries.
  *
- * @throws RaftError REFUSED naming those members.
+ * @throws RaftError REFUSED naming the other members.
  */
 export function requireUnderstood(
   configuration: Configuration,
@@ -92,8 +94,8 @@ export interface BackupSource {
 }
 
 /**
- * Sends a backup through the log, piece by piece. It takes effect only when its `end` piece is
- * committed, and that is proposed only after all bytes have come and match the checksum.
+ * Replicates a backup through the log, piece by piece. It takes effect only when its `end` piece is
+ * committed. That piece is proposed only after all bytes have been read and match the checksum.
  */
 export async function sendBackup(
   proposals: Proposals<StagingOutcome>,
@@ -144,8 +146,8 @@ async function sendData(
     for (let at = 0; at < chunk.length; at += pieceBytes) {
       const bytes = chunk.slice(at, at + pieceBytes);
       const sending = propose(proposals, { type: 'data', bytes });
-      // The promise is awaited below. The next chunk may take long or never come, so a rejection
-      // must not be unhandled until then.
+      // `sending` is awaited below, but only after the next chunk, which may take long or never
+      // come. Prevent an unhandled rejection in the meantime.
       sending.catch(() => undefined);
       open.push(sending);
       if (open.length < PIECES_OPEN_MAX) continue;
@@ -171,7 +173,10 @@ function propose(
   return proposals.propose(encodeRestorePiece(piece), undefined);
 }
 
-/** Before the `end` piece has been proposed, a backup has had no effect and never will. */
+/**
+ * Turns OUTCOME_UNKNOWN into DROPPED. A restore that fails before its `end` piece is proposed can
+ * never take effect.
+ */
 function withoutEffect(error: unknown): unknown {
   if (!isRaftError(error, 'OUTCOME_UNKNOWN')) return error;
   return new RaftError('DROPPED', 'leadership was lost before the restore had come to its end', {

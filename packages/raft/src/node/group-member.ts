@@ -24,7 +24,7 @@ import type { StagingOutcome } from './restore-staging.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
 
-/** A log smaller than this is never a reason for a snapshot by its size. */
+/** The log's size triggers a snapshot only from this number of bytes on. */
 const SNAPSHOT_LOG_BYTES_MIN = 64 * 1024 * 1024;
 
 /** The parts of a member that differ between starts of a node. */
@@ -36,8 +36,8 @@ export interface MemberStart {
 }
 
 /**
- * A running core with everything around it: executes the core's effects and feeds their results
- * back as inputs. Never awaits anything between reading the core's state and acting on it.
+ * Drives one running Raft core: executes its effects and feeds their results back as inputs. Never
+ * awaits anything between reading the core's state and acting on it.
  */
 export class GroupMember<Result> {
   readonly proposals: Proposals<Result>;
@@ -59,9 +59,7 @@ export class GroupMember<Result> {
   #addresses = new Map<string, string>();
   #isLeader = false;
   #isRunning = true;
-  /**
-   * No snapshot is due before this index is applied, so that a failed one is not repeated at once.
-   */
+  /** Automatic snapshots wait until this index is applied, so a failure is not retried at once. */
   #snapshotDueIndex = 0;
 
   constructor(environment: RaftEnvironment<Result>, { recovered, events, logId }: MemberStart) {
@@ -150,7 +148,7 @@ export class GroupMember<Result> {
     return this.#isRunning;
   }
 
-  /** Lets the first turn happen: committed entries that were recovered are applied. */
+  /** Runs the core for the first time, which applies the committed entries found on disk. */
   begin(): void {
     this.input({ type: 'tick' });
   }
@@ -175,7 +173,7 @@ export class GroupMember<Result> {
     else incoming.refuse();
   }
 
-  /** Rejects when the state machine could not restore the backup whose pieces have come. */
+  /** Rejects if the state machine would be unable to restore the backup that was received. */
   checkBackup(): Promise<void> {
     const chunks = this.#applyLoop.stagedChunks;
     return chunks === undefined ? Promise.resolve() : this.#backupCheck.run(chunks);
@@ -197,7 +195,7 @@ export class GroupMember<Result> {
     const status = this.#core.status();
     const nowMs = this.#environment.clock.nowMs();
     const { leaderContactAtMs } = status;
-    // A stopped node leads nobody, whatever its last role was.
+    // A stopped node reports itself as a follower, whatever its last role was.
     const role = this.#isRunning ? status.role : 'follower';
     const ownContactMs = role === 'leader' ? 0 : undefined;
     return {
@@ -221,7 +219,7 @@ export class GroupMember<Result> {
     };
   }
 
-  /** Stops for good; everything open is rejected with `error`. */
+  /** Stops permanently and rejects all pending calls with `error`. */
   async stop(error: RaftError): Promise<void> {
     this.#halt(error);
     await this.#applyLoop.stop();

@@ -9,13 +9,13 @@ export interface Patience {
 }
 
 /**
- * The longest wait for a chunk. The group takes no other commands during a restore, so a silent
- * source must not block it for ever.
+ * The longest wait for a chunk of a backup. The group accepts no other commands during a restore,
+ * so a silent source must not block it forever.
  */
 const SILENCE_MAX_MS = 30_000;
 
 /**
- * Passes chunks on as long as they come.
+ * Yields the chunks of `data`, with a timeout for each.
  *
  * @throws RaftError DROPPED when none comes for 30 s, ABORTED when the signal fires.
  */
@@ -33,8 +33,8 @@ export async function* inTime(
     }
   } finally {
     if (!isOver) {
-      // A generator that waits for a chunk notices `return` only after that chunk, so end its
-      // source as well.
+      // If the `source` generator is waiting for a chunk, it handles `return` only after that
+      // chunk. So release the underlying `data` directly as well.
       source.return(undefined).catch(() => undefined);
       releaseChunks(data).catch(() => undefined);
     }

@@ -37,7 +37,9 @@ export interface InboundConnectionOptions {
   readonly onHello: (hello: Hello) => void;
   readonly onMessage: (message: RaftMessage, group: number) => void;
   readonly onSnapshot: (incoming: IncomingSnapshot, group: number) => void;
-  /** `hello` is present when its content was the reason. */
+  /**
+   * Reports a refused connection or message. `hello` is given if the peer's hello was the reason.
+   */
   readonly onRejected: (reason: InboundRejection, hello?: Hello) => void;
   readonly onClosed: () => void;
 }
@@ -48,7 +50,7 @@ export interface InboundConnectionOptions {
  */
 const FRAME_BYTES_MAX = 96 * 1024 * 1024;
 
-/** How often a peer is told that its bytes are coming in. */
+/** How often to confirm to a peer that its bytes are arriving. */
 const RECEIPT_INTERVAL_MS = 1000;
 
 /**
@@ -120,8 +122,8 @@ export class InboundConnection {
   }
 
   /**
-   * Answers a hello with this node's protocol. Peers of the first release ignore the answer, and
-   * nothing else is ever written on this connection.
+   * Answers a hello with this node's protocol. This node writes nothing but such answers on the
+   * connection. Peers of the first release ignore them.
    */
   #answer({ from, group }: Hello): void {
     const { stream, clock, clusterId, nodeId, address } = this.#options;
@@ -133,8 +135,8 @@ export class InboundConnection {
   }
 
   /**
-   * Repeats the answer once in a while, so that the peer knows that its bytes arrive, even if one
-   * large message takes minutes.
+   * Repeats the answer to the hello periodically as a receipt. The peer then knows that its bytes
+   * arrive, even if one large message takes minutes.
    */
   #confirmReceipt(): void {
     const hello = this.#hello;
@@ -173,8 +175,9 @@ export class InboundConnection {
   }
 
   /**
-   * The group that a message belongs to: the one it names, where connections are shared and a
-   * member of it is here; otherwise that of the connection.
+   * The Raft group to deliver a message to. This is the group that the message names, if
+   * connections are shared and this process has a member of that group. Otherwise it is the group
+   * from the connection's hello.
    */
   #groupFor(body: Uint8Array): number {
     const greeted = this.#hello?.group ?? 0;

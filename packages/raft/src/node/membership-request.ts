@@ -39,10 +39,10 @@ export function requireChanges(changes: readonly MembershipChange[]): void {
 }
 
 /**
- * Completes and checks the membership on which a group is founded.
+ * Fills in and validates the initial configuration of a new group.
  *
- * @param own - the server that founds the group. The configuration must list it, at the address
- *   where its peers reach it: otherwise it would wait for a leader for ever.
+ * @param own - the server that bootstraps the group. The configuration must list it, at the address
+ * where its peers reach it: otherwise it would wait for a leader forever.
  * @throws RaftError INVALID_CONFIG naming what is wrong.
  */
 export function foundingConfiguration(
@@ -80,7 +80,7 @@ function servers(value: unknown, key: string): string | undefined {
   return list(value, key) ?? firstProblem(value as unknown[], (item) => server(item, `${key}[]`));
 }
 
-/** Requires an object in which these keys are texts; it may have other keys. */
+/** Requires an object in which these keys have string values; it may have other keys. */
 function texts(...keys: readonly string[]): OptionRule {
   return (value, key) =>
     option.group(value, key) ??

@@ -45,7 +45,7 @@ export function createMemoryRaftNetwork(clock: Clock = systemClock): MemoryRaftN
           clock.defer(() => own?.unreachable(message.to));
           return;
         }
-        // Drop messages in another node's name, as a connection would: it knows its peer.
+        // Drop a message whose `from` names another node, as the stream transport does.
         if (message.from === id) clock.defer(() => reach(id, message.to)?.message(message));
       },
       flush: () => undefined,

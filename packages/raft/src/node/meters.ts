@@ -5,7 +5,10 @@ import type { RaftStatus } from '../core/status.js';
 
 /** How often gauges are set, in milliseconds. */
 const LEVELS_INTERVAL_MS = 1_000;
-/** The most records that are kept of when the log reached an index. Old ones are dropped. */
+/**
+ * The maximum number of records in `#marks`, each of which tells when the log reached an index. Old
+ * ones are dropped.
+ */
 const marksMax = 4_096;
 
 /** The role's name in the counters of state changes. */
@@ -27,7 +30,7 @@ export class Meters {
   /** Labels by peer, so that a message does not need a new object. */
   readonly #labels = new Map<string, MetricLabels>();
   #levelsAtMs = Number.NEGATIVE_INFINITY;
-  /** When the log reached which index, as far as this process has seen. */
+  /** The times at which the log reached certain indexes, as observed by this process. */
   #marks: { readonly index: number; readonly atMs: number }[] = [];
 
   constructor(metrics: Metrics, clock: Clock) {

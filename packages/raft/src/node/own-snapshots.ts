@@ -2,15 +2,15 @@ import { isRaftError, RaftError, reasonOf } from '../errors.js';
 import type { LogState, SnapshotStore, StoredSnapshot } from '../storage/raft-storage.js';
 
 /**
- * Lists the snapshots beside a log, newest first, after checking that they belong to it. A snapshot
- * from an earlier log of the same server has indexes and terms that the new log will reach too. If
- * it were taken for the new log's, acknowledged entries would be lost.
+ * Lists the snapshots in the store, newest first, after checking that they belong to this log. A
+ * snapshot from an earlier log of the same server has an index and term that the new log can reach
+ * too. Mistaking it for a snapshot of the new log would lose acknowledged entries.
  *
- * A snapshot that was received just before a crash may stand beside an empty log; its `logId` shows
- * that it belongs there.
+ * A crash just after receiving a snapshot may leave it with an empty log; its `logId` then proves
+ * that they belong together.
  *
- * @throws RaftError STORAGE_FOREIGN when a snapshot was kept beside another log, or when the log is
- * empty and nothing shows that they belong together; STORAGE_FAILED when `list` fails; a RaftError
+ * @throws RaftError STORAGE_FOREIGN when a snapshot belongs to another log, or when the log is
+ * empty and nothing proves that they belong together; STORAGE_FAILED when `list` fails; a RaftError
  * of `list` unchanged.
  *
  * Source: Extension.

@@ -9,10 +9,11 @@ export interface PeerLanesOptions extends PeerLinkOptions {
 
 /**
  * The outgoing connections to one peer: one for entries, and one for everything else. A large entry
- * on a slow network thus delays no heartbeat, vote or answer, and costs no leader its leadership.
+ * on a slow network thus cannot delay heartbeats, votes or answers, and so cannot cause an
+ * election.
  *
- * A peer that confirms no receipts gets everything on one connection: the answers to heartbeats
- * would not show whether a second one still works.
+ * If the peer does not confirm the receipt of bytes, everything goes over one connection: its
+ * answers to heartbeats would not prove that a second connection still works.
  */
 export class PeerLanes {
   readonly #options: PeerLanesOptions;

@@ -29,7 +29,7 @@ export interface PeerLinkOptions {
    * all messages are.
    */
   readonly queueBytesMax: number;
-  /** A connection is closed and dialled anew when its messages go unanswered for this long. */
+  /** The connection is closed and dialled again when its messages go unanswered for this long. */
   readonly unansweredMs: number;
   readonly onUnreachable: () => void;
   /**

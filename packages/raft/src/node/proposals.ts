@@ -12,11 +12,11 @@ export interface ProposalsOptions {
   readonly clock: Clock;
   readonly metrics: Metrics;
   /**
-   * The kind of the entries. Batches of commands have positive numbers, other batches negative
-   * ones.
+   * The kind of the entries. Batches of commands get positive ids, and batches of restore pieces
+   * negative ones.
    */
   readonly kind: 'command' | 'restore';
-  /** The limit that error messages name. */
+  /** Returns the current limit, which is used only in error messages. */
   readonly uncommittedBytesMax: () => number;
 }
 
@@ -31,14 +31,16 @@ interface Batch<Result> {
 }
 
 /**
- * Leads a user's command to its result. The commands of one turn go to the core as one batch. Their
- * calls wait, in the order of the log, until the state machine has applied the commands.
+ * Tracks proposed commands until they have a result. The commands of one event loop turn go to the
+ * core as one batch. Their callers wait, in log order, until the state machine has applied the
+ * commands.
  */
 export class Proposals<Result> {
   readonly #options: ProposalsOptions;
   #lastId = 0;
   /**
-   * The batch that the core has been given but has not processed yet, so that it may still grow.
+   * The batch that is queued for the core but not processed yet. More commands can still be added
+   * to it.
    */
   #open: Batch<Result> | undefined;
   #appended: Batch<Result>[] = [];

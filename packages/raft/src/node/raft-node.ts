@@ -83,7 +83,7 @@ class RaftNode<Result> implements Raft<Result> {
   #opening: Promise<LogState> | undefined;
   #member: GroupMember<Result> | undefined;
   #stopping: Promise<void> | undefined;
-  /** The last of starting, founding and stopping, which run one at a time. Never rejects. */
+  /** The most recently queued start, bootstrap or stop; these run one at a time. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
   readonly #waiting = new Set<Call<ServerAddress>>();
 
@@ -130,8 +130,8 @@ class RaftNode<Result> implements Raft<Result> {
     const log = await this.#open();
     if (log.lastIndex > 0 || log.hardState.term > 0) throw this.#founded();
     await ownSnapshots(log, this.#environment.snapshotStore);
-    // Await nothing from here until the member has been stopped: it could promise a vote or an
-    // entry meanwhile, which the new member would not know of.
+    // Do not await between this check and stopping the member. It could otherwise grant a vote or
+    // acknowledge an entry that its replacement would not know about.
     const status = this.#member?.status();
     if (status !== undefined && (status.lastIndex > 0 || status.term > 0)) throw this.#founded();
     const founding = bootstrapState(configuration);
@@ -152,10 +152,10 @@ class RaftNode<Result> implements Raft<Result> {
     this.#member.begin();
   }
 
-  /** Returns the call's own promise: another promise around it would double the cost. */
+  /** Not `async`: wrapping the proposal's promise in another one would double the cost. */
   propose(command: Uint8Array, options?: CallOptions): Promise<Result> {
     try {
-      // Check the command here: in the batch it would get other commands refused too.
+      // Validate before batching: a bad command would get others in its batch refused too.
       requireCommand(command, this.#environment.settings.commandBytesMax);
       const { proposals } = this.#called(options, CALL_RULES);
       if (this.#isRestoring) throw restoring('DROPPED');

@@ -6,8 +6,9 @@ import type { PeerProtocol } from '../wire/capability.js';
 export interface IncomingSnapshot {
   readonly offer: SnapshotOffer;
   /**
-   * Asks for the bytes from an offset on. The iteration throws when the connection is lost. Leaving
-   * it before its end gives the snapshot up, and the transfer fails at the sender.
+   * Requests the snapshot's bytes from `offsetBytes` on. The iteration throws when the connection
+   * is lost. Ending the iteration early abandons the snapshot, and the transfer fails at the
+   * sender.
    */
   accept(offsetBytes: number): AsyncIterable<Uint8Array>;
   refuse(): void;
@@ -53,8 +54,8 @@ export interface SendSnapshotOptions {
  */
 export interface RaftTransport {
   /**
-   * The server that the transport was made for, if it was made for one; `createRaft` refuses a
-   * transport of another server.
+   * The server that this transport is bound to, if any. `createRaft` refuses a transport that is
+   * bound to another server.
    */
   readonly nodeId?: string;
   /** Begins to receive. */

@@ -16,8 +16,8 @@ import type { StateMachine } from './state-machine.js';
 /** The options of {@link createRaft}. */
 export interface RaftOptions<Result> {
   /**
-   * This server's identifier. It must never have belonged to another server, nor to this one before
-   * it lost its disk.
+   * This server's identifier. Never reuse one: not that of another server, and not this server's
+   * own after it has lost its disk.
    */
   readonly id: string;
   /** The address at which peers reach this server. */
@@ -69,7 +69,7 @@ export interface PeerSummary {
   readonly id: string;
   readonly state: ProgressState;
   readonly matchIndex: number;
-  /** Milliseconds since the peer is known to have followed this leader. */
+  /** Milliseconds since the peer last confirmed this server as its leader. */
   readonly lastContactMs: number;
 }
 
@@ -83,8 +83,8 @@ export interface RaftNodeStatus {
   /** The leader and its address; undefined until this node knows both. */
   readonly leader: ServerAddress | undefined;
   /**
-   * Milliseconds since this node last heard from the leader, or was itself a leader with a quorum. Its
-   * knowledge may be that old. 0 on the leader; undefined if neither has happened yet.
+   * Milliseconds since this node last heard from the leader, or was itself a leader with a quorum.
+   * Its data may be stale by that much. 0 on the leader; undefined if neither has happened yet.
    */
   readonly leaderContactMs: number | undefined;
   readonly commitIndex: number;
@@ -117,9 +117,10 @@ export interface Raft<Result> extends EventSource<RaftEvents> {
    */
   stop(): Promise<void>;
   /**
-   * Founds a group, before or after `start`. Do it once in a group's life: either on one server, to
-   * which the others are added, or on several servers with the very same configuration, which names
-   * each of them. A server that founded a group alone cannot be added to another group.
+   * Creates a new group, before or after `start`. Call it once in a group's life: either on one
+   * server, to which the others are added, or on several servers with an identical configuration
+   * that names each of them. A server that bootstrapped a group alone cannot be added to another
+   * group.
    *
    * @throws RaftError ALREADY_BOOTSTRAPPED, INVALID_CONFIG, STORAGE_FOREIGN (there are snapshots of
    * another log)

@@ -6,7 +6,8 @@ import { type Call, openCall } from './call.js';
 import { notLeader } from './proposals.js';
 
 /**
- * Reads that wait for an index. Reads of one kind and turn share a token, and so one contact round.
+ * Reads that wait for a read index. Reads of the same consistency in one event loop turn share a
+ * token, so one heartbeat round confirms them all.
  */
 export class Reads {
   readonly #input: (input: RaftInput) => void;
@@ -42,7 +43,10 @@ export class Reads {
     return batch;
   }
 
-  /** The core has processed the inputs of a turn: a later read must not join an earlier round. */
+  /**
+   * Closes the open batches once the core has processed them: a later read must not be confirmed by
+   * a round that began before it.
+   */
   endTurn(): void {
     this.#open.clear();
   }

@@ -20,10 +20,13 @@ import { ownSnapshots } from './own-snapshots.js';
 export interface RecoverClusterOptions {
   /** This server's identifier; it must be a voter of both the old configuration and the new one. */
   readonly id: string;
-  /** Opened and, in the end, closed by the call: start the node afterwards with a new store. */
+  /**
+   * The call opens this store and closes it at the end, so start the node afterwards with a new
+   * store object.
+   */
   readonly logStore: LogStore;
   readonly snapshotStore: SnapshotStore;
-  /** The new membership. Best is this server alone; add the others once it leads. */
+  /** The new membership. Preferably name only this server, and add the others once it leads. */
   readonly configuration: FoundingConfiguration;
   /** Report the findings and change nothing. Default false. */
   readonly isDryRun?: boolean;
@@ -44,14 +47,17 @@ const RULES: OptionRules<RecoverClusterOptions> = {
 export interface ClusterRecovery {
   readonly previousConfiguration: Configuration;
   readonly configuration: Configuration;
-  /** Compare these on all surviving servers: recover the one with the highest term, then index. */
+  /**
+   * The term of the last entry. Among the surviving servers, recover the one with the highest
+   * `lastTerm`, then the highest `lastIndex`.
+   */
   readonly lastTerm: number;
   readonly lastIndex: number;
   /** The log was known to be committed up to here. */
   readonly commitIndex: number;
   /**
-   * Entries behind `commitIndex`. They may never have been acknowledged, and now count as
-   * committed.
+   * The number of entries after `commitIndex`. They may never have been acknowledged to a client,
+   * but recovery treats them as committed.
    */
   readonly uncertainCount: number;
   /** The index of the new configuration in the log; undefined after a dry run. */
@@ -59,26 +65,27 @@ export interface ClusterRecovery {
 }
 
 /**
- * Up to this many terms are skipped, at random: two servers recovered separately then write
- * different terms.
+ * Recovery skips a random number of terms, up to this limit, so that two servers recovered
+ * separately end up in different terms.
  */
 const termSkipMax = 2 ** 20;
 
 /**
- * Gives a group a new membership after the loss of its quorum, from the log of one surviving server
- * and without the others' consent. Entries that the lost servers had acknowledged and this one
+ * Forces a new membership on a group that has lost its quorum, using the log of one surviving
+ * server and without asking the others. Entries that the lost servers had acknowledged and this one
  * never received are lost.
  *
  * Stop the node, recover only the server with the most complete log, start it and add the others.
  * Servers that still have their data may keep their identifiers. They follow the new leader, or
- * stop if they know an entry to be committed that the leader does not have. A second server that
- * was recovered as the only voter leads a group of its own, and can join this one only with an
- * empty directory.
+ * stop if the leader lacks an entry that they know to be committed. If a second server is also
+ * recovered as the only voter, it leads a separate group, and can join this one only with an empty
+ * directory.
  *
  * @throws RaftError INVALID_CONFIG when the configuration is invalid or this server is not a voter
- * of it; REFUSED when there is no log, or this server did not vote in the group; STORAGE_CORRUPT
- * when the log or the snapshot it needs is damaged; STORAGE_FOREIGN when they do not belong
- * together; STORAGE_LOCKED while the node runs. Nothing is changed in any of these cases.
+ * of it; REFUSED when there is no log, or this server was not a voter of the old group;
+ * STORAGE_CORRUPT when the log or the snapshot it needs is damaged; STORAGE_FOREIGN when they do
+ * not belong together; STORAGE_LOCKED while the node runs. Nothing is changed in any of these
+ * cases.
  *
  * Source: Extension.
  */
@@ -138,8 +145,8 @@ function lastTermOf(log: LogState): number {
 }
 
 /**
- * Finds the newest undamaged snapshot that the log continues, by reading it to its end. A log whose
- * beginning was compacted needs one.
+ * Finds the newest snapshot that matches the log and is undamaged, which it checks by reading the
+ * whole snapshot. A compacted log is unusable without one.
  */
 async function soundSnapshot(
   log: LogState,

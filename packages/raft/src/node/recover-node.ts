@@ -18,10 +18,10 @@ export interface RecoverNodeOptions {
 }
 
 /**
- * Restores the state machine from the newest snapshot that the log continues, and returns the state
+ * Restores the state machine from the newest snapshot that matches the log, and returns the state
  * from which the core starts.
  *
- * @throws RaftError STORAGE_CORRUPT when a snapshot is needed and none is sound, STORAGE_FOREIGN
+ * @throws RaftError STORAGE_CORRUPT when a snapshot is needed and all are damaged, STORAGE_FOREIGN
  * when the snapshots belong to another log, STATE_MACHINE_FAILED
  */
 export async function recoverNode(options: RecoverNodeOptions): Promise<RecoveredState> {
@@ -35,7 +35,8 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
   for (const { logId: _, ...metadata } of snapshots) {
     // A crash came between receiving and installing this snapshot: the leader will offer it again.
     if (termAt(log, metadata.index) !== metadata.term) continue;
-    // The state machine kept its own state, and the log continues it: no snapshot need be restored.
+    // The state machine persisted its own state, and the log has all later entries, so no snapshot
+    // is needed.
     if (appliedIndex > 0 && appliedIndex >= log.baseIndex) {
       return { ...recovered, snapshot: metadata, appliedIndex };
     }
@@ -48,7 +49,8 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
       `the log begins at ${log.baseIndex + 1}, and no sound snapshot reaches that far${told(damage)}`,
     );
   }
-  // The state machine has read a part of a damaged image and cannot be emptied again.
+  // Fail instead of replaying the log: the state machine has read part of a damaged snapshot and
+  // cannot be emptied again.
   if (damage.length > 0) throw unrecoverable(`no snapshot is sound${told(damage)}`);
   return appliedIndex === 0 ? recovered : { ...recovered, appliedIndex };
 }
@@ -113,7 +115,10 @@ async function restore(
   }
 }
 
-/** The term of an entry in the log, or of the last one before it; undefined for any other index. */
+/**
+ * The term of the entry at `index`, including the base index just before the first entry; undefined
+ * outside the log.
+ */
 function termAt(log: LogState, index: number): number | undefined {
   if (index === log.baseIndex) return log.baseTerm;
   if (index < log.baseIndex || index > log.lastIndex) return undefined;

@@ -2,7 +2,7 @@ import { crc32 } from '@konsul/runtime';
 import type { Entry } from '../core/entry.js';
 import { decodeRestorePiece } from './restore-piece.js';
 
-/** The largest backup. It is held in memory until its last piece has come. */
+/** The maximum size of a backup. A backup is held in memory until its last piece has arrived. */
 export const backupBytesMax: number = 1024 * 1024 * 1024;
 
 const backupIdPrefix = 'backup-';
@@ -31,8 +31,8 @@ export type StagingOutcome =
 
 /**
  * Assembles the pieces of a backup that come through the log. The result depends on the log alone,
- * so every server takes the same backup at the same entry, or none does. Pieces whose term differs
- * from that of the first one show that their leader did not finish: the backup is void.
+ * so every server restores the same backup at the same entry, or none does. A piece with another
+ * term than the first one means that the leader did not finish, and the backup is discarded.
  *
  * Source: Extension.
  */
@@ -58,8 +58,8 @@ export class RestoreStaging {
   }
 
   /**
-   * Notes an entry of any kind. An entry of another term ends a backup that its leader did not
-   * finish.
+   * Call this with the term of each entry, of any kind. A new term discards a backup that the
+   * previous leader did not finish.
    */
   pass(term: number): void {
     if (this.#open !== undefined && this.#open.term !== term) this.clear();

@@ -58,7 +58,10 @@ export class SnapshotReceiver implements IncomingSnapshot {
     this.closed(new Error('the snapshot is no longer wanted'));
   }
 
-  /** Takes a frame. `body` may be a view of a larger buffer; bytes that are kept are copied. */
+  /**
+   * Handles a received frame. `body` may be a view of a larger buffer, so bytes that are kept are
+   * copied.
+   */
   frame(body: Uint8Array): void {
     this.#watchdog.feed();
     const signal = decodeSnapshotSignal(body);

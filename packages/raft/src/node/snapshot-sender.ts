@@ -46,7 +46,8 @@ class SnapshotSender {
   #isOver = false;
   #isStreaming = false;
   /**
-   * Continues the sender, which waits for room in the connection or for its next piece to be due.
+   * Wakes the sender while it waits for the connection to drain, or for the rate limit to allow the
+   * next piece.
    */
   #wake: () => void = () => undefined;
 
@@ -112,8 +113,8 @@ class SnapshotSender {
     for await (const chunk of (await this.#options.open(offsetBytes)).data) {
       for (const bytes of piecesOf(chunk, bytesPerSecond)) {
         if (this.#isOver) return;
-        // A connection that accepts everything at once never reports that it has room again, so the
-        // write itself counts as progress.
+        // Count a successful write as progress: a connection that accepts everything at once never
+        // emits a drain event.
         if (this.#say({ type: 'data', bytes })) this.#watchdog.feed();
         else await this.#drained();
         sentBytes += bytes.length;
@@ -141,7 +142,7 @@ class SnapshotSender {
 
   async #until(atMs: number): Promise<void> {
     const { clock } = this.#options;
-    // Room in the connection wakes the sender too, but does not shorten this wait.
+    // Loop, because a drain event also wakes the sender and must not shorten this wait.
     while (!this.#isOver && atMs > clock.nowMs()) {
       this.#watchdog.feed();
       let cancel: Cancel | undefined;
@@ -168,7 +169,9 @@ class SnapshotSender {
   }
 }
 
-/** Cuts a chunk into pieces, so that a slow sender is never silent for long. */
+/**
+ * Splits a chunk into pieces, so that a rate-limited sender never pauses for long between writes.
+ */
 function* piecesOf(chunk: Uint8Array, bytesPerSecond: number): Generator<Uint8Array> {
   const isLimited = bytesPerSecond > 0;
   const pieceBytes = isLimited ? Math.ceil(bytesPerSecond / PIECES_PER_SECOND) : chunk.length;

@@ -7,7 +7,10 @@ import type { SnapshotStore } from '../storage/raft-storage.js';
 import type { TakenImage } from './apply-loop.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 
-/** A taker that gets its images when the test calls `give`. */
+/**
+ * A test fixture around a `SnapshotTaker`, which gets each state machine image only when the test
+ * calls `give`.
+ */
 class Bench {
   readonly store: SnapshotStore = createMemorySnapshotStore();
   readonly asked: ((taken: TakenImage) => void)[] = [];

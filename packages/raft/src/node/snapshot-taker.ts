@@ -10,7 +10,7 @@ import { type Call, openCall } from './call.js';
 export interface SnapshotTakerOptions {
   readonly applyLoop: Pick<ApplyLoop<unknown>, 'take'>;
   readonly store: SnapshotStore;
-  /** The identifier of the log beside the store. */
+  /** The identifier of the log that the snapshots belong to. */
   readonly logId?: string | undefined;
   readonly configurationAt: (index: number) => IndexedConfiguration;
   /** The number of snapshots to keep. */
@@ -121,8 +121,8 @@ export class SnapshotTaker {
   }
 
   /**
-   * Removes old snapshots. It never removes the newest one that the log continues, nor one from the
-   * leader that goes beyond the log: that one is about to be installed, or will be offered again.
+   * Removes old snapshots. It keeps the newest one that matches the log. It also keeps any newer
+   * one received from the leader, which is about to be installed or will be offered again.
    */
   async #prune(): Promise<void> {
     const { store, keptCount } = this.#options;

@@ -8,7 +8,7 @@ import type { IncomingSnapshot, RaftTransport } from './raft-transport.js';
 export interface SnapshotTransfersOptions {
   readonly input: (input: RaftInput) => void;
   readonly store: SnapshotStore;
-  /** The identifier of the log beside the store. */
+  /** The identifier of the log that the snapshots belong to. */
   readonly logId: string | undefined;
   readonly transport: RaftTransport;
   readonly bytesPerSecond: () => number;
@@ -25,15 +25,18 @@ interface Reception {
 /** How often the core is told that bytes are coming. */
 const PROGRESS_INTERVAL_MS = 20;
 
-/** Moves the bytes of snapshots between the store and peers. The core decides which ones. */
+/**
+ * Streams snapshots between the store and peers. The core decides which snapshots to send and to
+ * accept.
+ */
 export class SnapshotTransfers {
   readonly #options: SnapshotTransfersOptions;
   readonly #offered = new Map<string, IncomingSnapshot>();
   readonly #sending = new Map<string, AbortController>();
   #reception: Reception | undefined;
   /**
-   * Settles when the last reception has ended. Receptions run one at a time: two may write the same
-   * snapshot.
+   * Settles when the latest snapshot download has ended. Downloads run one at a time, since two
+   * could otherwise write the same snapshot.
    */
   #lastReception: Promise<void> = Promise.resolve();
 

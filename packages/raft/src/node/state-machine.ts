@@ -36,12 +36,12 @@ export interface StateMachine<Result> {
   /** Replaces the whole state by an image. Called again with another image when `data` threw. */
   restore(metadata: SnapshotMetadata, data: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * Reads a backup to its end and throws if `restore` could not take it. Must change nothing;
+   * Reads a backup to its end and throws if `restore` would fail on it. Must change nothing;
    * commands may be applied meanwhile. The leader calls it before a backup takes effect anywhere.
    * Without this method, an unreadable backup stops every server of the group.
    *
-   * The event loop gets a turn between two chunks. A check that blocks it for longer than an
-   * election timeout costs the leadership, and the restore is DROPPED.
+   * The node yields to the event loop between chunks. If the check blocks the loop for longer than
+   * an election timeout, the leader loses its leadership and the restore fails with DROPPED.
    */
   checkBackup?(data: AsyncIterable<Uint8Array>): Promise<void>;
   /**

@@ -52,7 +52,10 @@ interface GroupPort {
   readonly group: number;
   addresses: ReadonlyMap<string, string>;
   handlers: RaftTransportHandlers | undefined;
-  /** Peers reported since the last flush: one report is enough for any number of messages. */
+  /**
+   * Peers reported as unreachable since the last flush: one report is enough for any number of
+   * dropped messages.
+   */
   readonly unreachable: Set<string>;
 }
 
@@ -64,8 +67,8 @@ export class StreamRaftHost {
   readonly #isShared: boolean;
   readonly #groups = new Map<number, GroupPort>();
   /**
-   * Links by peer. In `#extraLinks`, links by peer and group, for peers whose connection carries
-   * one group only.
+   * The outgoing link to each peer. A peer that supports only one group per connection gets its
+   * further links in `#extraLinks`, by peer and group.
    */
   readonly #links = new Map<string, PeerLanes>();
   readonly #extraLinks = new Map<string, Map<number, PeerLanes>>();
@@ -248,7 +251,10 @@ export class StreamRaftHost {
     this.#extraLinks.delete(peer);
   }
 
-  /** The address of a peer: that of a configuration, or else the one that the peer announced. */
+  /**
+   * The address of a peer: from a group's configuration if one lists it, or else the address that
+   * the peer announced.
+   */
   #endpointOf(peer: string): Endpoint | undefined {
     let address = this.#learned.get(peer);
     for (const port of this.#groups.values()) address = port.addresses.get(peer) ?? address;

@@ -434,7 +434,7 @@ describe('a peer that is dialled', () => {
     const b = await bench.transport('b');
     const streams = bench.network.stream({ host: 'one', port: 8300 });
     let dialledCount = 0;
-    // The second connection is the one for entries. It takes bytes and delivers none.
+    // The second connection is the one for entries. Make it accept bytes but never deliver them.
     const a = await bench.transport('a', {
       streams: {
         listen: (accept) => streams.listen(accept),

@@ -24,8 +24,8 @@ export interface StreamRaftTransportOptions {
   readonly streams: StreamTransport;
   readonly nodeId: string;
   /**
-   * The address at which peers reach this node. It is told to peers that have no configuration with
-   * it yet.
+   * The address at which peers reach this node. It is announced for peers whose configuration does
+   * not list this node yet.
    */
   readonly address: string;
   /** Peers of another cluster are refused. */
@@ -42,7 +42,7 @@ export interface StreamRaftTransportOptions {
   readonly backoffMinMs?: number;
   /** The longest waiting time after failed dials. Default 1 s. */
   readonly backoffMaxMs?: number;
-  /** A connection whose messages go unanswered for this long is dialled anew. Default 5 s. */
+  /** A connection whose messages go unanswered for this long is dialled again. Default 5 s. */
   readonly unansweredMs?: number;
   /** A snapshot that makes no progress for this long fails. Default 30 s. */
   readonly stallTimeoutMs?: number;
@@ -87,9 +87,10 @@ const RULES: OptionRules<StreamRaftTransportOptions> = {
 };
 
 /**
- * Raft over streams (TCP, TLS, or streams that a host multiplexes). For each peer there is one
- * connection that this node dials for entries, so that a large one delays no heartbeat, one for all
- * other messages, one for each snapshot, and those that the peer dials.
+ * Creates a Raft transport over streams (TCP, TLS, or streams that a host multiplexes). This node
+ * dials each peer once for entries and once for all other messages, so that a large entry delays no
+ * heartbeat. Each snapshot gets a further connection. The peer dials its own connections for the
+ * other direction.
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */
@@ -127,9 +128,10 @@ export interface RaftTransportHost {
 }
 
 /**
- * Raft for many groups over streams. Two servers exchange the messages of all groups they share
- * over two connections in each direction, one of them for entries, and each snapshot over one more.
- * A peer of the first release gets a connection for each group.
+ * Creates a host that carries many Raft groups over shared streams. Two servers use two connections
+ * in each direction for all groups that they share: one for entries and one for other messages.
+ * Each snapshot gets a further connection. A peer of the first release gets a connection for each
+ * group.
  *
  * @throws RaftError INVALID_CONFIG naming the option, its value and its bound.
  */

@@ -48,8 +48,8 @@ export interface SessionClient<Result> {
 }
 
 /**
- * Codes after which the same command may be sent again. True when it may have had an effect
- * already.
+ * The error codes after which a command may be retried. The value is true if the failed attempt may
+ * have taken effect.
  */
 const isPossiblyDone: Partial<Record<RaftErrorCode, boolean>> = {
   NOT_LEADER: false,
@@ -185,8 +185,8 @@ class Client<Result> implements SessionClient<Result> {
       }
       throw new RaftError('OUTCOME_UNKNOWN', `the session's answer was: ${answer.type}`);
     } catch (error) {
-      // This serial will never be answered, so `answeredThrough` could never pass it: use a new
-      // session.
+      // Abandon the session. This command's serial number will never be answered, so
+      // `answeredThrough` could never advance past it.
       this.#abandon(opening);
       throw error;
     }
@@ -201,7 +201,7 @@ class Client<Result> implements SessionClient<Result> {
   }
 
   async #open(deadlineMs: number): Promise<Session> {
-    // If the answer is lost, the session that was opened expires by itself.
+    // Retrying is safe: if an answer is lost, the session that it opened simply expires.
     const sent = { isPossiblyDone: false };
     const answer = await this.#send((timeMs) => ({ type: 'open', timeMs }), deadlineMs, sent);
     if (answer.type === 'opened') return new Session(answer.sessionId);

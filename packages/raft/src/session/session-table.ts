@@ -2,7 +2,7 @@ import { isBytes, nameOf } from '../bytes.js';
 import { ByteReader } from '../wire/byte-reader.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 
-/** The place of a command's result, filled when the command has been applied. */
+/** Holds a command's result once the command has been applied. */
 export interface ResponseSlot<Result> {
   result: Result | undefined;
 }
@@ -100,7 +100,10 @@ export class SessionTable<Result> {
     return this.#touch(id) !== undefined;
   }
 
-  /** Decides how to handle a command. If it is to `run`, its result slot exists from here on. */
+  /**
+   * Decides how to handle a command. If the decision is `run`, also creates the slot for its
+   * result.
+   */
   admit(run: { sessionId: number; serial: number; answeredThrough: number }): Admission<Result> {
     const session = this.#touch(run.sessionId);
     if (session === undefined) return { type: 'expired' };

@@ -6,7 +6,7 @@ import { encodeSessionCommand, type SessionCommand } from './session-command.js'
 import type { SessionBounds } from './session-table.js';
 import { type SessionResult, withSessions } from './with-sessions.js';
 
-/** Adds up the first bytes of its commands. */
+/** A state machine that sums the first byte of each command. */
 class Tally implements StateMachine<number> {
   total = 0;
 

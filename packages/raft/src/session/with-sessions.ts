@@ -123,8 +123,8 @@ class SessionMachine<Result> implements StateMachine<SessionResult<Result>> {
   async restore(metadata: SnapshotMetadata, data: AsyncIterable<Uint8Array>): Promise<void> {
     const bytes = new PrefixReader(data);
     const tableBytes = await this.#readTable(bytes, this.#table);
-    // End the sessions of a backup. Their numbers come from the log in which they were opened, and
-    // a client of this log may have the same number: it would get another client's answers.
+    // Close all sessions from a backup. Their ids come from the log in which they were opened. A
+    // client of this log may have the same id and would get another client's answers.
     if (isBackupId(metadata.id)) this.#table.closeAll();
     const sizeBytes = metadata.sizeBytes - HEADER_BYTES - tableBytes;
     await this.#inner.restore({ ...metadata, sizeBytes }, bytes.rest());

@@ -107,8 +107,8 @@ class FileSnapshotStore implements SnapshotStore {
       await opened?.file.close();
       if (opened?.metadata !== undefined) found.push(opened.metadata);
     }
-    // Make the names durable before reporting them: a killed process may have left them unflushed,
-    // and the log is compacted up to a listed snapshot.
+    // Flush the directory before listing these snapshots. A killed process may have left their
+    // names unflushed, and the caller may compact the log up to any listed snapshot.
     if (found.length > 0) await this.#disk.syncDirectory(this.#directory);
     return found.sort(newestFirst);
   }
@@ -365,8 +365,8 @@ async function* readBlocks(
 }
 
 /**
- * Peers choose names too: refuse every name that is not a plain file name before it reaches the
- * disk.
+ * Refuses a snapshot id that is not a plain file name. Ids can come from peers, so they are checked
+ * before they are used in a path.
  */
 function requireName(id: string): void {
   if (NAME.test(id)) return;

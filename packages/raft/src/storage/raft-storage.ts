@@ -15,7 +15,7 @@ export interface RepairReport {
   readonly keptAt: string;
 }
 
-/** The state of its log that a node needs before it may take part. */
+/** The recovered state of the log, which a node needs before it can take part in its group. */
 export interface LogState
   extends Pick<
     RecoveredState,
@@ -75,7 +75,7 @@ export interface LogRange {
  */
 export interface LogStore {
   /**
-   * The server that the store was made for, if it was made for one; `createRaft` refuses a store of
+   * The server that this store is bound to, if any. `createRaft` refuses a store that is bound to
    * another server.
    */
   readonly nodeId?: string;
@@ -121,7 +121,10 @@ export interface SnapshotSink {
 
 /** A snapshot as a store lists it. */
 export interface StoredSnapshot extends SnapshotMetadata {
-  /** The log beside which it was taken or received; see {@link LogState}. */
+  /**
+   * The identifier of the log that the server had when it took or received the snapshot; see {@link
+   * LogState}.
+   */
   readonly logId?: string;
 }
 

@@ -11,7 +11,7 @@ export const blockDataBytes: number = 64 * 1024;
 /** A full block with its checksum. */
 export const blockBytes: number = blockDataBytes + 4;
 
-/** The largest footer: metadata names at most 1024 servers three times. */
+/** The maximum size of a footer. Its metadata has three lists of at most 1024 servers each. */
 export const footerBytesMax: number = 8 * 1024 * 1024;
 
 const FOOTER_MAGIC = 0x504e534b; // "KSNP" read as little-endian

@@ -16,18 +16,18 @@ export interface ContractRunOptions {
   readonly timeoutMs?: number;
 }
 
-/** One rule that every implementation must keep. */
+/** A test case for one rule that every implementation must follow. */
 export interface ContractCase<Subject> {
   readonly name: string;
   /**
-   * Checks the rule. Ends in bounded time: throws when the rule is broken, or when an expected
-   * event does not come, which the message names. If the rule cannot be checked on this subject,
-   * the process also emits a warning, so that nobody takes it for checked.
+   * Checks the rule, within a time limit. Throws when the rule is broken, or when an expected event
+   * does not happen; the message names that event. If the rule cannot be checked on this subject,
+   * the process also emits a warning, so that nobody mistakes the case for a pass.
    */
   readonly run: (subject: Subject, options?: ContractRunOptions) => Promise<ContractOutcome>;
 }
 
-/** Awaits something; if it never comes, the error has the name given here. */
+/** Awaits `work` within the case's time limit. On a timeout, the error names `what`. */
 export type Wait = <T>(what: string, work: () => Promise<T>) => Promise<T>;
 
 /** Thrown when a subject lacks something that a case needs. */
@@ -40,8 +40,8 @@ export class NotApplicable {
 }
 
 /**
- * Makes a case whose body gets a setting created from the subject; the setting is disposed of at
- * the end.
+ * Creates a test case. Its body gets a fixture (`Setting`) created from the subject, and the
+ * fixture is disposed of at the end.
  */
 export function contractCase<Subject, Setting>(
   name: string,
@@ -68,7 +68,8 @@ export function contractCase<Subject, Setting>(
         process.emitWarning(`not checked: ${name}: ${reason}`, 'ContractWarning');
         return { type: 'not-applicable', reason };
       } finally {
-        // A faulty subject may not even close. The case has its result, so ignore that.
+        // Ignore failures to close: a faulty subject may be unable to, and the case already has its
+        // result.
         const closing = used.map((made) => setting.dispose(made));
         await bounded(timeoutMs, () => Promise.all(closing)).catch(() => undefined);
       }

@@ -185,7 +185,10 @@ const holdingCases: readonly ContractCase<LogStoreMedium>[] = [
   }),
 ];
 
-/** The rules of {@link LogStore}, checked from outside. Run every case on a medium of its own. */
+/**
+ * Black-box test cases for the rules of {@link LogStore}. Run each case on a fresh
+ * `LogStoreMedium`.
+ */
 export const logStoreContract: readonly ContractCase<LogStoreMedium>[] = [
   ...basicCases,
   ...holdingCases,

@@ -27,7 +27,7 @@ async function turns(count: number): Promise<void> {
   }
 }
 
-/** Cases that need the medium's hooks. */
+/** Test cases that inject faults through the hooks of `LogStoreMedium`, such as `crash`. */
 export const durabilityCases: readonly ContractCase<LogStoreMedium>[] = [
   logCase('what append has resolved for survives a crash, with its hard state', async (bench) => {
     bench.need('crash');

@@ -4,14 +4,15 @@ import type { LogBatch, LogRange, LogState, LogStore } from '../storage/raft-sto
 import { type ContractCase, contractCase, NotApplicable, type Wait } from './contract.js';
 
 /**
- * A new, empty place in which a store keeps a log. The hooks act on the storage below the store. A
- * case that needs a missing hook reports that it is not applicable.
+ * The storage under a log store in a contract test, such as a directory; it starts empty. The
+ * optional hooks inject faults into this storage. A case that needs a missing hook reports that it
+ * is not applicable.
  */
 export interface LogStoreMedium {
   /**
-   * Gives a store over the medium's content. It is called again after `close` or a hook, to
-   * simulate a restart. If a store can be opened only once, as with a directory, each call must
-   * give a new one.
+   * Returns a store that uses this medium. It is called again after `close` or a hook, to simulate
+   * a restart. If a store can be opened only once, as with a directory, each call must return a new
+   * one.
    */
   readonly connect: () => LogStore;
   /**
@@ -23,13 +24,13 @@ export interface LogStoreMedium {
   readonly failNextWrite?: () => void | Promise<void>;
   /** Called while no store is open: removes a part of the last batch, as a crash may. */
   readonly tearLastBatch?: () => void | Promise<void>;
-  /** Called while no store is open: changes a byte of a batch that another batch follows. */
+  /** Called while no store is open: corrupts one byte in a batch that is not the last one. */
   readonly damageFirstBatch?: () => void | Promise<void>;
 }
 
 type Hook = 'crash' | 'failNextWrite' | 'tearLastBatch' | 'damageFirstBatch';
 
-/** Reads a whole range, however large. */
+/** Read options without a byte limit. */
 export const ALL: { readonly bytesMax: number } = { bytesMax: Number.MAX_SAFE_INTEGER };
 
 export function entry(index: number, term: number, kind: EntryKind = 'command'): Entry {
@@ -50,8 +51,8 @@ export function plain(list: readonly Entry[]): Entry[] {
 }
 
 /**
- * A medium for one test case. Stores that are still open are closed when the case ends, and a call that takes
- * too long fails the case.
+ * Wraps the `LogStoreMedium` of one test case. Stores that are still open are closed when the case
+ * ends, and a call that takes too long fails the case.
  */
 export class LogBench {
   readonly #medium: LogStoreMedium;
@@ -130,7 +131,7 @@ export function logCase(
   return contractCase(name, { create, dispose: (bench) => bench.dispose() }, body);
 }
 
-/** Reads all entries that a state reports. */
+/** Reads all entries that the log holds according to `state`. */
 export async function everything(store: LogStore, state: LogState): Promise<Entry[]> {
   const { baseIndex, lastIndex } = state;
   if (lastIndex === baseIndex) return [];

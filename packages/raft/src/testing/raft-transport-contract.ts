@@ -156,7 +156,9 @@ const messageCases: readonly ContractCase<RaftTransportPair>[] = [
   }),
 ];
 
-/** The rules of {@link RaftTransport}. Run every case on a pair of its own. */
+/**
+ * Test cases for the rules of {@link RaftTransport}. Run each case on a fresh pair of transports.
+ */
 export const raftTransportContract: readonly ContractCase<RaftTransportPair>[] = [
   ...messageCases,
   ...snapshotCases,

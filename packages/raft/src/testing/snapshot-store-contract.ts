@@ -75,7 +75,7 @@ function snapshotCase(
   return contractCase(name, { create: watched, dispose: () => Promise.resolve() }, body);
 }
 
-/** The rules of {@link SnapshotStore}. Run every case on an empty store of its own. */
+/** Test cases for the rules of {@link SnapshotStore}. Run each case on a fresh, empty store. */
 export const snapshotStoreContract: readonly ContractCase<SnapshotStore>[] = [
   snapshotCase('a committed snapshot is listed and read back from any offset', async (store) => {
     await save(store, 10);

@@ -85,7 +85,10 @@ export class Inbox {
   }
 }
 
-/** A pair that is closed at the end, and whose calls are awaited in bounded time. */
+/**
+ * Wraps the pair of transports of one test case: closes them at the end, and puts a time limit on
+ * their calls.
+ */
 export class TransportBench {
   readonly pair: RaftTransportPair;
   readonly a: Inbox;
@@ -100,7 +103,7 @@ export class TransportBench {
     this.b = new Inbox('b', wait);
   }
 
-  /** Starts both and tells each the other's address. */
+  /** Starts both transports and gives each the other's address. */
   async connect(): Promise<void> {
     const { a, b, addresses } = this.pair;
     await this.a.start(a);
@@ -125,7 +128,8 @@ export class TransportBench {
   }
 
   /**
-   * Sends messages from a to b until one arrives: the steps before may have broken the connection.
+   * Sends messages from `a` to `b` until one arrives, since earlier steps of the test may have
+   * broken the connection.
    */
   async exchange(): Promise<void> {
     this.#lastTerm += 1;
@@ -151,7 +155,7 @@ export class TransportBench {
     return this.wait('close of b to settle', () => this.pair.b.close());
   }
 
-  /** Lets a offer an image of this size to b. */
+  /** Makes transport `a` offer a snapshot of the given size to `b`. */
   sendSnapshot(sending: Sending): Promise<boolean> {
     const { offered = offer(sending.sizeBytes), signal = new AbortController().signal } = sending;
     const open = sending.open ?? (async (offset) => readerOf(image(sending.sizeBytes), offset));
@@ -161,7 +165,7 @@ export class TransportBench {
   }
 
   /**
-   * Sets how b handles the next snapshot.
+   * Sets how transport `b` handles the next snapshot.
    *
    * @returns a function that awaits the result of `take`.
    */
@@ -178,7 +182,7 @@ export class TransportBench {
   }
 }
 
-/** The snapshot that a sends. */
+/** The snapshot that transport `a` sends. */
 interface Sending {
   readonly sizeBytes: number;
   readonly offered?: SnapshotOffer;

@@ -34,7 +34,7 @@ export class ByteReader {
     return this.#bytes.length - this.#position;
   }
 
-  /** Marks the input as malformed, for a rule that only the caller knows. */
+  /** Marks the input as malformed. Decoders call this when one of their own checks fails. */
   fail(): void {
     this.#failed = true;
     this.#position = this.#bytes.length;
@@ -70,17 +70,18 @@ export class ByteReader {
   /** Returns a view of the next bytes; it shares memory with the input. */
   bytes(count: number): Uint8Array {
     const at = this.#take(count);
-    // This takes half the time of `subarray`, which first looks up the type of array to create.
+    // Constructing the view directly takes half the time of `subarray`, which first looks up the
+    // type of array to create.
     const { buffer, byteOffset } = this.#bytes;
     return at < 0 ? new Uint8Array(0) : new Uint8Array(buffer, byteOffset + at, count);
   }
 
-  /** Reads bytes that follow their length in four bytes. */
+  /** Reads a 4-byte length and then that many bytes. */
   bytes32(): Uint8Array {
     return this.bytes(this.u32());
   }
 
-  /** Reads UTF-8 text that follows its length in two bytes. */
+  /** Reads a 2-byte length and then that many bytes of UTF-8 text. */
   text16(): string {
     const encoded = this.bytes(this.u16());
     try {

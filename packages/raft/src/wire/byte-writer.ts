@@ -3,8 +3,8 @@ const TWO_POWER_32 = 2 ** 32;
 const encoder = new TextEncoder();
 
 /**
- * Allocates memory without clearing it. The writer sets each byte before it shows it, and filling a
- * buffer of a megabyte with zeros takes longer than writing into it.
+ * Allocates memory without clearing it. This is safe because the writer only exposes bytes that it
+ * has written. Zeroing a megabyte would take longer than writing into it.
  */
 function unfilled(bytes: number): Uint8Array {
   const { buffer, byteOffset } = Buffer.allocUnsafeSlow(bytes);

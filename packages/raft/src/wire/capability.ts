@@ -1,10 +1,10 @@
 /**
- * An ability that a server has beyond the first release.
+ * A feature that a server supports in addition to those of the first release.
  *
- * - `many-groups`: one connection carries the messages of any number of groups.
- * - `restore-entries`: the log may hold the pieces of a backup.
- * - `receipts`: while bytes come in on a connection, the server repeats its answer to the hello. The
- *   dialling side can tell a slow connection from a dead one by it.
+ * - `many-groups`: one connection carries the messages of any number of groups. -
+ * `restore-entries`: the log may hold the pieces of a backup. - `receipts`: while bytes arrive on a
+ * connection, the server repeats its answer to the hello. This lets the dialling side tell a slow
+ * connection from a dead one.
  */
 export type RaftCapability = 'many-groups' | 'restore-entries' | 'receipts';
 
@@ -33,7 +33,7 @@ export const ownProtocol: PeerProtocol = {
   capabilities: new Set(Object.keys(bits) as RaftCapability[]),
 };
 
-/** The protocol of a server that announces none: the first release. */
+/** The protocol assumed for a server that announces none: that of the first release. */
 export const firstProtocol: PeerProtocol = {
   versionMin: 1,
   versionMax: 1,

@@ -11,12 +11,15 @@ const entryKindCodes: Readonly<Record<EntryKind, number>> = {
   restore: 4,
 };
 
-/** The number of a kind. Nearly all entries are commands, so that kind needs no lookup. */
+/**
+ * Returns the numeric code of an entry kind. Nearly all entries are commands, so that kind skips
+ * the table lookup.
+ */
 export function entryKindCode(kind: EntryKind): number {
   return kind === 'command' ? 1 : entryKindCodes[kind];
 }
 
-/** The kind with a number; undefined when there is none. */
+/** Returns the entry kind for a numeric code; undefined for an unknown code. */
 export function entryKindOf(code: number): EntryKind | undefined {
   return kindsByCode[code];
 }

@@ -9,7 +9,7 @@ function framed(bodies: readonly Uint8Array[]): Uint8Array {
   return writer.view();
 }
 
-/** Cuts bytes at the given places, in any order. */
+/** Splits bytes at the given offsets, which need not be sorted. */
 function cutUp(bytes: Uint8Array, places: readonly number[]): Uint8Array[] {
   const sorted = places.map((place) => place % (bytes.length + 1)).sort((a, b) => a - b);
   const ends = [...sorted, bytes.length];

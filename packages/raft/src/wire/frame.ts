@@ -46,7 +46,7 @@ export class FrameDecoder {
     this.#onFrame = onFrame;
   }
 
-  /** Sets the largest frame, from the next one on. */
+  /** Sets the maximum frame size, starting with the next frame. */
   limitTo(frameBytesMax: number): void {
     this.#frameBytesMax = frameBytesMax;
   }
@@ -80,9 +80,9 @@ export class FrameDecoder {
   }
 
   /**
-   * Adds the missing bytes of the frame under way.
+   * Adds bytes from the chunk to the partly received frame.
    *
-   * @returns the number of bytes taken.
+   * @returns the number of bytes consumed.
    */
   #complete(chunk: Uint8Array): number | FrameFault {
     if (this.#pendingBytes < frameHeaderBytes) {

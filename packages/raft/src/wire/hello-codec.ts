@@ -20,11 +20,10 @@ export interface Hello {
   readonly group: number;
   /** The sender's identifier. */
   readonly from: string;
-  /** The sender's address, so that a receiver without it can answer. */
+  /** The sender's address, so that a receiver that does not know it yet can answer. */
   readonly address: string;
   /**
-   * The intended receiver. A server that has taken over another server's address refuses the
-   * connection.
+   * The id of the intended receiver. A different server at the same address refuses the connection.
    */
   readonly to: string;
   /** The sender's protocol; when absent, that of the first release. */

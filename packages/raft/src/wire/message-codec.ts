@@ -126,8 +126,8 @@ export function groupOf(bytes: Uint8Array): number | undefined {
 }
 
 /**
- * Reads one message. The payloads of its entries are views of `bytes`: do not write to `bytes`
- * again, and copy a small piece of a large buffer first.
+ * Decodes one message. The payloads of its entries are views of `bytes`, so do not modify `bytes`
+ * afterwards. If `bytes` is a small part of a large buffer, pass a copy.
  */
 export function decodeMessage(bytes: Uint8Array, group: number): DecodeResult {
   const reader = new ByteReader(bytes);

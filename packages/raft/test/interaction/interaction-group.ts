@@ -37,8 +37,8 @@ export interface InteractionOptions {
 }
 
 /**
- * A group in which nothing happens by itself: the test triggers every message, write and passage of
- * time. `output` gets one line per effect.
+ * A Raft group that is driven by hand: the test triggers every message, write and passage of time.
+ * `output` gets one line per effect.
  */
 export class InteractionGroup {
   readonly members: Map<string, Member> = new Map();
@@ -132,7 +132,8 @@ export class InteractionGroup {
 
   /** Makes a server win an election, with the votes of all servers that it can reach. */
   elect(id: string): void {
-    // Let enough time pass that every follower gives up its leader, and every old leader its lead.
+    // Advance time until every follower has timed out on its leader and every old leader must step
+    // down.
     this.nowMs += this.#config.electionTimeoutMaxMs * 2;
     for (const leader of this.leaders) if (leader !== id) this.input(leader, { type: 'tick' });
     this.timeout(id);
@@ -222,7 +223,7 @@ export class InteractionGroup {
     member.isUp = false;
     member.isWriting = false;
     member.work = [];
-    // The unit under way is lost; flushed ones remain.
+    // The write in progress is lost; flushed writes remain.
     member.disk.crash({ uint32: () => 0 });
   }
 

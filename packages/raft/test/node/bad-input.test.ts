@@ -263,7 +263,10 @@ describe('a damaged snapshot', () => {
   });
 });
 
-/** Fills a group of one, makes its disk fail, and records the group's answers from then on. */
+/**
+ * Starts a group of one server, commits a command, then makes the disk fail and checks that the
+ * node stops.
+ */
 async function failing(fault: {
   operation: 'write' | 'sync';
   code: 'ENOSPC' | 'EIO';

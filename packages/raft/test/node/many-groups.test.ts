@@ -33,7 +33,7 @@ interface Member {
 /** Processes with a member in each of several groups, on virtual time. */
 class Bench extends VirtualTime {
   readonly members: Member[] = [];
-  /** Open connections, by dialling and dialled process. */
+  /** The number of open connections for each pair of dialling and dialled process. */
   readonly open = new Map<string, number>();
   /** Frames that a server of the first release could not have sent or accepted. */
   readonly faults: string[] = [];

@@ -38,7 +38,10 @@ function lastSaid(group: InteractionGroup, from: string): RaftMessage | undefine
   return last;
 }
 
-/** A server `a` whose log has entries of these terms after the bootstrap entry. */
+/**
+ * Creates a group in which the log of server `a` has entries of these terms after the bootstrap
+ * entry.
+ */
 function withLog(...terms: number[]): InteractionGroup {
   const group = three();
   const term = Math.max(1, ...terms);

@@ -48,7 +48,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: 'sendAfter(0, {',
     },
   ],
-  /** Entries are written in a unit of their own, before the term that they belong to. */
+  /** Entries are written to disk separately, before the term that they belong to is written. */
   'entries-before-term': [
     {
       file: 'outbox.ts',
@@ -78,7 +78,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: `if (request.lastIndex === lastIndex) return request.lastTerm >= lastTerm;`,
     },
   ],
-  /** An append removes everything after its previous entry. */
+  /** A follower truncates everything after an append's `previousIndex`, even entries that match. */
   'whole-suffix-truncation': [
     {
       file: 'handlers/on-append-request.ts',
@@ -123,7 +123,10 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       ? state.configuration.voters.length === 1 ? state.log.lastIndex : state.log.durableIndex`,
     },
   ],
-  /** The end of a write marks newer entries as durable that replaced the written ones. */
+  /**
+   * A finished write marks entries as durable even if they replaced the ones that were actually
+   * written.
+   */
   'stale-write-marked-durable': [
     {
       file: 'log.ts',
@@ -149,7 +152,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: 'quorumValue(leaveJoint(state.configuration), ',
     },
   ],
-  /** A new leader changes the membership before it has committed. */
+  /** A new leader changes the membership before it has committed an entry of its own term. */
   'change-before-own-commit': [
     {
       file: 'commit.ts',

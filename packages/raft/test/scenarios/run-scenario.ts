@@ -5,8 +5,8 @@ import { InteractionGroup } from '../interaction/interaction-group.js';
 const rule = '----';
 
 /**
- * Runs a scenario and returns its text with the new output. A block consists of commands, a rule,
- * and output up to an empty line; lines that begin with `#` are kept.
+ * Runs a scenario and returns its text with the new output. A block consists of commands, a
+ * separator line, and output up to an empty line; lines that begin with `#` are kept.
  *
  * Commands: `group a b [+learner] [?stranger] [key=value]`, `timeout a` (lets it campaign or, as
  * leader, send heartbeats), `elect a`, `propose a text...`, `deliver [a>b]`, `drop [a>b]`, `cut

@@ -6,8 +6,8 @@ export interface Conditions {
   readonly duplicateRatio: number;
   readonly slowRatio: number;
   /**
-   * The share of appends that arrive with only their first entries, as if the leader had sent
-   * fewer.
+   * The fraction of appends that are delivered with only their first few entries, as if the leader
+   * had sent fewer.
    */
   readonly cutRatio: number;
   readonly syncMinMs: number;
@@ -23,7 +23,8 @@ export interface Conditions {
   readonly inflightMessagesMax: number;
   readonly cacheBytesMax: number;
   /**
-   * How much clocks differ in speed, as a ratio, and how much leases allow for; 0 turns leases off.
+   * The ratio by which the servers' clocks differ in speed. `leaseClockRatioMax` is the ratio that
+   * leases allow for, or 0 to turn them off.
    */
   readonly clockRatio: number;
   readonly leaseClockRatioMax: number;

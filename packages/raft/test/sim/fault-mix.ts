@@ -11,8 +11,8 @@ export interface FaultMix extends Conditions {
   readonly healMs: number;
   readonly crashRate: number;
   /**
-   * The shares of new leaders that crash early, are asked for a membership change at once, or find
-   * the network split.
+   * The probability that a new leader crashes early. The next two fields are the probabilities that
+   * it gets a membership change at once, and that the network splits.
    */
   readonly crashOnElectionRatio: number;
   readonly changeOnElectionRatio: number;
@@ -69,8 +69,8 @@ export function drawFaultMix(rng: Rng): FaultMix {
     snapshotEvery: randomRatio(rng) < 0.6 ? 1 + randomBelow(rng, 60) : 0,
     trailingEntries: randomBelow(rng, 12),
     laggingEntries: randomBelow(rng, 50),
-    // A long timeout, in most runs, shows transfers that were forgotten: only the timeout would end
-    // them.
+    // Use a long timeout in most runs. It exposes snapshot transfers that the leader forgot, since
+    // only the timeout would end them.
     snapshotTimeoutMs: randomRatio(rng) < 0.3 ? 1_000 : 60_000,
     messageBytesMax: isTiny ? 1 : 64 * 1024,
     inflightMessagesMax: isTiny ? 1 + randomBelow(rng, 3) : 32,

@@ -291,8 +291,8 @@ export class Invariants {
 export interface Servers {
   durablyHolds(id: string, index: number, term: number): boolean;
   /**
-   * The later leader elected while an earlier one still has a valid lease; undefined if there is
-   * none.
+   * Returns a leader that was elected while an earlier leader's lease is still valid; undefined if
+   * there is none.
    */
   rivalOfLease(): string | undefined;
 }

@@ -71,7 +71,8 @@ export class Replacement {
     const turn = this.#turn ?? this.#begin();
     if (turn === undefined) return;
     const { configuration, configurationIndex, commitIndex } = leader.core.status();
-    // The leader refuses a change while another is under way, so try that only now and then.
+    // While a membership change is in progress the leader refuses another, so make a request only
+    // one time in four.
     const isSettled =
       configurationIndex <= commitIndex && configuration.votersOutgoing.length === 0;
     if (!isSettled && randomBelow(this.#rng, 4) > 0) return;
@@ -96,7 +97,10 @@ export class Replacement {
   }
 }
 
-/** The next request to the leader; undefined when its configuration has the complete change. */
+/**
+ * The operator's next request to the leader; undefined once the leader's configuration shows the
+ * finished replacement.
+ */
 function nextAct(
   { old, fresh, manner }: Turn,
   { voters, learners }: Configuration,

@@ -4,7 +4,7 @@ import { type Conditions, calm } from './conditions.js';
 
 /** A complete description of a run: every act, its servers and its time. */
 export interface Script {
-  /** The seed of all delays that the conditions leave open. */
+  /** The seed for the random delays, within the bounds that `conditions` set. */
   readonly seed: number;
   readonly serverCount: number;
   readonly conditions: Conditions;

@@ -23,7 +23,10 @@ export interface ShrunkScript {
 /** Runs reserved for rounding the numbers at the end. */
 const roundingTries = 60;
 
-/** Groups of conditions that are set to calm together. */
+/**
+ * Groups of related conditions. Shrinking resets each group as a whole to its fault-free values in
+ * `calm`.
+ */
 const aspects: readonly (readonly (keyof Conditions)[])[] = [
   ['dropRatio'],
   ['duplicateRatio'],
@@ -92,9 +95,7 @@ class Shrinking {
     return this.#best;
   }
 
-  /**
-   * A summary of the script's size, which stays equal when a round has not made the script smaller.
-   */
+  /** A summary of the script's size, used to detect a round of shrinking that made no progress. */
   get #size(): string {
     const { acts, serverCount, conditions } = this.#found.script;
     return `${acts.length} ${serverCount} ${JSON.stringify(conditions)}`;

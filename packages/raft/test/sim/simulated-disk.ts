@@ -64,8 +64,7 @@ export class SimulatedDisk {
     snapshot: undefined,
   };
   /**
-   * Units that were written without a flush and reported as done; a crash keeps the first few of
-   * them.
+   * Writes that were reported as done without a flush; a crash keeps only the first few of them.
    */
   #unflushed: PersistEffect[] = [];
   /** The unit being written. */
@@ -108,8 +107,8 @@ export class SimulatedDisk {
   }
 
   /**
-   * Simulates a power failure: the unit under way and the unflushed ones survive completely or not
-   * at all, and only in order.
+   * Simulates a power failure. Each unflushed write, including the one in progress, survives whole
+   * or not at all, and only if the earlier ones do.
    */
   crash(rng: Rng): void {
     const written = this.#open === undefined ? [] : [this.#open];
@@ -147,7 +146,7 @@ export class SimulatedDisk {
     image.baseTerm = term;
   }
 
-  /** Writes the first state of a group with this configuration. */
+  /** Bootstraps the disk: writes the initial state of a group with this configuration. */
   found(configuration: Configuration): void {
     const { hardState, entries } = bootstrapState(configuration);
     this.begin({ type: 'persist', sequence: 0, hardState, entries, mustSync: true });

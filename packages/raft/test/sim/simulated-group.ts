@@ -71,8 +71,8 @@ export class SimulatedGroup implements SimulatedWorld {
   }
 
   /**
-   * A random source that is seeded anew every few milliseconds: an act left out of a script then
-   * does not change later random numbers.
+   * Returns a random source that is reseeded every few milliseconds. Removing an act from a script
+   * then does not change later random numbers.
    */
   rngFor(concern: string): Rng {
     let slot = -1;
@@ -127,8 +127,8 @@ export class SimulatedGroup implements SimulatedWorld {
   }
 
   /**
-   * Sometimes shortens an append: other leaders may send fewer entries at a time than ours, and
-   * followers must not depend on that.
+   * Sometimes drops the last entries of an append. Other leaders may send fewer entries at a time
+   * than ours, so followers must not depend on our batch size.
    */
   #maybeCut(message: RaftMessage, rng: Rng): RaftMessage {
     const { cutRatio } = this.conditions;

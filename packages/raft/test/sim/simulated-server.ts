@@ -39,7 +39,10 @@ export interface SimulatedWorld extends Servers {
   readonly images: Map<string, number>;
   isHealed: boolean;
   readonly onElected: (server: SimulatedServer) => void;
-  /** A random source for one concern, so that events elsewhere do not change its numbers. */
+  /**
+   * Returns a separate random source for each `concern`, so that unrelated events do not change its
+   * numbers.
+   */
   rngFor(concern: string): Rng;
   record(text: string): void;
   transmit(message: RaftMessage): void;

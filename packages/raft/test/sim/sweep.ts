@@ -95,7 +95,10 @@ async function explain(
   return `${head}\nto be kept as ${file}:\n\n${scenarioOf(shrunk, where)}`;
 }
 
-/** Formats a scenario whose recorded outcome is that of a corrected core. */
+/**
+ * Formats a failing script as a scenario for a regression test. Its expected outcome has no
+ * violation, as after the bug is fixed.
+ */
 export function scenarioOf(shrunk: ShrunkScript, where: string): string {
   const { script, outcome, tryCount } = shrunk;
   const told = outcome.violation?.message.split('\n')[0]?.slice(0, toldLengthMax);

@@ -68,7 +68,8 @@ describe('a rolling upgrade', () => {
         await group.put(keys.at(-1) ?? '');
       }
       await group.until(group.servers.get(id)?.raft.stop() ?? never());
-      // These entries reach the server in a snapshot from a server of the other release.
+      // The stopped server misses these entries, and gets them in a snapshot from a server of the
+      // other release.
       for (let at = 0; at < 30; at += 1) {
         keys.push(`${id}-${release}-away-${at}`);
         await group.put(keys.at(-1) ?? '');

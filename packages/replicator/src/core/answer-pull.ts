@@ -48,8 +48,8 @@ class Parcel {
 }
 
 /**
- * Answers another datacenter's request for changes. Both datacenters follow the same claim about
- * the primary.
+ * Answers another datacenter's request for changes. The caller has checked that both agree on the
+ * primary, that is, have the same `Claim`.
  *
  * @returns undefined while there are no changes, unless `isLate` is set.
  */
@@ -98,8 +98,8 @@ function tell(view: CommittedData, pull: Pull, parts: Parts): Told {
     return { content, upTo: top, isDone: false };
   };
   if (wish.type === 'digests') return compare(wish.nodes);
-  // If the first part of the data came from an earlier run of the source, compare from the
-  // beginning.
+  // If the source has begun a new run (a period as primary) since it sent the first part of the
+  // data, restart the comparison.
   const isOther = pull.by !== undefined && pull.by !== parts.last.run;
   if (isOther || position === undefined || !isKnown(view, pull, position)) {
     return compare(wish.type === 'changes' ? wish.nodes : undefined);
@@ -123,21 +123,23 @@ function isIdle(pull: Pull, { content }: Told, { parcel, last, top }: Parts): bo
 }
 
 /**
- * Whether the changes since a position are known. The position must be part of this state's
- * history, and no tombstone since then may have been removed.
+ * Whether this datacenter can list all changes since a position. The position must be part of its
+ * history, and no later tombstone may have been removed.
  */
 function isKnown(view: CommittedData, pull: Pull, position: Position): boolean {
   const { state } = view;
   const { line, horizon } = state;
-  // In a merge, the source need not be a datacenter that accepts writes. Its changes then do not
-  // come in the order of their versions, so they are only known while its data has not changed.
+  // A future primary that merges data may also pull from a datacenter that accepts no writes. Such
+  // a source does not get its changes in version order, so the position is only valid while the
+  // source's revision is unchanged.
   if (pull.isRecovery && pull.revision !== state.revision) return false;
   if (pull.isRecovery && !isWriter(view)) return true;
   if (!covers(line, position)) return false;
   if (horizon === undefined) return true;
   const order = compareVersions(line, position, horizon);
-  // A position in the middle of an index must be after the horizon: some deletions of that index
-  // may be among the removed tombstones.
+  // `horizon` is the newest deletion whose tombstone was removed. A position with a `key` covers
+  // only part of its version, so it must be strictly newer: the rest of that version may include
+  // removed tombstones.
   return position.key === undefined ? order >= 0 : order > 0;
 }
 
@@ -163,13 +165,13 @@ function differingNodes({ index }: CommittedData, theirs: Uint8Array): readonly 
   return nodes;
 }
 
-/** The bucket digests of a node without items. */
+/** The bucket digests of a node of the digest tree that has no items. */
 const NO_DIGESTS: Uint8Array = new Uint8Array(BUCKETS_PER_NODE * DIGEST_BYTES);
 
 /**
  * Adds the changes after a position to the answer.
  *
- * @returns the last position that fits into the answer; undefined: all changes fit.
+ * @returns the last position that fits into the answer, or undefined if all changes fit.
  */
 function addChanges(view: CommittedData, position: Position, parcel: Parcel): Position | undefined {
   if (!isWriter(view)) return undefined;

@@ -17,9 +17,9 @@ interface RunChanges {
 const STALE_COUNT_MIN = 1_024;
 
 /**
- * The keys in the order of their versions, so that the changes since a version can be found
- * quickly. When a key changes, its old entry stays until there are too many of them. So the cost of
- * a change does not grow with the number of keys.
+ * Lists the keys in the order of their versions, so that the changes since a version can be found
+ * quickly. When a key changes, its old entry stays until enough outdated entries have piled up to
+ * remove them together. So the cost of a change does not grow with the number of keys.
  */
 export class ChangeOrder {
   readonly #runs: Map<RunId, RunChanges> = new Map();

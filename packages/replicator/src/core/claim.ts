@@ -1,11 +1,11 @@
 /**
- * A statement about which datacenter is the primary of a federation. If claims differ, every
- * datacenter that learns of them accepts the highest one.
+ * A statement about which datacenter is the primary of a federation. When claims conflict, every
+ * datacenter that learns of them accepts the highest one, by `compareClaims`.
  */
 export interface Claim {
   /**
-   * The number of datacenters removed so far. A removed datacenter does not know of its removal, so
-   * its own claims are always lower.
+   * The number of datacenters removed from the federation so far. It is compared first, so the
+   * claims of a removed datacenter, which does not count its own removal, always lose.
    */
   readonly cuts: number;
   /** How often the primary has changed. */
@@ -15,8 +15,8 @@ export interface Claim {
 }
 
 /**
- * Compares two claims; negative: `one` is lower. If the epochs are the same, the name decides, so
- * that all datacenters come to the same result.
+ * Compares two claims by `cuts`, then `epoch`, then the primary's name, so that all datacenters
+ * come to the same result. The result is negative if `one` is lower.
  */
 export function compareClaims(one: Claim, other: Claim): number {
   return (
@@ -33,7 +33,10 @@ export function claimOf({ cuts, epoch, primary }: Claim): Claim {
   return { cuts, epoch, primary };
 }
 
-/** Compares by code units, which gives the same order on every machine, whatever its language. */
+/**
+ * Compares strings by UTF-16 code units, which gives the same order on every machine, whatever its
+ * locale.
+ */
 export function compareTexts(one: string, other: string): number {
   if (one === other) return 0;
   return one < other ? -1 : 1;

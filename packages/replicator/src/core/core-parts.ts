@@ -18,7 +18,10 @@ import type { RoleState } from './role-state.js';
  */
 export interface ReplicatorStore extends ItemReader {
   readonly state: RoleState;
-  /** The same value as in the context of the host's reducer. */
+  /**
+   * The maximum number of items that one command may name. Must equal `RoleContext.namedMax` of the
+   * host's reducer.
+   */
   readonly namedMax?: number | undefined;
 }
 
@@ -52,7 +55,10 @@ export class CoreParts implements CommittedData {
    * again.
    */
   readonly doubted: Set<string> = new Set();
-  /** The revision of the state at which all items had versions from its own history (`line`). */
+  /**
+   * The revision of the state at which all items were found to have versions from this datacenter's
+   * history (`line`).
+   */
   settledRevision: number | undefined;
   #effects: ReplicatorEffect[] = [];
   #lastId = 0;
@@ -111,16 +117,16 @@ export class CoreParts implements CommittedData {
   }
 
   /**
-   * Stops copying for a while, because a datacenter that follows this claim copies all data from
-   * this one.
+   * Pauses this datacenter's own pulling for a while. A future primary with this claim is copying
+   * all data from it, so the data must not change.
    */
   holdStill(claim: Claim, nowMs: number): void {
     this.still = { claim, untilMs: nowMs + this.config.callTimeoutMs };
   }
 
   /**
-   * Completes an action with a random number and the list of known datacenters: the reducer must
-   * not look them up itself.
+   * Builds a command from an action by adding a random id and the list of known datacenters. The
+   * reducer must be deterministic, so it cannot get them itself.
    */
   commandOf(action: RoleAction): RoleCommand {
     return { action, random: drawId(this.rng), pool: this.pool };

@@ -38,8 +38,8 @@ export class Desk {
   }
 
   /**
-   * Answers a request for changes, or lets it wait. Its sender follows the same claim as this
-   * datacenter.
+   * Answers a request for changes, or holds it until there are changes. The sender must have the
+   * same `Claim` about the primary as this datacenter.
    */
   serve(from: string, requestId: number, pull: Pull, nowMs: number): void {
     const former = this.#waiting.get(from);
@@ -96,8 +96,8 @@ export class Desk {
 }
 
 /**
- * Whether this state includes all versions that the requester expects here. The state of a former
- * leader may lack some.
+ * Whether this state includes all versions that the requester has seen. A deposed Raft leader's
+ * state may lack some.
  */
 function hasSeen(state: RoleState, { seen }: Pull): boolean {
   const own = seenBy(state);

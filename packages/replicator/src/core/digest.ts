@@ -70,7 +70,9 @@ export function bucketOf(key: string): number {
   return mixer.digest().low % BUCKET_COUNT;
 }
 
-/** An item as its digest is computed. `value` is undefined for a deleted item. */
+/**
+ * The fields of an item from which its digest is computed. `value` is undefined for a deleted item.
+ */
 export interface DigestedItem {
   readonly key: string;
   readonly version: Version;

@@ -8,8 +8,8 @@ import { headIn } from './item-head.js';
 const ENTRY_BYTES_MAX = 1_048_576;
 
 /**
- * How many of these items one log entry may change, counted from the first: at least one, then as
- * many as `countMax` and the size of their present values allow.
+ * Counts how many of these keys, from the first, one log entry may change. The count is at least
+ * one, and is limited by `countMax` and by the size of their current values.
  */
 export function countForEntry(
   reader: ItemReader,

@@ -7,13 +7,15 @@ import { isSameVersion, type Position } from './version.js';
 /** How far a secondary is behind, as its primary sees it. */
 export interface FollowerStatus {
   readonly datacenter: string;
-  /** The time since it last had everything, or since this leader began to watch. */
+  /**
+   * The time since the secondary was last up to date, or else since this leader began to track it.
+   */
   readonly lagMs: number;
 }
 
 /**
- * The knowledge of a primary about its secondaries. A secondary that is cut off cannot report its own lag
- * to anybody.
+ * Tracks on the primary how far each secondary lags, because a secondary that is cut off cannot
+ * report its own lag.
  */
 export class Followers {
   readonly #parts: CoreParts;
@@ -35,8 +37,8 @@ export class Followers {
   }
 
   /**
-   * Notes any message from a secondary. If the secondary was up to date and nothing has changed
-   * since, it still is.
+   * Records that a message came from a secondary. If its last reported position is still the newest
+   * one, it counts as up to date now.
    */
   noteSign(datacenter: string, nowMs: number): void {
     const position = this.#positions.get(datacenter);
@@ -47,12 +49,15 @@ export class Followers {
     if (isSameVersion(position, top)) this.#levelAtMs.set(datacenter, nowMs);
   }
 
-  /** Begins to count how long secondaries have been behind that have never asked for anything. */
+  /** Records the time from which lag is counted for secondaries that have not pulled yet. */
   begin(nowMs: number): void {
     this.#sinceMs ??= nowMs;
   }
 
-  /** The other members, while this datacenter is the primary; otherwise none. */
+  /**
+   * Returns the lag of each other member while this datacenter is the primary; otherwise an empty
+   * list.
+   */
   status(nowMs: number): readonly FollowerStatus[] {
     const { state, datacenter: own } = this.#parts;
     if (!isPrimary(state, own)) return [];

@@ -10,8 +10,9 @@ interface OpenCall {
 }
 
 /**
- * Sends the state of this datacenter to the others: heartbeats, questions before it becomes the
- * primary, and requests for proof before it hands the role over.
+ * Makes this datacenter's calls about its state: heartbeats, `Ask` messages for the others'
+ * versions before it becomes the primary, and `Prove` messages that check that its successor has
+ * all writes.
  */
 export class Herald {
   readonly #parts: CoreParts;
@@ -63,8 +64,8 @@ export class Herald {
   }
 
   /**
-   * Calls a datacenter. If the state has changed, this replaces a running call; an ordinary
-   * heartbeat does not.
+   * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
+   * ordinary heartbeat does not.
    */
   #tell(datacenter: string, nowMs: number, isNews: boolean): void {
     const open = this.#calls.get(datacenter);

@@ -17,14 +17,17 @@ export function headOf(item: Item): ItemHead {
   };
 }
 
-/** Returns the head of an item, even if the reader has no method for it. */
+/** Returns an item without its value. Falls back to `get` if the reader has no `head` method. */
 export function headIn(reader: ItemReader, key: string): ItemHead | undefined {
   if (reader.head !== undefined) return reader.head(key);
   const item = reader.get(key);
   return item && headOf(item);
 }
 
-/** Returns the heads of all items, even if the reader has no method for it. */
+/**
+ * Returns all items without their values. Falls back to `items` if the reader has no `heads`
+ * method.
+ */
 export function* headsIn(reader: ItemReader, prefix?: string): Iterable<ItemHead> {
   if (reader.heads !== undefined) yield* reader.heads(prefix);
   else for (const item of reader.items(prefix)) yield headOf(item);

@@ -14,7 +14,7 @@ interface Node {
 interface Known {
   readonly bucket: number;
   readonly version: Version;
-  /** The item's digest; undefined for a tombstone, which is not part of any sum. */
+  /** The item's digest; undefined for a tombstone, which is not included in any bucket's digest. */
   readonly digest: Digest | undefined;
 }
 
@@ -82,7 +82,7 @@ export class ItemIndex {
     return [...(this.#keysOf(bucket) ?? [])].sort();
   }
 
-  /** The digest of an item; undefined: it does not exist or is deleted. */
+  /** The digest of an item, or undefined if it does not exist or is deleted. */
   digestOf(key: string): Digest | undefined {
     return this.#known.get(key)?.digest;
   }
@@ -104,7 +104,10 @@ export class ItemIndex {
     return this.#order.after(line, position);
   }
 
-  /** Up to `countMax` keys of items and tombstones whose run is not in this history. */
+  /**
+   * Up to `countMax` keys of items and tombstones whose version names a run that is not in the
+   * history `line`.
+   */
   keysOutside(line: Line, countMax: number): readonly string[] {
     return this.#order.outside(line, countMax);
   }
@@ -180,14 +183,14 @@ function toBytes(words: Uint32Array): Uint8Array {
   return bytes;
 }
 
-/** Whether two lists contain the same digest at a place. */
+/** Whether two packed lists of digests have the same digest at position `place`. */
 export function isSameDigest(one: Uint8Array, other: Uint8Array, place = 0): boolean {
   const from = place * DIGEST_BYTES;
   for (let at = from; at < from + DIGEST_BYTES; at += 1) if (one[at] !== other[at]) return false;
   return true;
 }
 
-/** Whether the digest at a place stands for no items. */
+/** Whether the digest at position `place` is that of an empty set of items. */
 export function isEmptyDigest(digests: Uint8Array, place = 0): boolean {
   const from = place * DIGEST_BYTES;
   return digests.subarray(from, from + DIGEST_BYTES).every((byte) => byte === 0);

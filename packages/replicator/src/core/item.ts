@@ -36,8 +36,8 @@ export interface Item {
   readonly kind: ItemKind;
   readonly version: Version;
   /**
-   * The value; undefined: this version deleted the key. Equal values must always have equal bytes,
-   * since digests are computed from them.
+   * The value, or undefined if this version deleted the key. Equal values must always have equal
+   * bytes, since digests are computed from them.
    */
   readonly value: Uint8Array | undefined;
 }
@@ -48,7 +48,7 @@ export interface ItemHead extends Pick<Item, 'key' | 'kind' | 'version'> {
   readonly isDeleted: boolean;
   /** The size of the value. */
   readonly bytes: number;
-  /** How many bytes {@link digest} must read; 0: the digest is known already. */
+  /** How many bytes {@link digest} must read; 0 if the digest is known already. */
   readonly unreadBytes: number;
   /** The digest of key, version and value. */
   digest(): Digest;

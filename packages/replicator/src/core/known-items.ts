@@ -6,7 +6,10 @@ import { DIGEST_BYTES, type Digest } from './digest.js';
 export class KnownItems {
   /** One bit for each digest of the requester, lowest first: 1 if the same item exists here. */
   readonly kept: Uint8Array;
-  /** The places of digests by their low half. The high half is compared afterwards. */
+  /**
+   * Maps the low 32 bits of each digest to its positions in the request. The high bits are compared
+   * on lookup.
+   */
   readonly #places: Map<number, number[]> = new Map();
   readonly #view: DataView;
 

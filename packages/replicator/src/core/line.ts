@@ -2,27 +2,30 @@ import { type Claim, compareClaims, compareTexts } from './claim.js';
 import type { RunId, Version } from './version.js';
 
 /**
- * A run: the time in which one datacenter accepts global writes as primary, from its opening to the
- * next one. Versions of writes name their run.
+ * A run is one period in which a datacenter accepts global writes as primary. It lasts until the
+ * next run begins. Each write's version names its run.
  */
 export interface Run extends Claim {
   readonly run: RunId;
   /** The log index of the primary at which the run began. */
   readonly start: number;
-  /** The state contains all writes of the run up to this log index. 0: it may lack any of them. */
+  /**
+   * This datacenter has all writes of the run up to this log index. With 0, none of them is
+   * guaranteed.
+   */
   readonly end: number;
 }
 
-/** The history of a state: the runs whose writes it contains, oldest first. */
+/** A datacenter's history: the runs (periods of one primary) whose writes it has, oldest first. */
 export type Line = readonly Run[];
 
 /**
- * Maximum number of runs in a history. When a primary begins a new run, it gives items of older
- * runs a new version.
+ * Maximum number of runs in a history. When older runs are dropped, the primary gives their items a
+ * version of its current run.
  */
 export const LINE_LENGTH_MAX = 512;
 
-/** The position of a run in the history; -1: it is not there. */
+/** The position of a run in the history, or -1 if it is not there. */
 export function placeOf(line: Line, run: RunId): number {
   for (let place = line.length - 1; place >= 0; place -= 1) {
     if (line[place]?.run === run) return place;
@@ -31,8 +34,8 @@ export function placeOf(line: Line, run: RunId): number {
 }
 
 /**
- * Whether a state with this history has once contained a version. If it has, but lacks the item
- * today, then the item was deleted or overwritten. If it has not, the state never had the item.
+ * Whether a datacenter with this history has applied the write with this version. If so, an item
+ * that it lacks was deleted or overwritten since. If not, it never had the item.
  */
 export function covers(line: Line, version: Version): boolean {
   const run = line[placeOf(line, version.run)];
@@ -40,14 +43,17 @@ export function covers(line: Line, version: Version): boolean {
 }
 
 /**
- * Compares two versions; negative: `one` is older. Versions of runs outside the history count as
- * older than all others.
+ * Compares two versions; the result is negative if `one` is older. Versions of runs outside the
+ * history count as older than all others.
  */
 export function compareVersions(line: Line, one: Version, other: Version): number {
   return placeOf(line, one.run) - placeOf(line, other.run) || one.index - other.index;
 }
 
-/** The version up to which a state contains all writes; undefined: it was never complete. */
+/**
+ * The version up to which a datacenter with this history has all writes, or undefined if it never
+ * had a complete copy.
+ */
 export function levelOf(line: Line): Version | undefined {
   for (let place = line.length - 1; place >= 0; place -= 1) {
     const run = line[place];
@@ -56,7 +62,7 @@ export function levelOf(line: Line): Version | undefined {
   return undefined;
 }
 
-/** The history of a state that contains the data of two others. */
+/** Merges two histories, for a datacenter that holds the data of both. */
 export function uniteLines(one: Line, other: Line): Line {
   const runs = new Map<RunId, Run>();
   for (const run of [...one, ...other]) {
@@ -69,7 +75,8 @@ export function uniteLines(one: Line, other: Line): Line {
 }
 
 /**
- * The history of a state that has begun to copy another one, and does not have all its data yet.
+ * The history of a datacenter that has copied only part of a source's data. It includes the
+ * source's runs, but without claiming any more of their writes.
  */
 export function foreseeLine(own: Line, source: Line): Line {
   return uniteLines(

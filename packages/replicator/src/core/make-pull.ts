@@ -12,34 +12,37 @@ import type { Version } from './version.js';
  * usually need several answers.
  */
 const BUCKETS_PER_PULL = 4_096;
-/** How many digests of own items one request may contain: 64 KiB. */
+/** The limit on the digests of this datacenter's items in one request; that many take 64 KiB. */
 const KEYS_PER_PULL = 8_192;
 
-/** The data for the next request for changes, besides the state. */
+/** The inputs of `makePull`, other than the datacenter's committed data. */
 export interface PullStep {
   readonly number: number;
   readonly waitMs: number;
   /**
-   * The progress of an unfinished comparison; undefined: there is none, so request the changes
-   * since the last complete version.
+   * The progress of an unfinished comparison. If undefined, the request asks for the changes since
+   * the last complete version.
    */
   readonly progress: CatchUp | undefined;
   /** Whether to compare all data, beginning with the digests. */
   readonly mustCompare: boolean;
   /**
-   * Whether the source may not know the changes any more. The request then also contains digests,
-   * which saves a second one.
+   * Whether the source may be unable to list the changes since our position. The request then also
+   * carries digests, which saves a second request for a comparison.
    */
   readonly isDoubtful: boolean;
-  /** In a merge: the versions that the source has reported, and its revision at the first part. */
+  /**
+   * Set when a future primary merges another datacenter's data: the versions that the source has
+   * reported, and the source's revision when it sent the first part.
+   */
   readonly merge:
     | { readonly seen: readonly Version[]; readonly revision: number | undefined }
     | undefined;
 }
 
 /**
- * Makes the next request for the data that this datacenter lacks; undefined: it belongs to no
- * federation.
+ * Builds the next request for the data that this datacenter lacks. Returns undefined if it belongs
+ * to no federation.
  */
 export function makePull(data: CommittedData, step: PullStep): SentPull | undefined {
   const { state, index } = data;

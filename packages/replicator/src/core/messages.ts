@@ -6,19 +6,16 @@ import type { Position, RunId, Version } from './version.js';
 
 /**
  * A heartbeat. It is sent to the other datacenters every second, and as an answer to a datacenter
- * that follows an older claim.
+ * whose `Claim` about the primary is outdated.
  */
 export interface Beat {
   readonly type: 'beat';
   readonly record: FederationRecord;
   /** The newest run that the sender knows. */
   readonly last: Run | undefined;
-  /**
-   * The newest versions that the sender has ever contained, even if it does not have all writes
-   * before them.
-   */
+  /** The newest versions that the sender has ever held, even if it lacks some earlier writes. */
   readonly seen: readonly Version[];
-  /** The question that this message answers; undefined: none. */
+  /** The id of the `Ask` that this heartbeat answers; undefined for an ordinary heartbeat. */
   readonly question: string | undefined;
 }
 
@@ -57,13 +54,16 @@ export interface Joined {
 /** The data that a pull requests. */
 export type PullWish =
   /**
-   * All changes after the position. If the source does not know them, it answers with the buckets
-   * that differ from these digests.
+   * Requests all changes after the position. If the source cannot list them, it answers with the
+   * buckets that differ from these digests.
    */
   | { readonly type: 'changes'; readonly nodes: Uint8Array | undefined }
-  /** The buckets that differ from these digests of the requester's nodes, 8 bytes each. */
+  /**
+   * Requests a comparison with these digests of the requester's tree nodes, 8 bytes each, to find
+   * the buckets that differ.
+   */
   | { readonly type: 'digests'; readonly nodes: Uint8Array }
-  /** The items of these buckets. `after`: only the items of the first bucket after this key. */
+  /** Requests the items of these buckets. With `after`, the first bucket starts after that key. */
   | {
       readonly type: 'buckets';
       readonly buckets: readonly number[];
@@ -90,12 +90,14 @@ export interface Pull {
    */
   readonly isRecovery: boolean;
   readonly position: Position | undefined;
-  /** The newest run of the source that has sent the first part of an unfinished transfer. */
+  /**
+   * During an unfinished transfer: the source's newest run at the time when it sent the first part.
+   */
   readonly by: RunId | undefined;
   readonly last: Run | undefined;
   /**
-   * The versions that the requester has ever contained; in a recovery, those that the source has
-   * reported.
+   * The newest versions that the requester has ever held. With `isRecovery`, those that the source
+   * has reported instead.
    */
   readonly seen: readonly Version[];
   /** In a merge: the revision of the source's state when it sent the first part. */
@@ -110,8 +112,9 @@ export interface Pull {
 }
 
 /**
- * Digests of the buckets of one node, 8 bytes each. If the requester has no items in the node, 32
- * bytes instead: one bit for each bucket, lowest first, 1 if the bucket has items.
+ * The digests of the buckets under one node of the digest tree, 8 bytes each. If the requester has
+ * no items under the node, a 32-byte bitmap instead: one bit per bucket, lowest first, 1 if the
+ * bucket has items.
  */
 export interface NodeDigests {
   readonly node: number;
@@ -124,9 +127,9 @@ export type AnswerContent =
   /** The digests of all buckets in the nodes that differ. */
   | { readonly type: 'digests'; readonly nodes: readonly NodeDigests[] }
   /**
-   * The items in these buckets that the requester lacks; with `isDone`, also the changes since the
-   * position. The last bucket may be incomplete: it then has the keys after `after` and up to
-   * `until`.
+   * The answer carries the items in these buckets that the requester lacks; with `isDone`, also the
+   * changes since the position. If the first bucket is partial, it starts after the key `after`; if
+   * the last one is, it ends at `until`.
    */
   | {
       readonly type: 'buckets';
@@ -138,7 +141,9 @@ export type AnswerContent =
        */
       readonly kept: Uint8Array;
     }
-  /** The source does not know the changes since this position, so all data must be compared. */
+  /**
+   * The source cannot list the changes since the requested position, so all data must be compared.
+   */
   | { readonly type: 'compare' };
 
 /** The answer to a pull. */
@@ -181,7 +186,10 @@ export interface Proof {
 /** The messages that begin a call between datacenters. */
 export type RequestMessage = Beat | Ask | Join | Pull | Prove;
 
-/** The answers to these calls. A datacenter that follows another claim answers with a heartbeat. */
+/**
+ * The answers to calls between datacenters. A datacenter with a different `Claim` about the primary
+ * answers with a heartbeat.
+ */
 export type ResponseMessage = Beat | Stranger | Joined | Answer | Proof;
 
 export type Message = RequestMessage | ResponseMessage;

@@ -23,7 +23,9 @@ export class Neighbours {
     this.#parts = parts;
   }
 
-  /** Begins to count how long datacenters have been silent that have never sent anything. */
+  /**
+   * Records the time from which silence is counted for datacenters that have not sent anything yet.
+   */
   begin(nowMs: number): void {
     this.#sinceMs ??= nowMs;
   }
@@ -34,8 +36,8 @@ export class Neighbours {
   }
 
   /**
-   * Reports, only once, that a datacenter belongs to another federation. In most cases it founded
-   * one by mistake, because of its configuration.
+   * Reports, only once, that a datacenter belongs to another federation. Usually a configuration
+   * mistake made it create its own.
    */
   noteRecord(datacenter: string, record: FederationRecord): void {
     if (!this.#heardAtMs.has(datacenter)) return;
@@ -70,7 +72,8 @@ export class Neighbours {
   }
 
   /**
-   * A datacenter whose federation lists this one as a member, although this one belongs to none.
+   * If this datacenter belongs to no federation, returns another datacenter that lists it as a
+   * member anyway.
    */
   listedBy(): string | undefined {
     const { state, datacenter } = this.#parts;

@@ -49,9 +49,12 @@ interface Outcome {
 
 /** How far a datacenter is behind its source. */
 export interface PullerStatus {
-  /** When this datacenter last had everything that its source had; undefined: never. */
+  /** When this datacenter was last up to date with its source; undefined if it never was. */
   readonly levelAtMs: number | undefined;
-  /** When equal digests last proved that both have the same data; undefined: never. */
+  /**
+   * When matching digests last proved that this datacenter and its source have the same data;
+   * undefined if they never did.
+   */
   readonly provenAtMs: number | undefined;
   readonly lastError: string | undefined;
   readonly failureCount: number;
@@ -66,13 +69,14 @@ export class Puller {
   #pull: OpenPull | undefined;
   #commit: OpenCommit | undefined;
   /**
-   * The progress that is not in the replicated state yet. For a merge, all of its progress is only
-   * here.
+   * The progress of a transfer that is not in the replicated state yet. The progress of a merge is
+   * only ever kept here.
    */
   #begun: Begun | undefined;
   #mustCompare = false;
   /**
-   * Whether there was no contact for a while. The source may then not know the changes any more.
+   * True at the start and after a failure. The source may then be unable to list the changes since
+   * our position.
    */
   #isDoubtful = true;
   #nextAtMs = Number.NEGATIVE_INFINITY;
@@ -80,11 +84,13 @@ export class Puller {
   #provenAtMs: number | undefined;
   #lastError: string | undefined;
   #failureCount = 0;
-  /** The failures that lengthen the next pause: those since the connection last came back. */
+  /**
+   * The failure count for the backoff. It restarts when the connection to the source comes back.
+   */
   #backoffCount = 0;
   /**
-   * Whether the last failure was one of the connection. The next message from the source then ends
-   * the pause.
+   * Whether the last failure was a connection failure. The next message from the source then cuts
+   * the backoff short.
    */
   #isLinkLost = false;
 
@@ -130,8 +136,9 @@ export class Puller {
   }
 
   /**
-   * Call this for each message from another datacenter. If it is the source, a pause after a failed
-   * connection ends. `seen` shows whether this datacenter has all versions of the source.
+   * Call this for each message from another datacenter. A message from the source cuts short the
+   * backoff after a connection failure. `seen` holds the sender's newest versions, which tell
+   * whether this datacenter is up to date.
    */
   hearOf(datacenter: string, seen: readonly Version[] | undefined, nowMs: number): void {
     if (datacenter !== this.#source()) return;
@@ -147,7 +154,8 @@ export class Puller {
   /**
    * Handles the answer to a call.
    *
-   * @returns the datacenter that was called; undefined: another part of the core made the call.
+   * @returns the datacenter that was called, or undefined if another part of the core made the
+   * call.
    */
   onResponse(
     callId: number,
@@ -207,8 +215,8 @@ export class Puller {
   }
 
   /**
-   * The datacenter from which to copy: the primary; or, before this one opens as primary, one with
-   * versions that it lacks.
+   * The datacenter to copy from. A secondary copies from the primary. A future primary copies from
+   * any datacenter that has versions which it lacks.
    */
   #source(): string | undefined {
     const { state, datacenter } = this.#parts;
@@ -223,7 +231,7 @@ export class Puller {
     const heard = closed?.heard.find(({ datacenter }) => datacenter === source);
     const sent = makePull(this.#parts, {
       number: rng.uint32(),
-      // After a pause without contact, demand an answer at once, even if there are no changes.
+      // At the start or after a failure, ask for an answer at once, even if there are no changes.
       waitMs: this.#isDoubtful ? 0 : config.waitMs,
       progress: this.#begun?.progress ?? (closed === undefined ? state.catchUp : undefined),
       mustCompare: this.#mustCompare,
@@ -293,8 +301,8 @@ export class Puller {
   }
 
   /**
-   * Compares the digests of this datacenter and its source. An answer without a digest follows a
-   * full comparison, which proves the same.
+   * Checks by digest that this datacenter has the same data as its source. An answer without a
+   * digest ends a full comparison, which has already proved that.
    */
   #prove({ source, digest, isCompared }: Outcome, nowMs: number): void {
     if (!this.#parts.index.isComplete) return;
@@ -312,8 +320,8 @@ export class Puller {
   }
 
   /**
-   * Resets the status of the former source: a primary has no source, and a later source begins with
-   * a new status.
+   * Clears the lag and error status of the former source. A primary has no source, and a later
+   * source must start with a fresh status.
    */
   #forgetSource(): void {
     this.#levelAtMs = undefined;

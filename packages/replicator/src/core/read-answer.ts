@@ -19,7 +19,9 @@ export type Reading =
   | { readonly type: 'go-on'; readonly progress: CatchUp }
   /** Both datacenters have the same data. */
   | { readonly type: 'level' }
-  /** The source does not know the changes since this position, so all data must be compared. */
+  /**
+   * The source cannot list the changes since the requested position, so all data must be compared.
+   */
   | { readonly type: 'compare' }
   /** The answer does not fit the request. */
   | { readonly type: 'refused'; readonly reason: string };
@@ -34,8 +36,8 @@ export interface SentPull {
 }
 
 /**
- * Computes the changes that follow from an answer, compared with the state for which the request
- * was made.
+ * Compares an answer with the local data for which the request was made, and decides the next step,
+ * such as changes to commit.
  */
 export function readAnswer(view: CommittedData, { pull, todo }: SentPull, answer: Answer): Reading {
   const { content } = answer;
@@ -79,8 +81,8 @@ function findProblem(pull: Pull, answer: Answer): string | undefined {
   const { content, line } = answer;
   if (answer.number !== pull.number) return 'it answers another pull';
   if (!isSameClaim(answer.claim, pull.claim)) return 'the source follows another claim';
-  // If the source was reset to an older state, this request will make it stop accepting writes.
-  // Until then, do not accept its data.
+  // Refuse the answer if the source lacks versions that we have seen: it was reset to an older
+  // state. Our request makes it notice that and stop accepting writes.
   const isBack =
     !pull.isRecovery &&
     pull.last !== undefined &&

@@ -1,16 +1,17 @@
 import type { Claim } from './claim.js';
 
 /**
- * The knowledge of a datacenter about its federation. A datacenter outside any federation has no record.
+ * A datacenter's view of its federation: primary, members and secrets. A datacenter outside any
+ * federation has no record.
  */
 export interface FederationRecord extends Claim {
   /** The id of the federation, which is no secret. */
   readonly id: string;
   /**
-   * The secrets of the federation, newest first. Only the servers of members know them, so a
-   * datacenter that knows the first one is a member. Each removal of a datacenter adds a new
-   * secret. A member that was cut off meanwhile recognises the record by an older one. Empty in
-   * messages that must not reveal the secrets.
+   * The secrets of the federation, newest first. Only the servers of members know them, so knowing
+   * the newest one proves membership. Each removal of a datacenter adds a new secret. The older
+   * ones let a member that was cut off during a removal recognise the record. Empty in messages
+   * that must not reveal the secrets.
    */
   readonly secrets: readonly string[];
   /** The names of the member datacenters, sorted. */
@@ -23,9 +24,9 @@ export interface FederationRecord extends Claim {
 export const SECRETS_MAX = 8;
 
 /**
- * Whether two records belong to the same federation: one of them must be a later version of the
- * other. Two primaries that each removed a datacenter without contact to each other have divided
- * their federation in two.
+ * Whether two records belong to the same federation: one must include the other's newest secret. If
+ * two primaries each remove a datacenter while they are out of contact, their secrets diverge and
+ * the federation has split in two.
  */
 export function isOneFederation(one: FederationRecord, other: FederationRecord): boolean {
   const knows = ({ secrets }: FederationRecord, [newest = '']: readonly string[]): boolean =>

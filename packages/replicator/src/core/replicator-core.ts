@@ -29,17 +29,22 @@ export interface ReplicatorStatus {
   readonly connectedCount: number;
   /** Other members of the federation that have sent nothing within the last four heartbeats. */
   readonly silent: readonly string[];
-  /** The time since this datacenter last had everything that its source had; undefined: never. */
+  /**
+   * The time since this datacenter was last up to date with its source; undefined if it never was.
+   */
   readonly lagMs: number | undefined;
-  /** The time since equal digests last proved that both have the same data; undefined: never. */
+  /**
+   * The time since matching digests last proved that this datacenter and its source have the same
+   * data; undefined if they never did.
+   */
   readonly proofAgeMs: number | undefined;
   readonly lastError: string | undefined;
   /** The number of failures in a row. */
   readonly failureCount: number;
   /**
-   * A datacenter whose federation lists this one as a member, although this one belongs to none: it
-   * lost its data and has new data since, so it does not return by itself. Do not found another
-   * federation then, which would divide the datacenters.
+   * Another datacenter that lists this one as a member, although this one belongs to no federation.
+   * This one has lost its data and written new data since, so it does not rejoin automatically. Do
+   * not create a new federation then: that would split the datacenters.
    */
   readonly listedBy: string | undefined;
   /** How far each of the other members is behind; empty unless this datacenter is the primary. */
@@ -251,7 +256,7 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
     this.#commands.delete(commandId);
     if (open?.requestId === undefined) return;
     const reply = typeof result === 'string' ? undefined : result.reply;
-    // The request for changes has not been answered by the command, so answer it now.
+    // If a pull caused the command and the command produced no reply, serve the pull now.
     if (open.pull !== undefined && reply === undefined) {
       this.#desk.serve(open.pull.from, open.requestId, open.pull.message, nowMs);
     } else this.#parts.respond(open.requestId, reply);

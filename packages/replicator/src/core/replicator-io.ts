@@ -6,7 +6,7 @@ import type { Version } from './version.js';
 /** The host's answer to a committed command. */
 export interface CommitResult {
   readonly refusal: RoleRefusal | undefined;
-  /** The reason in words, if the host has refused a write as `unfit` by a rule of its own. */
+  /** The host's explanation, if it refused a write as `unfit` under one of its own rules. */
   readonly objection?: string;
   readonly reply: ResponseMessage | undefined;
   readonly version: Version | undefined;

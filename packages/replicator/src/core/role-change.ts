@@ -19,11 +19,11 @@ export interface RoleContext {
    */
   isKnownWrite(id: string): boolean;
   /**
-   * The maximum number of items that a command may name, for hosts with very many items. Such a
-   * host must treat items without a run as having the version in the state's `origin`, and must
-   * delete everything under the prefixes in `cleared`. Its leader makes all other large changes
-   * step by step, with the action `settle`. Without `namedMax`, every outcome names each item that
-   * it changes.
+   * The maximum number of items that one command may name; set by hosts with very many items. Such
+   * a host must treat items without a run as having the version in the state's `origin`, and must
+   * delete everything under the prefixes in `cleared`. Its leader splits all other large changes
+   * into several `settle` actions. Without `namedMax`, every outcome names each item that it
+   * changes.
    */
   readonly namedMax?: number | undefined;
 }
@@ -40,8 +40,8 @@ export interface RoleContext {
 export type SetAsideReason = 'replaced' | 'missing' | 'deleted-here' | 'foreign';
 
 /**
- * An item that replication removed or replaced in this datacenter, although no write had this
- * purpose. Operators can look at it and write it again.
+ * An item that replication removed or replaced in this datacenter although no write had deleted or
+ * overwritten it. It is kept so that operators can inspect it and write it again.
  */
 export interface SetAside {
   readonly item: Item;
@@ -55,7 +55,7 @@ export interface RoleOutcome {
   readonly changes: ReadonlyMap<string, Item | undefined>;
   /** Prefixes under which to delete everything, including tombstones, before applying `changes`. */
   readonly cleared: readonly string[];
-  /** Items to add to the list that operators read. */
+  /** Items to add to the list of set-aside items, which operators can inspect. */
   readonly setAside: readonly SetAside[];
   readonly refusal: RoleRefusal | undefined;
   /** The answer to the sender of the message. Send it once the outcome is committed. */
@@ -65,15 +65,15 @@ export interface RoleOutcome {
   /** The id of a write. Store it, so that the write is not applied again. */
   readonly writeId: string | undefined;
   /**
-   * The run that this datacenter has begun as primary. Locks of another primary's sessions are then
-   * void.
+   * Set if this datacenter has begun a new run (a period as primary). Locks held by sessions of
+   * another primary are then invalid.
    */
   readonly opened: Run | undefined;
 }
 
 /**
- * A change to the role of a datacenter while it is being computed. The state itself is not
- * modified, so the change can be dropped.
+ * Collects the changes that one command makes to a datacenter's role and items. The original state
+ * is not modified, so the changes can be discarded.
  */
 export class RoleChange implements RoleOutcome {
   state: RoleState;

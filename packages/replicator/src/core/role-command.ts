@@ -25,7 +25,7 @@ export type WriteOperation =
 /** A write as the primary receives it. */
 export interface GlobalWrite {
   readonly type: 'write';
-  /** The claim that the writer's datacenter follows. A forwarded write always has one. */
+  /** The writer's view of which datacenter is the primary. A forwarded write always has one. */
   readonly claim: Claim | undefined;
   /**
    * A random id, so that a repeated write is applied only once. A forwarded write always has one.
@@ -49,16 +49,20 @@ export interface TakeOver {
   /** Keys that exist here but not at the source. */
   readonly absent: readonly string[];
   /**
-   * Whether data was compared. The source may then have deleted items without sending tombstones.
+   * Whether these changes come from a comparison of digests. The source may then have deleted items
+   * without sending tombstones.
    */
   readonly isCompared: boolean;
-  /** The position from which to continue; undefined: this was the last part. */
+  /** The position from which to continue, or undefined if this was the last part. */
   readonly rest: CatchUp | undefined;
 }
 
 /** The actions that change the role of a datacenter. Each is one log entry. */
 export type RoleAction =
-  /** Founds a federation with this datacenter alone. The secret has 128 random bits. */
+  /**
+   * Creates a new federation with this datacenter as its only member. The secret has 128 random
+   * bits.
+   */
   | { readonly type: 'found'; readonly secret: string }
   /** Adds a datacenter to the federation. Only the primary does this. */
   | { readonly type: 'admit'; readonly datacenter: string }
@@ -82,16 +86,19 @@ export type RoleAction =
   | GlobalWrite
   /** Applies an answer of the primary to a secondary. */
   | ({ readonly type: 'apply' } & TakeOver)
-  /** Merges an answer of another datacenter into this one, before it opens as primary. */
+  /**
+   * Merges data pulled from another datacenter into this one, before this one starts to accept
+   * writes as primary.
+   */
   | ({ readonly type: 'merge'; readonly from: string } & TakeOver)
   /**
-   * Begins a new run. Proposed by a leader that has followed no other leader since its process
-   * began, because its data may be an old copy.
+   * Begins a new run (a period as primary). A Raft leader proposes this if it has followed no other
+   * leader since its process started, because its data directory may then be an old copy.
    */
   | { readonly type: 'cold-start' }
   /**
-   * Keeps the role after a backup has replaced the state. Contains the record and the revision from
-   * before.
+   * Keeps the datacenter's role after a backup has replaced its state. Carries the federation
+   * record and the revision from before the restore.
    */
   | {
       readonly type: 'restore';
@@ -101,20 +108,20 @@ export type RoleAction =
   /** Removes tombstones that are old enough. */
   | { readonly type: 'reap'; readonly keys: readonly string[] }
   /**
-   * Gives items from outside the line a new version, or sets them aside; see
-   * `RoleContext.namedMax`.
+   * Gives a new version to items whose run is not in this datacenter's history, or sets them aside;
+   * see `RoleContext.namedMax`.
    */
   | {
       readonly type: 'settle';
       readonly revision: number;
       readonly keys: readonly string[];
-      /** Whether no further such items are left. */
+      /** True if `keys` are the last items that need settling. */
       readonly isLast: boolean;
     };
 
 /**
- * An action with a random number and the list of known datacenters, because a reducer must not look
- * them up itself.
+ * An action together with a random id and the list of known datacenters. The reducer must be
+ * deterministic, so it cannot get them itself.
  */
 export interface RoleCommand {
   readonly action: RoleAction;

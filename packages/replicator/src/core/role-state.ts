@@ -11,7 +11,7 @@ export interface CatchUp {
    * The newest run of the source. If the source begins another one, the comparison starts again.
    */
   readonly by: RunId;
-  /** The newest version at the source of which this state may have parts. */
+  /** The source's newest version from which this datacenter may already have some items. */
   readonly top: Version;
   /** The buckets that must still be compared, in order. */
   readonly todo: readonly number[];
@@ -27,7 +27,7 @@ export interface Freeze {
   readonly to: string;
 }
 
-/** The answer of a datacenter to the question which versions it has. */
+/** Another datacenter's answer to an `Ask`: the newest versions that it has. */
 export interface Heard {
   readonly datacenter: string;
   readonly seen: readonly Version[];
@@ -38,8 +38,8 @@ export interface Heard {
 export type ClosedReason = 'emptied' | 'restored' | 'behind' | 'promotion';
 
 /**
- * Without which datacenters a new primary may open: `nobody` (it needs all), `silent` (those that
- * do not answer), or `unmerged` (also those that cannot send their data).
+ * The datacenters that a new primary may skip before it accepts writes: `nobody` (it needs all),
+ * `silent` (those that do not answer), or `unmerged` (also those that cannot send their data).
  */
 export type Patience = 'nobody' | 'silent' | 'unmerged';
 
@@ -51,8 +51,8 @@ export interface Closed {
   readonly question: string;
   readonly reason: ClosedReason;
   /**
-   * The history of this datacenter when it closed. It shows which other datacenters have versions
-   * that this one lacks.
+   * This datacenter's history when it entered this state. Comparing it with the others' answers
+   * shows which of them have versions that it lacks.
    */
   readonly line: Line;
   readonly heard: readonly Heard[];
@@ -63,7 +63,10 @@ export interface Closed {
   readonly isSettled: boolean;
 }
 
-/** The removal of this datacenter from a federation, with the claim that contained it. */
+/**
+ * Records that this datacenter was removed from a federation, with the `Claim` that announced the
+ * removal.
+ */
 export interface Removal extends Claim {
   /** The id of the federation. */
   readonly id: string;
@@ -73,18 +76,18 @@ export interface Removal extends Claim {
 export interface RoleState {
   readonly record: FederationRecord | undefined;
   readonly line: Line;
-  /** The progress of copying another datacenter; undefined: this state has all data. */
+  /** The progress of copying from another datacenter; undefined when no copy is unfinished. */
   readonly catchUp: CatchUp | undefined;
   /**
-   * The newest deletion whose tombstone was removed. The changes since an older position are not
-   * known any more.
+   * The version of the newest deletion whose tombstone was removed. The changes since an older
+   * position can no longer be listed.
    */
   readonly horizon: Version | undefined;
   readonly freeze: Freeze | undefined;
   readonly closed: Closed | undefined;
   /**
-   * The version of all items that are older than the federation. Only for hosts with `namedMax` in
-   * the reducer's context.
+   * The version assumed for all items written before the federation existed. Only used by hosts
+   * that set `RoleContext.namedMax`.
    */
   readonly origin?: Version | undefined;
   /**
@@ -109,7 +112,10 @@ export const emptyRoleState: RoleState = {
   revision: 0,
 };
 
-/** The role of a datacenter that begins without any history, in a federation or outside one. */
+/**
+ * Returns a role state with an empty history and this federation record, if any. It keeps the last
+ * removal and raises the revision.
+ */
 export function beginAnew(
   { removal, revision }: RoleState,
   record: FederationRecord | undefined,
@@ -131,21 +137,22 @@ export function isOpen(state: RoleState, datacenter: string): boolean {
   return isPrimary(state, datacenter) && state.closed === undefined && state.freeze === undefined;
 }
 
-/** The newest versions that a state has ever contained. */
+/** The newest versions that a datacenter has ever held, even if it lacks some earlier writes. */
 export function seenBy(state: RoleState): readonly Version[] {
   const last = state.line.at(-1);
   const seen: Version[] = last === undefined ? [] : [{ run: last.run, index: last.end }];
   if (state.catchUp !== undefined) seen.push(state.catchUp.top);
-  // Merged data may be older than the datacenter's own last run, which no other datacenter knows.
-  // So return that run, too.
+  // After a merge, also return this datacenter's last run from before it. No other datacenter may
+  // know that run, and the merged history need not end with it.
   const own = state.closed?.hasMerged === true ? state.closed.line.at(-1) : undefined;
   if (own !== undefined) seen.push({ run: own.run, index: own.end });
   return seen;
 }
 
 /**
- * The progress of a datacenter that stops preparing to be the primary. After a merge its data comes
- * from several histories, which no single version describes. So only a comparison can complete it.
+ * Returns the catch-up state for a datacenter that gives up becoming the primary. If it has merged
+ * data, that data comes from several histories and no single version describes it. The result then
+ * forces a full comparison.
  */
 export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | undefined {
   if (closed?.hasMerged !== true) return catchUp;
@@ -154,8 +161,8 @@ export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | un
 }
 
 /**
- * Whether this datacenter has a certain write. Use this to tell clients that their own datacenter
- * shows their write.
+ * Whether this datacenter has the write with this version. Use it to tell clients that their write
+ * is readable in their own datacenter.
  *
  * @remarks False while the datacenter is catching up, even if it already has the write.
  */
@@ -163,7 +170,7 @@ export function holdsVersion(state: RoleState, version: Version): boolean {
   return covers(state.line, version);
 }
 
-/** The next datacenter from which to merge data, before this one opens as primary. */
+/** The next datacenter whose data must be merged before this one accepts writes as primary. */
 export function nextToMerge(closed: Closed): string | undefined {
   return closed.heard.find(
     ({ seen, isMerged }) => !isMerged && seen.some((version) => !covers(closed.line, version)),

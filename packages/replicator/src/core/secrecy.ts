@@ -14,8 +14,8 @@ export function withoutSecrets<Sent extends Message>(message: Sent, calledMember
 }
 
 /**
- * The secrets with which a message is sealed, to prove that its sender is a member; an empty list:
- * it needs no proof.
+ * The secrets with which to sign (seal) a message, to prove that its sender is a member. The list
+ * is empty if the message needs no proof.
  */
 export function sealingSecrets(
   message: Message,
@@ -46,10 +46,11 @@ export function sealingSecrets(
 export type Standing = 'member' | 'ahead' | 'behind' | 'stranger';
 
 /**
- * Finds out who has sent a message, by comparing its seals with the reader's secrets.
+ * Classifies the sender of a message by checking the message's seals (HMACs) against the reader's
+ * secrets.
  *
- * @param placeOfSeal Returns the place of the seal for a secret among those of the message; a
- * negative number: there is none.
+ * @param placeOfSeal Returns the position, among the message's seals, of the one made with a
+ * secret; negative if there is none.
  */
 export function standingOf(
   secrets: readonly string[],
@@ -67,17 +68,17 @@ export function standingOf(
 export interface Reader {
   readonly state: Pick<RoleState, 'record'>;
   /**
-   * Whether this datacenter becomes a member only by `join`, and ignores claims of other
-   * datacenters that it is one.
+   * If true, this datacenter becomes a member only by `join`. It ignores other datacenters that
+   * merely list it as a member.
    */
   readonly isJoinExplicit: boolean;
 }
 
 /**
- * Decides how to treat a message. Without proof of membership, its sender counts as a member of
- * another federation, whatever the message says.
+ * Decides how to treat a received message. Without proof of membership, its sender counts as a
+ * member of another federation, whatever the message says.
  *
- * @returns the message to handle; undefined: ignore the message, and do not answer.
+ * @returns the message to handle, or undefined if it must be ignored and not answered.
  */
 export function heardAs<Heard extends Message>(
   message: Heard,
@@ -87,8 +88,8 @@ export function heardAs<Heard extends Message>(
   if (isOpenToAll(message)) return message;
   if (record === undefined) {
     if (message.type !== 'beat' && message.type !== 'ask') return message;
-    // A member that lost its data has no record by which to recognise its own federation, so it
-    // trusts a sender that proves the secret in its own message, unless joins must be explicit.
+    // A member that lost its data has no secrets with which to check the sender. So it trusts a
+    // message that is sealed with the secret in that same message, unless joins must be explicit.
     const isBelieved = !isJoinExplicit && placeOfSeal(message.record.secrets[0] ?? '') === 0;
     return isBelieved ? message : withoutSecrets(message);
   }
@@ -111,8 +112,8 @@ export function heardAs<Heard extends Message>(
 }
 
 /**
- * Whether the sender of a message needs the right to join instead of a secret, since it belongs to
- * no federation yet.
+ * Whether a message is a join or the preview of one. Its sender is not a member yet, so it needs
+ * permission to join instead of a secret.
  */
 export function isByGuest(message: Message): boolean {
   return message.type === 'join' || (message.type === 'pull' && message.isPreview === true);

@@ -7,8 +7,8 @@ import { lastingRuns } from './role/settling.js';
 const KEYS_PER_ENTRY = 500;
 
 /**
- * Gives a new version to items whose run is not in the state's history, or sets them aside, some
- * with each log entry. For hosts whose reducers cannot go through all items at once.
+ * Gives a new version to items whose run is not in the history, or sets them aside, one batch per
+ * log entry. It is used by hosts whose reducers cannot scan all items in one command.
  */
 export class Settler {
   readonly #parts: CoreParts;

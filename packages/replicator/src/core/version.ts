@@ -1,7 +1,7 @@
 /**
- * The id of a run: the time in which one datacenter accepts global writes as primary, from its
- * opening to the next one. 64 random bits as 16 hexadecimal digits. Empty for items that were
- * written before their datacenter belonged to a federation.
+ * The id of a run: one period in which a datacenter accepts global writes as primary. 64 random
+ * bits as 16 hexadecimal digits. Empty for items that were written before their datacenter belonged
+ * to a federation.
  */
 export type RunId = string;
 
@@ -21,8 +21,8 @@ export function isSameVersion(one: Version, other: Version): boolean {
 /** A position in the sequence of changes: a version, and the last key of it that was read. */
 export interface Position extends Version {
   /**
-   * If several items have this version, the reader has those up to this key. Absent: it has all of
-   * them.
+   * If several items have this version, the reader has those up to this key. Without a key, it has
+   * all of them.
    */
   readonly key?: string | undefined;
 }

@@ -6,7 +6,8 @@ import { IndexKeeper } from './index-keeper.js';
 /**
  * Builds an index of all items in a store in small steps, and includes the changes made meanwhile.
  *
- * @param isWanted called before each step; false: stop, and leave the index incomplete.
+ * @param isWanted called before each step; if it returns false, the work stops and the index stays
+ * incomplete.
  */
 export async function buildIndex(
   store: ReplicationSource,

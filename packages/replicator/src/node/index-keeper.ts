@@ -25,8 +25,8 @@ export class IndexKeeper {
   readonly #options: IndexKeeperOptions;
   readonly #budget: TurnBudget;
   /**
-   * Keys that are not in the index yet. A key may occur twice, since its present item is read each
-   * time.
+   * Keys that are not in the index yet. Duplicates are harmless, since indexing always reads the
+   * key's current item.
    */
   #backlog: Iterator<string>[] = [];
   #isStopped = false;
@@ -50,7 +50,7 @@ export class IndexKeeper {
   /**
    * Indexes changed keys.
    *
-   * @param many further keys, of which there may be any number.
+   * @param many further changed keys, as an iterable that may be very long.
    */
   take(keys: readonly string[], many?: Iterable<string>): void {
     const rest = keys.length > KEYS_AT_ONCE_MAX ? keys : this.#takeAtOnce(keys);

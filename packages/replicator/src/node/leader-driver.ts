@@ -110,8 +110,8 @@ export class LeaderDriver {
 
   handle(from: string, bytes: Uint8Array): Promise<Uint8Array> {
     const message = this.#read(bytes, { kind: 'call', from });
-    // Do not answer a sender that does not know of a removal yet. It learns of it when it is
-    // called.
+    // Do not answer a sender that has missed the removal of a datacenter. It learns of the removal
+    // when a member calls it.
     if (message === undefined && bytes.length > 0) return Promise.resolve(NOTHING);
     if (message === undefined || isMalformed(message) || !isRequest(message)) {
       this.#reject(from, isMalformed(message) ? message.reason : 'it is no request');
@@ -242,8 +242,8 @@ export class LeaderDriver {
   }
 
   /**
-   * Reports copied items that this datacenter cannot use. They are stored all the same: refusing
-   * one would stop replication, and leaving it out would make the digests differ.
+   * Reports replicated items that this datacenter cannot use. They are stored anyway: refusing one
+   * would stop replication, and leaving it out would make the digests differ.
    */
   #checkItems({ action }: RoleCommand): void {
     const { checkItem, events, metrics } = this.#options;

@@ -16,7 +16,7 @@ import {
 /** Maximum number of keys in each list of a preview. All keys are counted. */
 const KEYS_NAMED_MAX = 1_000;
 
-/** A number of keys, with the names of the first thousand. */
+/** A count of keys, with the names of the first 1,000. */
 export interface KeyList {
   readonly count: number;
   /** The first thousand keys. */

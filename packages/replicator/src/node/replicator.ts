@@ -52,15 +52,15 @@ export interface ReplicatorOptions {
   /** Settings that differ from `defaultReplicatorConfig`. */
   readonly config?: Partial<ReplicatorConfig>;
   /**
-   * Returns the reason why this datacenter cannot use an item; undefined: it can. For example, this
-   * release may not know its kind. Such an item is reported, but stored unchanged, so that the
-   * digests stay the same.
+   * Returns the reason why this datacenter cannot use an item, or undefined if it can. For example,
+   * this release may not know its kind. Such an item is reported, but stored unchanged, so that the
+   * digests still match.
    */
   readonly checkItem?: (item: Item) => string | undefined;
   /**
-   * Whether this datacenter only becomes a member by `join`. Otherwise, a member that lost its data
-   * follows any datacenter that calls it a member. Every reachable datacenter could then take
-   * control of one without data.
+   * If true, this datacenter becomes a member only by `join`. If false, a datacenter that lost its
+   * data follows any datacenter that lists it as a member, so any reachable datacenter could take
+   * control of an empty one.
    */
   readonly isJoinExplicit?: boolean;
   readonly clock?: Clock;
@@ -78,7 +78,7 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
   handle(from: string, bytes: Uint8Array): Promise<Uint8Array>;
   /** Writes an action to the log of this datacenter. The result says if it was refused. */
   propose(action: RoleAction): Promise<CommitResult>;
-  /** Founds a federation with this datacenter as primary. */
+  /** Creates a new federation with this datacenter as its primary. */
   found(): Promise<void>;
   /**
    * Returns the changes that {@link join} would make to this datacenter's data. Nothing changes
@@ -92,9 +92,9 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
   /** Writes global data. This only works on the primary. */
   write(operations: readonly WriteOperation[]): Promise<Version>;
   /**
-   * Waits until this datacenter has a write.
+   * Waits until this datacenter has the write with this version.
    *
-   * @returns false if the time is over before.
+   * @returns false on a timeout.
    */
   whenHeld(version: Version, timeoutMs: number): Promise<boolean>;
   status(): ReplicatorStatus;
@@ -208,7 +208,8 @@ class RunningReplicator implements Replicator {
   /** Asks the primary to add this datacenter to the members. Repeating this changes nothing. */
   async #admission(datacenter: string, wish: Join): Promise<FederationRecord> {
     let asked = datacenter;
-    // The first datacenter may only answer which one is the primary. Then ask that one.
+    // The datacenter asked first may only reply with the name of the primary. The second attempt
+    // then asks that primary.
     for (let attempt = 0; attempt < 2; attempt += 1) {
       const answer = await this.#call(asked, wish);
       if (answer?.type === 'joined') return answer.record;

@@ -9,8 +9,8 @@ export interface Route {
 }
 
 /**
- * Makes one seal for each secret, in their order. A seal proves that the sender knows the secret,
- * and does not reveal it. Only datacenters with the same secret can check it.
+ * Computes one seal (an HMAC) for each secret, in order. A seal proves that the sender knows the
+ * secret without revealing it. Only datacenters with the same secret can check it.
  */
 export function sealsOf(
   content: Uint8Array,
@@ -22,8 +22,8 @@ export function sealsOf(
 }
 
 /**
- * Returns a function that finds the seal for a secret among those of a message. It returns the
- * seal's place; -1: there is none.
+ * Returns a function that looks for the seal made with a given secret among a message's seals. That
+ * function returns the seal's position, or -1 if there is none.
  */
 export function sealFinder({ content, seals }: Sealed, route: Route): (secret: string) => number {
   const subject = subjectOf(content, route);
@@ -38,7 +38,7 @@ function sealBy(secret: string, subject: string): Uint8Array {
 }
 
 /**
- * The bytes that are sealed. They contain a hash of the content, so that large content is only read
+ * The input of a seal's HMAC. It contains a hash of the content, so that large content is read only
  * once for all secrets.
  */
 function subjectOf(content: Uint8Array, { kind, from, to }: Route): string {

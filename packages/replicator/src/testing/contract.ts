@@ -19,7 +19,9 @@ export interface ContractCase {
   readonly run: (store: ReplicationTarget) => Promise<void>;
 }
 
-/** Counts up, to get numbers that never repeat. The rules need no real randomness. */
+/**
+ * A counter that stands in for random numbers: the test cases only need values that never repeat.
+ */
 let drawn = 0;
 const counter = { uint32: (): number => (drawn += 1) };
 
@@ -55,7 +57,7 @@ export function bytesOf(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** The text in an item; undefined: the item does not exist or is deleted. */
+/** The value of an item as text, or undefined if the item does not exist or is deleted. */
 export function textOf(store: ReplicationTarget, key: string): string | undefined {
   const value = store.get(key)?.value;
   return value === undefined ? undefined : new TextDecoder().decode(value);

@@ -20,7 +20,10 @@ const item = (key: string, text: string | undefined, index: number): Item => ({
   value: text === undefined ? undefined : bytesOf(text),
 });
 
-/** The changes from a source's answer that fit the present state of a store. */
+/**
+ * Builds a `TakeOver` (the changes from a source's answer) that is valid for the store's current
+ * state.
+ */
 function takeOver(store: ReplicationTarget, parts: Partial<TakeOver>): TakeOver {
   return {
     revision: store.state.revision,

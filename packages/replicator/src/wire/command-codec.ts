@@ -136,7 +136,7 @@ function readAction(raw: Raw<'RoleCommand'>): RoleAction {
   return readUpkeep(raw);
 }
 
-/** Decodes the actions that a leader proposes by itself. */
+/** Decodes the maintenance actions that a leader proposes without an operator's request. */
 function readUpkeep(raw: Raw<'RoleCommand'>): RoleAction {
   const { coldStart, restore, reap, settle } = raw;
   if (coldStart != null) return { type: 'cold-start' };

@@ -25,8 +25,8 @@ export function checkSize(bytes: Uint8Array): void {
   if (bytes.length > MESSAGE_BYTES_MAX) {
     reject(`a message of ${bytes.length} bytes; ${MESSAGE_BYTES_MAX} are the most`);
   }
-  // Return early: a part has at least one byte, so short messages cannot have too many. Counting is
-  // slow, since it throws an exception for every text.
+  // Skip the count for short messages: each part has at least one byte, so they cannot have too
+  // many. Counting is slow, since it throws an exception for every string field.
   if (bytes.length <= PART_COUNT_MAX) return;
   const reader = Reader.create(bytes);
   let count = 0;

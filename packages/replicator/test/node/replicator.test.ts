@@ -204,7 +204,7 @@ describe('the secret of a federation', () => {
     };
     expect(await ask()).toMatchObject({ type: 'answer' });
 
-    // A member that was cut off during the removal must still follow.
+    // A member that is cut off during the removal must still replicate afterwards.
     cluster?.peers.isolate('dc2', true);
     const remove = { type: 'remove', datacenter: 'dc3', epoch: 1, secret: 'next' } as const;
     await dc1.replicator.propose(remove);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { prove as proofOf } from '../../src/core/role/switching.js';
 import { draw, federate, promote, Site } from './site.js';
 
-/** Sets a datacenter back to an older state, but keeps the record in force. */
+/** Restores a datacenter from a backup, but keeps its current federation record. */
 function restore(site: Site, backup: Pick<Site, 'state' | 'items'>): void {
   const { record, revision } = site.state;
   site.state = backup.state;

@@ -4,7 +4,7 @@ import { federate, promote, type Site } from './site.js';
 
 const changes = { type: 'changes', nodes: undefined } as const;
 
-/** Takes one answer that has room for a single item. */
+/** Pulls and applies one answer that is limited to a single item. */
 function takeOne(site: Site, source: Site): boolean {
   const pull = site.pullFrom(changes);
   return site.take(pull, source.answer(pull, 1));

@@ -100,7 +100,7 @@ export class Site {
     return this.do({ type: 'hear', from: from.datacenter, message: beat });
   }
 
-  /** Sends the open question to another site and handles the answer. */
+  /** Sends this site's pending `Ask` to another site and handles the answer. */
   ask(other: Site): void {
     const { record, closed } = this.state;
     if (record === undefined || closed === undefined) throw new Error('there is no question');
@@ -142,9 +142,9 @@ export class Site {
   }
 
   /**
-   * Takes over one answer.
+   * Applies one answer to a pull.
    *
-   * @returns true when this site is complete afterwards.
+   * @returns true when this site has all data afterwards.
    */
   take(pull: Pull, answer: Answer, from?: Site): boolean {
     const todo = pull.wish.type === 'buckets' ? pull.wish.buckets : [];
@@ -161,8 +161,8 @@ export class Site {
   }
 
   /**
-   * Makes this site complete: copies from a source by changes or by a comparison, or merges its
-   * data.
+   * Pulls from a source until this site has all its data: as changes, by a comparison, or by a
+   * merge.
    */
   follow(source: Site): void {
     const isRecovery = this.state.closed !== undefined;
@@ -195,7 +195,7 @@ export class Site {
   }
 }
 
-/** Founds a federation with dc1 as primary; the others join and are complete. */
+/** Creates a federation with dc1 as primary; the other datacenters join and copy all its data. */
 export function federate(...names: readonly string[]): readonly [Site, Site, Site] {
   const sites = ['dc1', 'dc2', 'dc3'].map((name) => new Site(name));
   const [dc1, dc2, dc3] = sites as [Site, Site, Site];
@@ -214,8 +214,8 @@ export function joinBy(primary: Site, joiner: Site): void {
 }
 
 /**
- * Promotes a site as an operator would. The named ones answer, and are merged if they have seen
- * more.
+ * Promotes a site to primary as an operator would. The `answering` sites report their versions, and
+ * their data is merged if they have versions that it lacks.
  */
 export function promote(site: Site, ...answering: readonly Site[]): void {
   const { epoch } = site.beat.record;

@@ -27,9 +27,12 @@ export interface Data {
   /** The local index at which each key last changed; clients see it as the ModifyIndex. */
   readonly modified: ReadonlyMap<string, number>;
   readonly writes: ReadonlySet<string>;
-  /** For the judge only: every write that led to this state. */
+  /**
+   * The numbers of all writes that led to this state. Only the `Judge`, which checks the
+   * invariants, uses them.
+   */
   readonly known: ReadonlySet<number>;
-  /** The same, including the writes of sources of which this state has a part. */
+  /** Like `known`, but also with the writes of sources that this state has copied only in part. */
   readonly glimpsed: ReadonlySet<number>;
 }
 
@@ -43,7 +46,10 @@ export const emptyData: Data = {
   glimpsed: new Set(),
 };
 
-/** The state of a source when it answered, for the judge to compare. */
+/**
+ * The state of a source when it answered a pull. The `Judge` compares the requester's state with
+ * it.
+ */
 export interface Truth {
   readonly from: string;
   readonly data: Data;
@@ -51,7 +57,7 @@ export interface Truth {
 
 export interface Proposal {
   readonly command: RoleCommand;
-  /** The command to which the core expects the result. */
+  /** The id under which the core expects this command's result. */
   readonly commandId: number | undefined;
   /**
    * The number of the client's write, and for compare-and-set the write that the client had read.
@@ -72,7 +78,7 @@ export interface DatacenterOptions {
   readonly rng: Rng;
   readonly config: ReplicatorConfig;
   readonly reduce: typeof reduceRole;
-  /** For states that change many items at once; see the reducer's context. */
+  /** The maximum number of items that one command may name; see `RoleContext.namedMax`. */
   readonly namedMax: number | undefined;
   readonly execute: (effect: ReplicatorEffect, truth: Truth | undefined) => void;
 }
@@ -96,7 +102,8 @@ export class Datacenter {
   readonly setAside: (number | string)[] = [];
   core: ReplicatorCore;
   /**
-   * A replaced leader that does not know it yet. It answers from its old state and commits nothing.
+   * A deposed Raft leader that does not know it yet. It answers from its old state and commits
+   * nothing.
    */
   former: { readonly core: ReplicatorCore; readonly data: Data } | undefined;
   backup: Data | undefined;

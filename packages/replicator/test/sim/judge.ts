@@ -29,17 +29,17 @@ function isAllied(one: Datacenter, other: Datacenter | undefined): boolean {
 }
 
 /**
- * Checks every commit of every datacenter. It recognises each write by its number, and knows for
- * each state which writes and deletions led to it. It therefore does not depend on the lines and
- * versions that it checks.
+ * Checks the invariants at every commit of every datacenter. It identifies each write by its
+ * number, and tracks which writes and deletions led to each state. So it does not rely on the
+ * histories and versions that it is checking.
  */
 export class Judge {
   /**
-   * True after a promotion by an operator, or when a state was set back silently: some data may
-   * then be set aside.
+   * True after a promotion by an operator, or after an unannounced rollback of a state. Some data
+   * may then be set aside.
    */
   isForced = false;
-  /** True after any state was set back. */
+  /** True once any datacenter has been reset to an older state. */
   isHurt = false;
   isReaped = false;
   datacenters: readonly Datacenter[] = [];
@@ -52,7 +52,10 @@ export class Judge {
   readonly #listed = new Set<number>();
   readonly #deletions: { key: string; value: number; by: number }[] = [];
   readonly #handed = new Map<string, Data>();
-  /** The records after each removal, and the removed datacenters that have not joined again. */
+  /**
+   * The federation record after each removal. `#removed` holds the removed datacenters that have
+   * not joined again.
+   */
   readonly #cuts: FederationRecord[] = [];
   readonly #removed = new Set<string>();
   /** For each secret, the datacenters listed in any record with it. */
@@ -135,7 +138,10 @@ export class Judge {
     for (const item of data.items.values()) this.#doomed.add(numberOf(item) ?? 0);
   }
 
-  /** Notes a write outside any federation. Values that it ends were ended by their owner. */
+  /**
+   * Records a write made outside any federation. Values that it overwrites or deletes count as
+   * ended on purpose, not as lost.
+   */
   onLocalWrite(before: Data, after: Data, number: number): void {
     for (const [key, item] of before.items) {
       const value = numberOf(item);
@@ -168,8 +174,8 @@ export class Judge {
     const claim = `${record.id}/${record.cuts}/${record.epoch}`;
     const accepter = this.#accepted.get(claim) ?? datacenter.name;
     this.#accepted.set(claim, accepter);
-    // Two operators on two sides of a cut may both reach the same epoch. Without operators that
-    // must not happen.
+    // Promotions by operators on both sides of a partition may reach the same epoch. Without such
+    // promotions, two primaries must never share one.
     if (accepter !== datacenter.name && !this.isForced) {
       fail(`${accepter} and ${datacenter.name} both accept writes in epoch ${record.epoch}`);
     }
@@ -258,7 +264,7 @@ export class Judge {
     }
   }
 
-  /** The rules that must hold once all links work and nobody acts any more. */
+  /** Checks the invariants that must hold once all links work and no more operations occur. */
   onSettled(datacenters: readonly Datacenter[]): void {
     const members = datacenters.filter(({ data }) => data.role.record !== undefined);
     for (const one of members) {
@@ -335,7 +341,10 @@ export class Judge {
       fail(`${name} was removed and is back, though nobody asked for it`);
   }
 
-  /** Checks that every acknowledged write exists, was superseded, or is in a list. */
+  /**
+   * Checks that every acknowledged write still exists, was superseded, or is in a list of set-aside
+   * items.
+   */
   #checkWrites(primary: Datacenter, all: readonly Datacenter[]): void {
     const { items, known } = primary.data;
     const there = new Set([...items.values()].map(numberOf));

@@ -8,7 +8,8 @@ import {
 } from '../../src/core/index.js';
 
 /**
- * A message under way. Its seals are the secrets themselves, which nobody in the simulation forges.
+ * A message in flight. Its seals are simply the secrets themselves, since the simulation forges
+ * none.
  */
 export interface Letter<Sent extends Message> {
   readonly message: Sent | undefined;

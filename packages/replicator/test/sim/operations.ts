@@ -4,7 +4,8 @@ import { KEYS } from './judge.js';
 import { NAMES, type World } from './world.js';
 
 /**
- * One operation of a run: its type, its datacenter, and two numbers with a meaning for each type.
+ * One operation of a simulation run: its type, its datacenter, and two numbers whose meaning
+ * depends on the type.
  */
 export interface Operation {
   readonly type: string;

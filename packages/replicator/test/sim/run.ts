@@ -82,7 +82,7 @@ const at = (type: string, datacenter: number, detail = 0): Operation => ({
   detail,
 });
 
-/** dc1 founds the federation, and the others join. */
+/** The initial operations: dc1 creates the federation, and the others join. */
 const founding: readonly Operation[] = [
   at('found', 0),
   at('calm', 0, 10),
@@ -119,7 +119,7 @@ export function play(
   return outcome();
 }
 
-/** Removes operations that the violation does not need. */
+/** Shrinks a failing run by removing operations that are not needed to reproduce the violation. */
 export function shrink(
   seed: number,
   operations: readonly Operation[],

@@ -35,7 +35,7 @@ describe('three datacenters under faults', () => {
       let acceptedCount = 0;
       for (const seed of seeds) {
         // Every fourth run requires explicit joins, as access control does: a member that lost its
-        // data then does not return by itself.
+        // data then does not rejoin automatically.
         const parts = { ...mode, isJoinExplicit: seed % 4 === 3 };
         const operations = draw(seed, stepCount, focusOf(seed));
         const outcome = play(seed, operations, { parts });

@@ -30,7 +30,7 @@ export interface Parts {
   readonly reduce: typeof reduceRole;
   readonly deliver: (message: RequestMessage | ResponseMessage) => RequestMessage | ResponseMessage;
   readonly withoutSecrets: typeof withoutSecrets;
-  /** True when an emptied member stays alone until a `join`. */
+  /** If true, a member that lost its data stays outside the federation until a `join`. */
   readonly isJoinExplicit?: boolean;
   /** The most items that a command may name, for states that change many items at once. */
   readonly namedMax?: number;
@@ -119,7 +119,8 @@ export class World {
     this.#isSettling = true;
     this.#cut.clear();
     this.#changedAtMs = this.#nowMs;
-    // All waits are shorter than this, so nothing more will happen.
+    // Run until nothing has changed for 7 s. All timers are shorter, so nothing more can happen
+    // after that.
     for (let round = 0; round < 60 && this.#nowMs < this.#changedAtMs + 7_000; round += 1) {
       this.calm(20);
     }
@@ -197,8 +198,8 @@ export class World {
   }
 
   /**
-   * Compares the client's index in its own datacenter; the request to the primary has the entry's
-   * version.
+   * Runs a client's compare-and-set. The client's ModifyIndex is checked in its own datacenter, and
+   * the write to the primary then expects the item's version.
    */
   compareAndSet(at: Datacenter): void {
     const read = at.lastRead;
@@ -260,7 +261,7 @@ export class World {
     }
   }
 
-  /** Delivers a request to a replaced leader that does not know it yet. */
+  /** Delivers a request to a deposed Raft leader that does not know it yet. */
   deliverToFormer(detail: number): void {
     const place = detail % Math.max(1, this.#net.length);
     const envelope = this.#net[place];

@@ -45,7 +45,10 @@ export type AcceptOutcome =
       readonly answer?: Uint8Array;
     };
 
-/** Says only that TLS is required, since the receiver has not proved its identity. */
+/**
+ * This refusal says only that TLS is required, and reveals nothing else to a peer that has not
+ * proved its identity.
+ */
 export const TLS_REFUSAL: HelloRefusal = {
   type: 'refused',
   code: 'TLS_REQUIRED',

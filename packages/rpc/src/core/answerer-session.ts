@@ -11,7 +11,7 @@ import { KeepAlive } from './keep-alive.js';
 import type { SessionCloseReason, SessionOptions } from './session-options.js';
 
 export interface AnswererOptions extends SessionOptions {
-  /** The most bytes of requests whose calls are open; further calls are refused. */
+  /** The maximum total size of the requests of open calls; further calls are refused. */
   readonly requestBytesMax: number;
   /** The longest answer that fits into one of the caller's frames. */
   readonly answerBytesMax: number;
@@ -25,7 +25,7 @@ export type AnswererInput =
   | { readonly type: 'congestion'; readonly isCongested: boolean }
   /** The single answer of a call that is not streaming. */
   | { readonly type: 'answer'; readonly id: number; readonly body: Uint8Array }
-  /** A streaming call can give its next answer when asked. */
+  /** A streaming call is ready for the next `pull`. */
   | { readonly type: 'ready'; readonly id: number }
   /** The answer of a streaming call to a `pull`, or the end of its answers. */
   | { readonly type: 'item'; readonly id: number; readonly body: Uint8Array }
@@ -51,7 +51,10 @@ export type AnswererEffect =
       readonly deadlineMs: number;
       readonly isStreaming: boolean;
     }
-  /** Asks a streaming call for its next answer: the caller has room for it. */
+  /**
+   * Asks a streaming call for its next answer, since the caller's flow control window has space for
+   * it.
+   */
   | { readonly type: 'pull'; readonly id: number }
   /** The answer is no longer needed. The end of the call must still be reported. */
   | { readonly type: 'abort'; readonly id: number; readonly reason: AbortReason }
@@ -63,7 +66,7 @@ interface RunningCall {
   readonly requestBytes: number;
   /** Undefined for a call without a time limit. */
   readonly deadline: Deadline<number> | undefined;
-  /** Bytes that the caller still has room for; one answer may take it below zero. */
+  /** The bytes left in the caller's flow control window; one answer may take this below zero. */
   creditBytes: number;
   /** True while the call waits for the next `pull`. */
   isReady: boolean;
@@ -72,11 +75,10 @@ interface RunningCall {
 
 /**
  * The answering half of protocol `rpc`. It decides which calls run, limits their number and the
- * bytes of their requests, and lets a streaming answer get only as far ahead as its caller has
- * room.
+ * bytes of their requests, and keeps streamed answers within the caller's flow control window.
  *
- * A call whose caller has given up still counts until its end is reported. Otherwise a caller could
- * start unlimited work by giving up.
+ * A call whose caller has given up still counts towards the limits until its handler ends.
+ * Otherwise a caller could start unlimited work by cancelling calls.
  */
 export class AnswererSession implements ProtocolCore<AnswererInput, AnswererEffect> {
   readonly #options: AnswererOptions;

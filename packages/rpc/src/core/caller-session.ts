@@ -29,11 +29,17 @@ export type CallerInput =
       readonly body: Uint8Array;
       /** The time limit for the answer, in milliseconds; 0 for no limit. */
       readonly deadlineMs: number;
-      /** Bytes of answers accepted ahead of their reader; 0 for a call with a single answer. */
+      /**
+       * The flow control window: the bytes of answers that may arrive before the reader consumes
+       * them. 0 for a call with a single answer.
+       */
       readonly windowBytes: number;
     }
   | { readonly type: 'cancel'; readonly id: number }
-  /** The reader of a streaming call has taken one answer of this cost. */
+  /**
+   * The reader of a streaming call has consumed one answer, which used `bytes` of the flow control
+   * window.
+   */
   | { readonly type: 'consumed'; readonly id: number; readonly bytes: number }
   | { readonly type: 'frame'; readonly frame: Frame }
   /** Bytes arrived that do not complete a frame: the peer is alive. */
@@ -64,7 +70,10 @@ interface OpenCall {
   readonly windowBytes: number;
   /** Undefined for a call without a time limit. */
   readonly deadline: Deadline<number> | undefined;
-  /** The cost of received answers for which no credit has been returned. */
+  /**
+   * The window bytes used by received answers for which no credit has been returned to the peer
+   * yet.
+   */
   uncreditedBytes: number;
   /** The part of `uncreditedBytes` that the reader has taken. */
   consumedBytes: number;

@@ -86,7 +86,7 @@ export const ANSWER_OVERHEAD_BYTES = 64;
 /** The largest window that a caller may ask for: a peer may have to keep this much for one call. */
 export const WINDOW_BYTES_MAX: number = 1024 * 1024;
 
-/** The part of its call's window that an answer uses. */
+/** The number of bytes that an answer uses of its call's flow control window. */
 export function answerCostBytes(body: Uint8Array): number {
   return body.length + ANSWER_OVERHEAD_BYTES;
 }

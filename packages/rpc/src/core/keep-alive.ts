@@ -8,19 +8,21 @@ export interface KeepAliveOptions {
 /** The result of a tick. */
 export type KeepAliveVerdict = 'ping' | 'dead' | 'nothing';
 
-/** How often the timeout is extended while the ping cannot leave. */
+/**
+ * The most times that the ping's timeout is extended while the ping is stuck in the write buffer.
+ */
 const EXTENSION_COUNT_MAX = 12;
 
 /**
- * Notices peers that have disappeared without closing the connection, for example after a power
+ * Detects peers that have disappeared without closing the connection, for example after a power
  * failure or a cut link.
  *
  * Only ticks move the deadline, not every frame, so a busy connection does not restart a timer for
  * each frame.
  *
- * A ping cannot leave while earlier bytes are waiting. A slow link that carries a large frame
- * therefore gets the timeout up to 12 times over. If nothing has left by then, the peer counts as
- * dead.
+ * A ping cannot be sent while earlier bytes are buffered, as with a large frame on a slow link. The
+ * timeout is then extended up to 12 times. If the buffer has still not drained by then, the peer
+ * counts as dead.
  */
 export class KeepAlive {
   readonly #options: KeepAliveOptions;

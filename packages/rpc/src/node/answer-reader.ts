@@ -2,7 +2,10 @@ import { answerCostBytes } from '../core/index.js';
 import type { RpcError } from '../errors.js';
 
 export interface AnswerReaderOptions {
-  /** The reader has taken one answer of this cost. */
+  /**
+   * Called when the reader has consumed one answer, with the bytes that it used of the flow control
+   * window.
+   */
   readonly onConsumed: (bytes: number) => void;
   /** The reader stopped before the end. */
   readonly onAbandoned: () => void;
@@ -14,8 +17,8 @@ interface Waiting {
 }
 
 /**
- * The answers of one streaming call, in order. The call's window limits the answers that wait here,
- * since the peer gets room for more only when answers are taken.
+ * The answers of one streaming call, in order. The flow control window bounds this queue, since the
+ * peer gets more credit only when answers are consumed.
  */
 export class AnswerReader implements AsyncIterableIterator<Uint8Array, undefined> {
   readonly #options: AnswerReaderOptions;
@@ -40,7 +43,7 @@ export class AnswerReader implements AsyncIterableIterator<Uint8Array, undefined
     }
     if (this.#failure !== undefined) {
       const failure = this.#failure;
-      // An iterator fails once; a further call gets the end.
+      // Report the failure only once; later calls of `next` return `done`.
       this.#failure = undefined;
       this.#isEnded = true;
       return Promise.reject(failure);

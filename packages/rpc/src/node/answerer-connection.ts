@@ -41,7 +41,7 @@ export class AnswererConnection {
   readonly #driver: Driver<AnswererInput, AnswererEffect>;
   readonly #channel: FrameChannel;
   readonly #calls = new Map<number, RunningCall>();
-  /** Streaming calls that may continue once the written bytes have left. */
+  /** Streaming calls that may continue once the write buffer has drained. */
   #waitingPulls: number[] = [];
 
   constructor(options: AnswererConnectionOptions) {
@@ -172,7 +172,7 @@ export class AnswererConnection {
     for (const id of ids) this.#pull(id);
   }
 
-  /** Ends the answers of a streaming handler that are no longer needed. */
+  /** Closes the iterator of a streaming handler whose answers are no longer needed. */
   #closeAnswers(id: number): void {
     const answers = this.#calls.get(id)?.answers;
     if (answers === undefined) return;

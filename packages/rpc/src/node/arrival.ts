@@ -12,7 +12,7 @@ import {
 import { handshakeCodec } from '../wire/handshake-codec.js';
 import { stopReading } from './handover.js';
 
-/** A socket whose hello has been read but not answered. */
+/** An accepted socket whose hello has been read but not answered yet. */
 export interface Greeting {
   readonly socket: Socket;
   readonly hello: Hello;
@@ -25,7 +25,7 @@ export interface ArrivalOptions {
   readonly remote: Endpoint;
   readonly isTlsAvailable: boolean;
   readonly isTlsRequired: boolean;
-  /** True when TLS has begun on the connection before. */
+  /** True when the connection already uses TLS. */
   readonly isSecured: boolean;
   readonly handshakeTimeoutMs: number;
   readonly clock: Clock;
@@ -61,7 +61,9 @@ export class Arrival {
     this.#listen(socket);
   }
 
-  /** The TLS handshake is complete; inside it the connection begins again with a first byte. */
+  /**
+   * Called when the TLS handshake is complete. Inside TLS, the peer sends its protocol byte again.
+   */
   onSecured(socket: Socket): void {
     if (this.#phase !== 'tls') return;
     this.#phase = 'secured';

@@ -3,8 +3,8 @@ import { isRpcError, RpcError } from '../errors.js';
 
 export interface MethodErrorOptions {
   /**
-   * True promises that nothing was begun, so that the caller can repeat even a write. Default
-   * false.
+   * Set this to guarantee that the handler did nothing, so that the caller can retry even a write.
+   * Default false.
    */
   readonly isNotRun?: boolean;
 }
@@ -29,7 +29,8 @@ export function methodError(
 export function describeFailure(error: unknown): CallError {
   if (isRpcError(error)) {
     const { code, message } = error.remote ?? { code: error.code, message: error.detail };
-    // Only a method error is about this call. Any other one is about a call that the handler made.
+    // Only an error from `methodError` can say that this call did not run. Any other RpcError
+    // describes a nested call that the handler made.
     const isNotRun = error.code === 'REMOTE' && !error.mayHaveRun;
     return { code, message, isNotRun, isByProtocol: false };
   }

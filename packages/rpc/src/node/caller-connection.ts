@@ -36,7 +36,10 @@ export interface CallOptions {
 }
 
 export interface StreamingCallOptions extends CallOptions {
-  /** Bytes that answers may be ahead of their reader, up to 1 MiB. Default 256 KiB. */
+  /**
+   * The flow control window: the bytes of answers that the peer may send before they are read, up
+   * to 1 MiB. Default 256 KiB.
+   */
   readonly windowBytes?: number;
 }
 
@@ -134,8 +137,8 @@ export class CallerConnection {
   /**
    * Sends a ping.
    *
-   * @returns a function that tells whether the peer has given a sign of life since: something has
-   * arrived, or bytes that were waiting have left.
+   * @returns a function that tells whether the peer has shown a sign of life since: bytes have
+   * arrived, or buffered bytes have been sent.
    */
   ask(): () => boolean {
     const heardCount = this.#heardCount;

@@ -100,7 +100,7 @@ export interface ConnectionPool {
   close(): Promise<void>;
 }
 
-/** The time limit for the new connection to a silent peer. A lost attempt is repeated after 1 s, then after 3 s. */
+/** The time limit for redialling a silent peer. It covers the retry after 1 s, not that after 3 s. */
 const RENEWAL_TIMEOUT_MS = 1_500;
 
 /** Time for a sign of life on the old connection after the peer has answered on the new one. */
@@ -265,8 +265,8 @@ class Pool implements ConnectionPool {
       this.#metrics.increment('rpc.pool.dial_failures', 1, { protocol });
       const fields = { peer: peer.name ?? formatEndpoint(peer), protocol, error };
       this.#logger.debug('dial failed', fields);
-      // Log this here: some protocols only try again and report nothing, and the fault stays until
-      // an operator corrects the certificate.
+      // Log a wrong certificate here. Some protocols retry without reporting anything, and the
+      // fault lasts until an operator corrects the certificate.
       if (isOthersCertificate(error))
         this.#occasionalLog.warn(
           fields.peer,

@@ -28,9 +28,9 @@ export interface ConnectionSlotOptions<T extends PoolableConnection> {
 }
 
 /**
- * The place in a pool for the one connection to a peer. The first user dials, and all who come
- * meanwhile share that dial. After a failure the peer is left alone for a while. The connection is
- * closed when it has been unused for long.
+ * Holds a pool's single connection to one peer. The first user dials, and users that arrive
+ * meanwhile share that dial. After a failed dial, no new one is made until a backoff has passed.
+ * The connection is closed when it has been idle for too long.
  */
 export class ConnectionSlot<T extends PoolableConnection> {
   readonly #options: ConnectionSlotOptions<T>;
@@ -51,7 +51,7 @@ export class ConnectionSlot<T extends PoolableConnection> {
     return this.#connection?.isOpen === true ? this.#connection : undefined;
   }
 
-  /** True when the slot has no connection, no dial under way and no waiting time to remember. */
+  /** True when the slot has no connection, no dial in progress and no backoff to remember. */
   isForgettable(nowMs: number): boolean {
     const isEmpty = this.current === undefined && this.#dialling === undefined;
     return isEmpty && this.#policy.retryAtMs <= nowMs;
@@ -66,8 +66,8 @@ export class ConnectionSlot<T extends PoolableConnection> {
     if (current !== undefined) return current;
     const connection = await (this.#dialling ?? this.#dial());
     if (connection.isPooling) return connection;
-    // The peer accepts one message per connection, so only the first of those who waited gets this
-    // one.
+    // This peer accepts only one message per connection. So the first waiter gets this connection,
+    // and the others dial their own.
     if (this.#connection === connection) {
       this.#connection = undefined;
       return connection;
@@ -146,8 +146,8 @@ export class ConnectionSlot<T extends PoolableConnection> {
   }
 
   /**
-   * Uses one timer per connection, which is restarted at most once per idle period, however often
-   * the connection is used.
+   * Arms the timer that closes an idle connection. It is restarted at most once per idle period,
+   * however often the connection is used.
    */
   #armReap(connection: T): void {
     const { clock, idleTimeoutMs, onReaped } = this.#options;

@@ -5,9 +5,9 @@ import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
 export type DialPhase = 'connect' | 'tls' | 'hello';
 
 /**
- * The error of a failed dial, in the wording that operators know from Consul. It names the peer
- * only if the peer is reached over a connection that it opened itself, because its address then
- * tells operators nothing.
+ * Builds the error of a failed dial, worded as in Consul. It normally gives the peer's address. It
+ * gives the peer's name if the peer is reached over a connection that it opened itself, because its
+ * address then means nothing to operators.
  */
 export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcError {
   if (phase === 'connect')
@@ -16,8 +16,8 @@ export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcEr
 }
 
 /**
- * The error of a dial whose hello failed: the peer refused ours, with a code of its own, or we
- * refused the peer's answer.
+ * Builds the error of a dial that failed at the hello: either the peer refused our hello with
+ * `refusalCode`, or we refused its answer.
  */
 export function helloRefused(to: Endpoint, reason: string, refusalCode?: string): RpcError {
   return failed(to, 'HANDSHAKE_FAILED', {
@@ -43,7 +43,10 @@ const GATEWAY_ALERTS: readonly (readonly [alert: RegExp, code: string, reason: s
   [/INTERNAL_ERROR/, 'GATEWAY_SERVER_DOWN', 'the gateway cannot connect to the server'],
 ];
 
-/** The error of a dial that got only a TLS alert; undefined if gateways send no such alert. */
+/**
+ * Translates the TLS alert by which a gateway refused a dial into an error. Returns undefined if
+ * `cause` is not an alert that gateways send.
+ */
 export function gatewayRefusal(to: Endpoint, cause: Error): RpcError | undefined {
   const [, refusalCode, reason] =
     GATEWAY_ALERTS.find(([alert]) => 'code' in cause && alert.test(String(cause.code))) ?? [];
@@ -51,7 +54,7 @@ export function gatewayRefusal(to: Endpoint, cause: Error): RpcError | undefined
   return failed(to, 'DIAL_FAILED', { reason: `${reason} (${refusalCode})`, refusalCode });
 }
 
-/** Whether a gateway has answered, and has not passed the connection on. */
+/** Whether this error means that a gateway answered but refused to forward the connection. */
 export function isGatewayRefusal(error: unknown): boolean {
   return isRpcError(error) && GATEWAY_ALERTS.some(([, code]) => code === error.refusalCode);
 }
@@ -64,7 +67,8 @@ export function gatewayFailure(name: string, gateway: Endpoint, error: unknown):
   const reason = error.detail.replace(`failed to connect to "${address}": `, '');
   const text = `failed to connect to "${name}" through the gateway ${address}: ${reason}`;
   return new RpcError(code, text, {
-    // Hide the system's code of a failed connect: callers take ECONNREFUSED for the end of the peer.
+    // Do not expose the system's error code as the direct cause: callers would take the gateway's
+    // ECONNREFUSED to mean that the peer is dead.
     cause: code === 'HANDSHAKE_FAILED' ? cause : error,
     ...(refusalCode === undefined ? {} : { refusalCode }),
   });

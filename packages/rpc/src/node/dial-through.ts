@@ -3,13 +3,13 @@ import { isRpcError, RpcError } from '../errors.js';
 import { gatewayFailure, isGatewayRefusal } from './dial-error.js';
 import { type DialledConnection, type DialOptions, dial } from './dialer.js';
 
-/** Silence after which the next gateway is tried beside the first. */
+/** How long to wait for a silent gateway before the next one is tried in parallel. */
 const NEXT_GATEWAY_MS = 500;
 
 /**
- * The server name in the TLS hello by which a gateway finds a server: `NODE.server.DC.from.OWN-DC`.
- * Certificates do not contain it. Without a known datacenter it is empty, and the gateway chooses
- * any server.
+ * Builds the TLS server name (SNI) by which a gateway finds a server: `NODE.server.DC.from.OWN-DC`.
+ * Certificates do not contain this name. It is empty if the datacenter is unknown, and the gateway
+ * then chooses any server.
  */
 export function gatewayServerName({ peer, identity }: DialOptions): string {
   const { name = '', datacenter } = peer;
@@ -19,10 +19,11 @@ export function gatewayServerName({ peer, identity }: DialOptions): string {
 }
 
 /**
- * Opens a connection to a peer behind gateways. They are tried in the given order: the next one at
- * once after a failure, and beside a silent one after 500 ms. The first answer of the peer counts.
+ * Opens a connection to a peer behind gateways, which are tried in the given order. The next
+ * gateway is tried at once after a failure, or in parallel after 500 ms of silence. The first
+ * connection on which the peer answers is used.
  *
- * @param onOutcome - learns whether a gateway has passed the connection on.
+ * @param onOutcome - is told for each gateway whether it forwarded the connection.
  */
 export function dialThrough(
   gateways: readonly Endpoint[],
@@ -81,7 +82,10 @@ export function dialThrough(
   });
 }
 
-/** The failure of a gateway that has answered tells more than that another one is down. */
+/**
+ * Whether this error comes from a gateway that answered. Such an error is more useful to report
+ * than that another gateway is down.
+ */
 function hasAnswered(error: unknown): boolean {
   return isRpcError(error, 'HANDSHAKE_FAILED') || isGatewayRefusal(error);
 }

@@ -32,8 +32,8 @@ import { streamOf } from './stream-socket.js';
 import type { TlsCredentials } from './tls-options.js';
 
 /**
- * The address of a peer, and the identity that it must have. A pool finds a peer that cannot be
- * dialled by its `name`, see {@link ReturnWays}.
+ * The address of a peer, and the identity that it must have. If the peer cannot be dialled, a pool
+ * uses its `name` to find a connection that the peer opened; see {@link ReturnWays}.
  */
 export interface Peer extends Endpoint {
   /**
@@ -48,8 +48,9 @@ export interface Peer extends Endpoint {
   /** False dials without TLS even if certificates are configured. Default true. */
   readonly useTls?: boolean;
   /**
-   * Gateways through which a pool reaches the peer in place of its address. They find the peer by
-   * its `name` and `datacenter`, and pass TLS only. Default: those that the pool's `gateways` know.
+   * Gateways that a pool dials instead of the peer's address. They find the peer by its `name` and
+   * `datacenter`, and forward only TLS. Default: those that the pool's `gateways` return for the
+   * peer.
    */
   readonly gateways?: readonly Endpoint[];
 }
@@ -62,8 +63,8 @@ export interface DialOptions {
   readonly identity: PeerIdentity;
   readonly tls?: TlsCredentials | undefined;
   /**
-   * The local address of the connection, if it is of the peer's address family. Default: the
-   * system's choice.
+   * The source address of the connection. It is ignored unless it is of the same family (IPv4 or
+   * IPv6) as the peer's address. Default: the system's choice.
    */
   readonly localHost?: string | undefined;
   /** The server name in the TLS hello. It does not change which certificate is accepted. */
@@ -120,7 +121,7 @@ class Dial {
   readonly #onData = (bytes: Buffer): void => this.#onBytes(bytes);
   readonly #onAbort = (): void => this.#fail(new RpcError('CANCELLED', 'the dial was given up'));
   readonly #raw: Socket;
-  /** The peer in errors: its name if the connection is one that it has opened. */
+  /** How errors identify the peer: by address, or by name if the peer opened this connection. */
   readonly #to: Endpoint;
   #socket: Socket;
   #phase: DialPhase = 'connect';
@@ -254,8 +255,8 @@ class Dial {
     // certificate. A peer that we call must have one.
     if (!isOwnHandshake && isStranger(this.#socket))
       return 'a certificate of our authorities is required';
-    // Our own handshake has checked the certificate against the wanted datacenter, if one was named.
-    // Otherwise check it against the datacenter that the peer names.
+    // If we made the TLS handshake and a datacenter was requested, the certificate is already
+    // checked against it. Otherwise check it against the datacenter that the peer names.
     if (isOwnHandshake && datacenter !== undefined) return undefined;
     return tls?.serverObjection?.(this.#socket, ack.datacenter);
   }
@@ -263,7 +264,8 @@ class Dial {
   #closedError(): RpcError {
     const during = this.#phase === 'connect' ? 'connect' : `${this.#phase} handshake`;
     const isUnanswered = this.#phase === 'tls' && this.#raw.bytesRead === 0;
-    // A listener without a certificate cannot report that in a TLS message; it just closes.
+    // A listener without a certificate just closes the connection, without a TLS alert. So a silent
+    // close suggests a port without TLS, unless a gateway was dialled.
     const isToGateway = this.#options.serverName !== undefined;
     const guess =
       isUnanswered && !isToGateway ? ' without an answer: this port seems not to use TLS' : '';

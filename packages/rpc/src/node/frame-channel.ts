@@ -7,8 +7,8 @@ export interface FrameChannelOptions {
   /** The longest accepted frame, in bytes. */
   readonly frameBytesMax: number;
   /**
-   * Stops reading while written bytes wait: a peer that does not read its answers is not read
-   * either.
+   * If true, stop reading while our writes are backed up, so that a peer that does not read its
+   * answers cannot send more requests.
    */
   readonly isReadingPausedWhenBlocked: boolean;
   readonly metrics: Metrics;
@@ -51,7 +51,7 @@ export class FrameChannel {
     return this.#isBlocked;
   }
 
-  /** Written bytes that have not left. */
+  /** Bytes that are written but still buffered. */
   get bufferedBytes(): number {
     return this.#options.stream.bufferedBytes;
   }

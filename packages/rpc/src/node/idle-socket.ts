@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
 
 /**
- * Reads a connection on which nothing is expected yet, because a socket that is not read does not
- * notice its end.
+ * Watches an idle connection by reading from it, because a socket that is not read does not notice
+ * when it is closed.
  *
  * @param onBytes - gets the first bytes; the socket is paused then.
- * @param onGone - called when the connection has ended without any.
+ * @param onGone - called when the connection has ended without any bytes.
  * @returns a function that stops watching and leaves the socket paused.
  */
 export function watchIdle(
@@ -34,7 +34,7 @@ export function watchIdle(
   socket.on('data', onData);
   socket.on('end', onEnd);
   socket.on('close', onClose);
-  // A socket that closed earlier does not report it again.
+  // A socket that is already closed emits no further `close` event.
   if (socket.closed) process.nextTick(onClose);
   socket.resume();
   return stop;

@@ -1,7 +1,8 @@
 import type { ByteStream, ByteStreamHandlers, Endpoint } from '@konsul/runtime';
 
 /**
- * A stream that its transport can close, and then wait until its user's `close` handler has run.
+ * Wraps a stream so that its transport can close it and wait until the user's `close` handler has
+ * run.
  */
 export class OwnedStream implements ByteStream {
   readonly #stream: ByteStream;

@@ -5,7 +5,10 @@ import { dialThrough } from './dial-through.js';
 import { type DialledConnection, type DialOptions, dial, type Peer } from './dialer.js';
 import { KeptWays } from './return-ways.js';
 
-/** Returns the gateways in front of the peer of a name; none if it is dialled directly. */
+/**
+ * Returns the gateways through which the peer with this name is reached; none if it is dialled
+ * directly.
+ */
 export type GatewayFinder = (name: string) => readonly Endpoint[];
 
 /** The gateways through which a pool reaches peers that it cannot dial at their addresses. */
@@ -20,12 +23,12 @@ export interface Gateways {
   of(name: string): readonly Endpoint[];
 }
 
-/** How long a gateway that has failed is tried after the others. */
+/** For how long after a failure a gateway is tried last. */
 const AVOID_MS = 10_000;
 
 /**
- * Chooses how a pool reaches a peer: at its address, through a gateway, or by a connection that the
- * peer has left.
+ * Chooses how a pool reaches a peer: at its address, through a gateway, or over an idle connection
+ * that the peer has opened to us.
  */
 export class PeerPaths implements Gateways {
   readonly ways: KeptWays;
@@ -54,7 +57,10 @@ export class PeerPaths implements Gateways {
     return [];
   }
 
-  /** The peer with its gateways, if it has any. It keeps its name only where the path needs it. */
+  /**
+   * Returns the peer with its gateways filled in, if it has any. The name is kept only if it is
+   * needed, for a gateway or for a dial-only peer.
+   */
   addressed(peer: Peer): Peer {
     if (peer.gateways !== undefined && peer.gateways.length > 0) return peer;
     const gateways = peer.name === undefined ? [] : this.of(peer.name);

@@ -28,26 +28,30 @@ export interface PoolOptions {
   /** Dials with TLS, unless `useTls` of a peer is false. Default none. */
   readonly tls?: TlsCredentials | undefined;
   /**
-   * The protocol of calls, for ports that answer some calls separately from all others. Default
-   * `rpc`.
+   * The protocol name to use for calls, for ports that serve some calls under a separate protocol.
+   * Default `rpc`.
    */
   readonly callProtocol?: ProtocolName;
   /**
-   * The local address of connections, for firewalls that expect a certain one. It is not used for
-   * peers of the other address family. Default, and with a wildcard: the system's choice.
+   * The source address of connections, for firewalls that expect a certain one. It is not used for
+   * peers of the other address family (IPv4 or IPv6). If it is absent or a wildcard, the system
+   * chooses.
    */
   readonly localHost?: string;
   /** The time limit for opening a connection, in milliseconds. Default 10 s. */
   readonly dialTimeoutMs?: number;
   /** The time after which an unused connection is closed, in milliseconds. Default 2 min. */
   readonly idleTimeoutMs?: number;
-  /** Silence after which a connection for calls is tested, in milliseconds. Default 30 s. */
+  /**
+   * How long a connection for calls may be silent before a keep-alive ping is sent, in
+   * milliseconds. Default 30 s.
+   */
   readonly keepAliveIntervalMs?: number;
-  /** How long the peer may take to answer that test, in milliseconds. Default 10 s. */
+  /** How long the peer may take to answer a keep-alive ping, in milliseconds. Default 10 s. */
   readonly keepAliveTimeoutMs?: number;
   /**
-   * The longest time in which none of the bytes waiting on a raw connection leaves, in
-   * milliseconds. Default 10 s.
+   * How long the write buffer of a raw connection may go without progress before the connection is
+   * closed, in milliseconds. Default 10 s.
    */
   readonly writeStallTimeoutMs?: number;
   /** The most open calls per connection; further ones are refused. Default 16384. */

@@ -12,10 +12,11 @@ export interface PooledStream {
   readonly isOpen: boolean;
   /** False when the peer accepts one message per connection: call `release` after it. */
   readonly isPooling: boolean;
-  /** Written bytes that have not left. */
+  /** Bytes that are written but still buffered. */
   readonly bufferedBytes: number;
   /**
-   * Queues bytes; those of one turn leave together. The caller must not change them afterwards.
+   * Queues bytes; all writes of one event loop turn are sent together. The caller must not change
+   * them afterwards.
    *
    * @returns false when the stream is closed, or when the caller should write less for a while.
    */
@@ -35,7 +36,7 @@ export interface PooledStream {
 
 export interface RawConnectionOptions {
   readonly dialled: DialledConnection;
-  /** How long bytes may wait without any leaving before the peer counts as gone. */
+  /** How long the write buffer may go without progress before the peer counts as gone. */
   readonly writeStallTimeoutMs: number;
   readonly clock: Clock;
 }
@@ -125,8 +126,8 @@ export class RawConnection implements PoolableConnection, PooledStream {
   }
 
   /**
-   * Watches the waiting bytes. A cut link reports no error; only a buffer that does not shrink
-   * shows it.
+   * Watches the write buffer for progress. A cut link reports no error, so a buffer that does not
+   * shrink is the only sign of it.
    */
   #watchStall(): void {
     if (this.#isStallWatched) return;

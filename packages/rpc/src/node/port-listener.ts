@@ -47,9 +47,9 @@ export interface PortListenerOptions {
   /** Refuses connections without TLS. Default true when `tls` is given. */
   readonly isTlsRequired?: boolean;
   /**
-   * Also reads the hello of a peer whose certificate comes from none of the authorities of `tls`,
-   * or that has no certificate. Each route decides which of these strangers it accepts, see {@link
-   * ProtocolRoute}. Default false: their connections end in the TLS handshake.
+   * If true, also reads the hello of a stranger: a peer without a certificate from one of the
+   * authorities in `tls`. Each route then decides which strangers it accepts, see {@link
+   * ProtocolRoute}. Default false: their connections fail in the TLS handshake.
    */
   readonly areStrangersHeard?: boolean;
   /** The time from the first byte of a connection to the end of its hello. Default 5 s. */
@@ -86,11 +86,11 @@ export interface PortListener {
    */
   handle(route: ProtocolRoute, handler: ConnectionHandler): () => void;
   /**
-   * Serves a connection that this process has dialled, as if the peer had dialled it: the peer says
-   * the next hello whenever it likes. Nothing may have been read from the connection.
+   * Serves a connection that this process has dialled, as if the peer had dialled it: the peer may
+   * send the next hello at any time. Nothing may have been read from the connection.
    *
-   * @param onEnd - called once: with true when the peer uses the connection, with false when it ends
-   * before that.
+   * @param onEnd - called once: with true when the peer uses the connection, with false when it
+   * ends before that.
    */
   adopt(connection: DialledConnection, onEnd: (isUsed: boolean) => void): void;
   /** The number of open connections, including those whose hello has not arrived. */
@@ -115,8 +115,9 @@ const RULES: OptionRules<PortListenerOptions> = {
 };
 
 /**
- * Rejections that are not logged. Health checks connect and close early, and a peer that dials a
- * network area too early, or that its route does not expect, gets the reason in its answer.
+ * Reasons for a rejection that are not logged. Health checks routinely connect and close early. A
+ * peer that dials a network area before it is served, or that the route does not expect, gets the
+ * reason in its answer.
  */
 const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
   'closed-early',
@@ -248,7 +249,8 @@ class Listener implements PortListener {
   #prepareTls(tls: TlsCredentials): void {
     // This server never listens. It gets the sockets whose first byte selects TLS.
     const options = tls.acceptOptions();
-    // Credentials that do not verify certificates accept every peer, so there are no strangers.
+    // If certificates are not verified, every peer is accepted and none counts as a stranger (a
+    // peer without a trusted certificate).
     const isProofWanted = options.rejectUnauthorized !== false;
     this.#areStrangersHeard = this.#options.areStrangersHeard === true && isProofWanted;
     const rejectUnauthorized = isProofWanted && !this.#areStrangersHeard;
@@ -284,7 +286,7 @@ class Listener implements PortListener {
     });
   }
 
-  /** Reads the hello of a peer. `isSecured` is true when TLS has begun on the connection before. */
+  /** Reads the hello of a peer. `isSecured` is true when the connection already uses TLS. */
   #welcome(socket: Socket, remote: Endpoint, isSecured: boolean): void {
     const { host } = remote;
     if (!this.#sources.take(host)) {

@@ -25,23 +25,25 @@ export interface ProtocolRoute {
    */
   readonly fromDatacenters?: readonly string[];
   /**
-   * True accepts only connections with TLS, false only those without. Default: as the port does.
+   * If true, accepts only connections with TLS; if false, only those without. Default: whatever the
+   * port accepts.
    */
   readonly isEncrypted?: boolean;
   /**
-   * Decides on strangers, if the port reads their hello. It gets the peer's certificate and the
-   * ones sent after it, in DER; the list is empty if the peer has none. Return a reason to refuse
-   * the peer, or undefined to accept it. Default: all strangers are refused.
+   * Decides whether to accept a stranger (a peer without a trusted certificate), if the port has
+   * `areStrangersHeard` set. It gets the peer's certificate chain in DER, which is empty if the
+   * peer has none. Return a reason to refuse the peer, or undefined to accept it. Default: all
+   * strangers are refused.
    */
   readonly strangerObjection?: (certificates: readonly Uint8Array[]) => string | undefined;
   /**
-   * Decides on a peer that all other rules accept. Return a reason to refuse it, which the peer is
-   * told, or undefined to accept it. Default: every such peer is accepted.
+   * A final check of a peer that all other rules accept. Return a reason to refuse it, which is
+   * sent to the peer, or undefined to accept it. Default: every such peer is accepted.
    */
   readonly peerObjection?: (hello: Hello) => string | undefined;
   /**
-   * False does not count accepted connections towards `connectionCountPerSourceMax`; the handler
-   * must limit them itself. Default true.
+   * If false, accepted connections do not count towards `connectionCountPerSourceMax`, and the
+   * handler must limit them itself. Default true.
    */
   readonly isCountedBySource?: boolean;
 }

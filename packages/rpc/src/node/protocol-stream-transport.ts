@@ -17,7 +17,10 @@ import type { ProtocolRoute } from './protocol-route.js';
 
 export interface ProtocolStreamTransportOptions {
   readonly protocol: ProtocolName;
-  /** A listener whose owner has called its `listen`, or will. */
+  /**
+   * The listener of the shared port. Its owner must call `listen`, before or after creating this
+   * transport.
+   */
   readonly listener: PortListener;
   readonly pool: ConnectionPool;
   /** The network area of these streams. Default none. */
@@ -34,7 +37,10 @@ export interface ProtocolStreamTransportOptions {
   readonly isEncrypted?: boolean;
   /** The address at which peers reach this process, if it differs from the listener's. */
   readonly localEndpoint?: Endpoint;
-  /** Adds known properties of a peer to its address. Default: the peer is in the own datacenter. */
+  /**
+   * Turns an address into a `Peer` with whatever else is known of it. Default: the peer is in this
+   * datacenter.
+   */
   readonly peerOf?: (endpoint: Endpoint) => Peer;
 }
 

@@ -83,8 +83,8 @@ export class KeptWays implements ReturnWays {
   }
 
   /**
-   * The peer as the pool looks for it: with a name only if it cannot be dialled. All others are told
-   * apart by their address, so that callers who do not know the name share their connections.
+   * Removes the peer's name unless it is a dial-only peer. Other peers are identified by address
+   * alone, so that callers with and without the name share connections.
    */
   addressed(peer: Peer): Peer {
     if (peer.name === undefined || this.#isExpected(peer.name)) return peer;

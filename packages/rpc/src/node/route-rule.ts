@@ -9,7 +9,9 @@ import type { Greeting } from './arrival.js';
 import { certificatesOf, isStranger } from './strangers.js';
 import type { TlsCredentials } from './tls-options.js';
 
-/** The refusal of a well-formed hello: the reason for the counters, and the answer for the peer. */
+/**
+ * The refusal of a well-formed hello: the reason to count in metrics, and the answer for the peer.
+ */
 export interface Refusal {
   readonly reason: AcceptRejectReason;
   readonly ack: HelloRefusal;
@@ -46,10 +48,10 @@ export function unknownProtocol(hello: Hello): Refusal {
 }
 
 /**
- * Decides whether a route accepts a peer. The name of a datacenter in the hello proves nothing,
- * since one authority may serve all datacenters. A server with a certificate must therefore show
- * that of the datacenter it names. Clients of the own datacenter may have certificates with any
- * name, except that of another datacenter's server.
+ * Decides whether a route accepts a peer. The datacenter named in the hello proves nothing, since
+ * one authority may serve all datacenters. So a server with a certificate must present one for the
+ * datacenter that it names. Clients of this datacenter may have certificates with any name, except
+ * that of another datacenter's server.
  *
  * @returns the refusal; undefined when the peer is accepted.
  */
@@ -100,8 +102,8 @@ function certificateObjection(
 }
 
 /**
- * Asks a route about a stranger. A missing route, and a route without `strangerObjection`, refuse
- * every stranger.
+ * Asks a route whether it accepts a stranger (a peer without a trusted certificate). If there is no
+ * route, or it has no `strangerObjection`, every stranger is refused.
  */
 function strangerObjection(
   socket: TLSSocket,
@@ -114,8 +116,8 @@ function strangerObjection(
 }
 
 /**
- * Runs a check of a route. A peer can send any name and any certificate, and one that makes the
- * check fail must do no harm.
+ * Runs a route's check, and refuses the peer with `otherwise` if the check throws. A peer can send
+ * any name and any certificate, and must not be able to crash the listener.
  */
 function judged(judge: () => string | undefined, otherwise: string): string | undefined {
   try {

@@ -35,9 +35,12 @@ export interface RpcServerOptions {
   readonly requestBytesMax?: number;
   /** The largest accepted frame; use the same value in the listener's identity. Default 16 MiB. */
   readonly frameBytesMax?: number;
-  /** Silence after which a caller is tested, in milliseconds. Default 30 s. */
+  /**
+   * How long a caller may be silent before a keep-alive ping is sent, in milliseconds. Default 30
+   * s.
+   */
   readonly keepAliveIntervalMs?: number;
-  /** How long a caller may take to answer that test, in milliseconds. Default 10 s. */
+  /** How long a caller may take to answer a keep-alive ping, in milliseconds. Default 10 s. */
   readonly keepAliveTimeoutMs?: number;
   readonly clock?: Clock;
   readonly logger?: Logger;
@@ -183,7 +186,7 @@ function resolveLimits(options: RpcServerOptions): ResolvedLimits {
   };
 }
 
-/** True for a Map, even of another realm, and for any object with its `get`. */
+/** True for a Map, even of another realm, and for any object with a `get` method. */
 function isMap(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return typeof Reflect.get(value, 'get') === 'function';

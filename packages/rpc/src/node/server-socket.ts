@@ -22,7 +22,10 @@ export function closed(server: Server): Promise<void> {
   });
 }
 
-/** Tells connections apart, also several that this process has dialled to one peer. */
+/**
+ * Returns a key that identifies a connection, even among several that this process has dialled to
+ * the same peer.
+ */
 export function socketKey({ remoteAddress, remotePort, localPort }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localPort}`;
 }

@@ -11,8 +11,8 @@ import type { Peer } from './dialer.js';
 const SLOT_COUNT_SWEPT = 256;
 
 /**
- * The longest wait after a failed attempt to reach a peer that cannot be dialled. It is short, since
- * an attempt costs nothing while the peer has no connection open.
+ * The longest backoff after a failed attempt to reach a dial-only peer. It is short, since an
+ * attempt costs nothing while the peer has no connection open to us.
  */
 const DIAL_BACK_DELAY_MS_MAX = 500;
 
@@ -65,7 +65,10 @@ export class SlotMap<T extends PoolableConnection> {
   }
 }
 
-/** Tells peers apart. A peer with a name may have the address of another one. */
+/**
+ * Returns a key that identifies a peer. The address alone is not enough: two named peers may have
+ * the same one.
+ */
 export function peerKey(peer: Peer): string {
   const { name = '', datacenter = '', datacenters = [], gateways = [] } = peer;
   const through = gateways.map(formatEndpoint).join();

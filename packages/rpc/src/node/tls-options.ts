@@ -22,8 +22,8 @@ export interface TlsMaterial {
   readonly certificatePem: string;
   readonly privateKeyPem: string;
   /**
-   * The authorities from which peers must have their certificates. Each is trusted by itself: an
-   * intermediate needs no root.
+   * The certificate authorities that must have issued peers' certificates. Each is a trust anchor,
+   * so an intermediate works without its root.
    */
   readonly authorityPem: string;
 }
@@ -41,15 +41,17 @@ export interface TlsTrust {
 /** The checks for peers. */
 export interface TlsChecks {
   /**
-   * The end of the names in server certificates, `server.<datacenter>.<domain>`. Default `consul`.
+   * The suffix of the names in server certificates, `server.<datacenter>.<domain>`. Default
+   * `consul`.
    */
   readonly domain?: string;
   /** Default TLSv1.2. */
   readonly minVersion?: Extract<SecureVersion, 'TLSv1.2' | 'TLSv1.3'>;
   /**
-   * Checks the datacenter in server certificates. A dialler requires the name of the datacenter
-   * that it wants to reach. A listener requires that of the datacenter that a server names, if its
-   * route asks for it. Other certificates of the same authority are refused. Default true.
+   * Whether to check the datacenter in server certificates. A dialler requires a certificate for
+   * the datacenter that it wants to reach. A listener requires one for the datacenter in a server's
+   * hello, if the route asks for that. Other certificates of the same authority are refused.
+   * Default true.
    */
   readonly isServerNameVerified?: boolean;
   /**
@@ -213,13 +215,13 @@ function checkIsServer(peer: PeerCertificate, domain: string): Error | undefined
   return new Error(`certificate is for ${dnsNamesOf(peer).join(', ')}, not a server`);
 }
 
-/** The names in a certificate that belong to all servers of a datacenter. */
+/** The names of the form `server.<datacenter>.<domain>` in a certificate. */
 function serverNamesOf(peer: PeerCertificate, domain: string): readonly string[] {
   const end = `.${domain.toLowerCase()}`;
   return dnsNamesOf(peer).filter((name) => {
     if (!name.startsWith('server.') || !name.endsWith(end)) return false;
-    // The certificate of a client on a node called `server` has a name that begins and ends like
-    // this, but with more parts.
+    // Require a single label between `server.` and the domain. A client on a node called `server`
+    // has a name with the same beginning and end, but with more labels.
     return /^[^.]+$/.test(name.slice('server.'.length, -end.length));
   });
 }

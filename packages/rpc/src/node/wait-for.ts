@@ -12,7 +12,7 @@ export interface WaitOptions<T> {
 
 /**
  * Waits for a promise that others may share, but no longer than this caller wants. Rejects with
- * `DEADLINE_EXCEEDED` or `CANCELLED`, both as not run; the shared work goes on.
+ * `DEADLINE_EXCEEDED` or `CANCELLED`, both with `mayHaveRun` false; the shared work goes on.
  */
 export function waitFor<T>(promise: Promise<T>, options: WaitOptions<T>): Promise<T> {
   const { clock, untilMs, signal, onUnwanted } = options;

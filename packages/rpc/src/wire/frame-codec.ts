@@ -102,8 +102,8 @@ function fromErrorMessage(error: konsul.rpc.Error.$Properties): CallError {
 }
 
 /**
- * Copies small bodies. The copies share Node's preallocated memory, since separate memory for each
- * would cost most of a call's time.
+ * Copies small bodies into Node's shared buffer pool. A separate allocation for each would take
+ * most of a call's time.
  */
 function ownBody(body: Uint8Array): Uint8Array {
   const { buffer, byteOffset, length } =

@@ -37,16 +37,17 @@ export interface WordRules {
 }
 
 /**
- * Reads flags as Go's flag package does: one dash or two, `-name value` or `-name=value`. A boolean is turned
- * off only by `-name=false`. Flags end at the first other word, at a lone `-`, at a negative number that is
- * not a flag's name, or after `--`. `-h` and `-help` ask for help even behind other words, unless `--` stands
- * before them or a flag has that name.
+ * Reads flags as Go's flag package does: one dash or two, `-name value` or `-name=value`. A boolean
+ * is turned off only by `-name=false`. Flags end at the first other word, at a lone `-`, at a
+ * negative number that is not a flag's name, or after `--`. `-h` and `-help` ask for help even
+ * after other words, unless `--` comes before them or a flag has that name.
  *
- * @param rules - for commands that allow flags behind other words.
- * @param fail - throws the program's error with the given text: for an unknown flag (the text suggests the
- * most similar one), a missing value, or an invalid boolean.
+ * @param rules - for commands that allow flags after other words.
+ * @param fail - throws the program's error with the given text: for an unknown flag (the text
+ * suggests the most similar one), a missing value, or an invalid boolean.
  *
- * Source: documentation of Go's flag package; help among the words as Consul and Serf have it.
+ * Source: documentation of Go's flag package; Consul and Serf also accept `-help` after other
+ * words.
  */
 export function parseArguments(
   argv: readonly string[],

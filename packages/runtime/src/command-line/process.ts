@@ -43,12 +43,12 @@ interface OutputStream {
 }
 
 /**
- * The process in which a command runs. Call this once, when the program starts.
+ * Wraps the process in which a command runs. Call this once, when the program starts.
  *
  * The program that reads the output may end early, as in `konsul info | head`, or the terminal may
- * be closed. This is no failure. If no command listens to SIGTERM, the process then ends at once
- * with its current exit code; otherwise the listeners get SIGTERM, so that the command cleans up.
- * All other errors of the output are thrown.
+ * be closed. That is not a failure. The SIGTERM listeners are then called, so that the command
+ * cleans up; if there are none, the process ends at once with its current exit code. All other
+ * errors of the output are thrown.
  */
 export function commandProcess(node: NodeProcess = process): CommandProcess {
   const listeners = new Set<(signal: ProcessSignal) => void>();

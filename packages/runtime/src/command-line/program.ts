@@ -11,8 +11,8 @@ export interface Program<Context> {
   /** If there is a command `version`, `-v` and `--version` run it. */
   readonly commands: CommandTree<Context>;
   /**
-   * Commands of another program that this one lacks, by name, such as `kv watch`. The text says
-   * why, or names a replacement.
+   * Commands that users know from another program but that this one lacks, such as `kv watch`. Each
+   * name maps to a text that says why, or names a replacement.
    */
   readonly foreignCommands?: Readonly<Record<string, string>>;
   /** Whether flags may also follow other arguments. Default false. */
@@ -24,8 +24,8 @@ export interface Program<Context> {
   /** Throws the program's own error for wrong flags, with the given text. */
   readonly fail: (problem: string) => never;
   /**
-   * Returns the text to print for an error, before the program ends with code 1; undefined for a
-   * defect, which is thrown again.
+   * Returns the text to print for an error before the program exits with code 1. Returns undefined
+   * for a bug, whose error is then rethrown.
    *
    * @param command - the full name of the command, for example `konsul kv put`.
    */
@@ -34,10 +34,7 @@ export interface Program<Context> {
 
 const HELP = /^(help|--?h(elp)?)$/;
 
-/**
- * The exit code for an unknown command: 127 as in a shell, or 1 if only a later word of its name is
- * unknown.
- */
+/** The exit code for an unknown command: 127, as in a shell. An unknown subcommand exits with 1. */
 const EXIT_UNKNOWN_COMMAND = 127;
 const EXIT_UNKNOWN_SUBCOMMAND = 1;
 const EXIT_FOREIGN_COMMAND = 1;
@@ -112,8 +109,8 @@ function endWithoutCommand(
 }
 
 /**
- * The error for an unknown command, with the command that shows the help. The whole help would push
- * the error off the screen.
+ * Builds the error for an unknown command. It only says how to get the help, since printing the
+ * whole help would push the error off the screen.
  */
 function unknownCommand(name: string, tree: CommandTree<never>, word: string): string {
   const hint = suggestion(word, Object.keys(tree), (known) => `"${known}"`);

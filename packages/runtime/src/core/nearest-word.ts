@@ -1,13 +1,16 @@
 /** The most letters by which a misspelled word may differ from the known one. */
 const DISTANCE_MAX = 4;
 
-/** Minimum length of a word's beginning to be completed. Shorter ones fit too many words. */
+/**
+ * The minimum length of a prefix that is completed to a known word. Shorter ones match too many
+ * words.
+ */
 const PREFIX_LENGTH_MIN = 2;
 
 /**
- * The known word that is most similar to a misspelled one; undefined: none is similar. If exactly
- * one word begins with the misspelled one, it is the result. Otherwise one letter may be wrong for
- * every three letters, but at most 4. Letter case and punctuation do not matter: `DataDir`,
+ * Returns the known word that is most similar to a misspelled one, or undefined if none is similar.
+ * If exactly one word begins with the misspelled one, it is the result. Otherwise one letter in
+ * three may be wrong, but at most 4 in all. Letter case and punctuation do not matter: `DataDir`,
  * `data-dir` and `data_dir` are the same word.
  */
 export function nearestWord(misspelled: string, known: Iterable<string>): string | undefined {
@@ -32,8 +35,8 @@ export function suggestion(
 }
 
 /**
- * The only word that begins with `wanted`. For `serv`, `server` counts as the only one beside `server-port`,
- * because `server-port` begins with `server`.
+ * Returns the only word that begins with `wanted`, if there is just one. Longer words that extend
+ * it do not count: `serv` completes to `server` even if `server-port` exists.
  */
 function completion(wanted: string, words: readonly string[]): string | undefined {
   if (wanted.length < PREFIX_LENGTH_MIN) return undefined;

@@ -1,6 +1,6 @@
 /**
- * How late a timer may fire, so that several timers fire together: by an eighth of its time, but at
- * most 64 ms.
+ * A timer may be delayed so that several timers fire together. The delay is at most this fraction
+ * of its remaining time, and at most 64 ms.
  */
 const LATE_RATIO_MAX = 1 / 8;
 export const SHARED_WAKE_LATE_MS_MAX = 64;

@@ -19,8 +19,8 @@ export const defaultTurnLimits: TurnLimits = {
 };
 
 /**
- * Says when long work must pause, so that other events of the event loop are handled. An item is
- * never split: one that exceeds the limits alone gets a turn for itself.
+ * Tells long-running work when to pause, so that the event loop can handle other events. An item is
+ * never split: one that alone exceeds the limits gets a turn of its own.
  */
 export class TurnBudget {
   readonly #nowMs: () => number;

@@ -62,9 +62,9 @@ async function tookName(candidate: string, path: string): Promise<boolean> {
 }
 
 /**
- * Removes the lock file of a dead process. A second lock file makes sure that only one process does
- * so at a time, and that it reads the first one again. Otherwise a slow process could remove the
- * new lock of another one.
+ * Removes the lock file of a dead process. A second lock file, the guard, lets only one process do
+ * so at a time, and that process checks the holder again first. Otherwise a slow process could
+ * remove the lock that another one has just taken.
  */
 async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> {
   const guard = `${path}.takeover`;
@@ -73,7 +73,8 @@ async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> 
     if (guardian === 'none') return;
     if (guardian !== 'unclear' && (await isRunning(guardian)))
       throw lockedError(path, guardian.pid);
-    // The process with the second lock died as well. Remove its file, and start again.
+    // The process that holds the guard has died as well. Remove the guard; the caller then tries
+    // again.
     await rm(guard, { force: true });
     return;
   }
@@ -94,7 +95,10 @@ interface StaleLock {
   readonly path: string;
   /** The process that was found dead. */
   readonly dead: Holder | 'unclear';
-  /** A file with this process's own id, to be linked. */
+  /**
+   * A temporary file with this process's id, which becomes the lock file when it is hard-linked to
+   * the lock's path.
+   */
   readonly candidate: string;
 }
 
@@ -144,8 +148,8 @@ async function isRunning(holder: Holder): Promise<boolean> {
 
 interface ProcessStatus {
   /**
-   * Whether the process has ended. Its parent may not have read its exit code yet; in a container
-   * that may never happen.
+   * Whether the process has ended but is still listed, as a zombie. In a container, its parent may
+   * never reap it.
    */
   readonly isDead: boolean;
   readonly startedAtTicks: string;

@@ -39,9 +39,9 @@ const fileSystem: Omit<Disk, 'open'> = {
 
 export interface NodeDiskOptions {
   /**
-   * Write up to 768 bytes durably on the event loop, as long as recent writes took at most 1 ms on
-   * average; only on Linux. This makes a log with few simultaneous writers faster, but a disk that
-   * does not respond then stops the whole process. Default false.
+   * If true, durable writes of up to 768 bytes are done synchronously on the event loop, as long as
+   * recent writes took at most 1 ms on average; only on Linux. This speeds up a log with few
+   * concurrent writers, but a hanging disk then blocks the whole process. Default false.
    */
   readonly waitsForSmallWrites?: boolean;
 }
@@ -85,8 +85,8 @@ async function makeDirectory(path: string): Promise<void> {
   try {
     await syncDirectory(above);
   } catch (error) {
-    // Ignore a denied access to the parent of an existing directory: somebody else has created that
-    // directory for this process.
+    // Ignore EACCES on the parent if the directory already existed: somebody else created it for
+    // this process, which may not read the parent.
     if (!wasThere || !hasCode(error, 'EACCES')) throw error;
   }
 }

@@ -24,8 +24,8 @@ export function boundHost(given: string, bound: { readonly address: string } | u
 }
 
 /**
- * The local address from which to open a connection: the listener's own one, if it belongs to one
- * interface and to the same family (IPv4 or IPv6) as the peer's.
+ * The source address for an outgoing connection. It is the listener's address if that is a specific
+ * IP address of the same family (IPv4 or IPv6) as the peer's, and undefined otherwise.
  */
 export function sourceAddress(
   localHost: string | undefined,

@@ -87,8 +87,8 @@ export function createTcpTransport(options: TcpTransportOptions): StreamTranspor
 }
 
 /**
- * Waits until a server listens. Also rejects on `close`: a server that is closed before emits
- * neither `listening` nor `error`.
+ * Waits until a server listens. Also rejects on `close`, because a server that is closed before it
+ * listens emits neither `listening` nor `error`.
  */
 function listening(server: Server): Promise<void> {
   return new Promise((resolve, reject) => {

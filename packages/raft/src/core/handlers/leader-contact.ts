@@ -6,7 +6,7 @@ import { confirmRounds } from '../reads.js';
 import type { LeaderRole } from '../roles.js';
 import { becomeFollower } from '../transitions.js';
 
-/** The present leadership and its record of the follower that has answered. */
+/** The current leader state, and its progress record for the follower that has answered. */
 export interface Contact {
   readonly leader: LeaderRole;
   readonly progress: Progress;
@@ -40,10 +40,11 @@ function drop(state: RaftState, from: string, reason: MessageRejection): undefin
 }
 
 /**
- * Notes that a follower has answered a contact round. The follower accepted this leader at some
- * time after the round began, so the round's beginning counts as the time of contact.
+ * Records that a follower has answered a contact round (a numbered round of heartbeats). The
+ * follower accepted this leader at some time after the round began, so the start of the round
+ * counts as the time of contact.
  *
- * @returns false when there was no such round.
+ * @returns false when the round is unknown.
  */
 export function noteContact(state: RaftState, contact: Contact, round: number): boolean {
   const { leader, progress } = contact;

@@ -6,7 +6,8 @@ import { pursueTransfer } from '../transfer.js';
 import { type Contact, findContact, noteContact } from './leader-contact.js';
 
 /**
- * Learns up to where a follower's log agrees with the leader's, or that a probe did not match.
+ * Handles a follower's answer to an append: either the index up to which its log matches the
+ * leader's, or a refusal.
  *
  * Source: dissertation, section 3.5.
  */
@@ -32,7 +33,8 @@ export function noteMatch(state: RaftState, contact: Contact, index: number): vo
     progress.nextIndex = Math.max(progress.nextIndex, index + 1);
   }
   progress.inflight.releaseThrough(index);
-  // An acknowledged index that is still in the log ends probing, and even a snapshot transfer.
+  // If the leader's log still has the entries after `matchIndex`, normal replication can resume.
+  // That ends probing, and even a snapshot transfer.
   const isConnected = progress.matchIndex >= state.log.baseIndex;
   if (progress.state === 'probe' && isConnected) {
     progress.becomeReplicate();
@@ -68,7 +70,10 @@ function onRefused(state: RaftState, contact: Contact, response: AppendResponse)
   if (wasReplicating) notifyState(state, progress);
 }
 
-/** The next entry to send, if the logs agree as far as the follower's hint allows. */
+/**
+ * The next index to send after a refusal, assuming that the logs match up to the highest index that
+ * the follower's hint allows.
+ */
 function nextAfterHint(state: RaftState, response: AppendResponse): number {
   const { hintIndex, hintTerm } = response;
   if (hintIndex < state.log.baseIndex) return hintIndex + 1;

@@ -74,8 +74,8 @@ function findObstacle(
 }
 
 /**
- * True when a learner is close enough behind to vote: as a voter it would otherwise hold up
- * commits.
+ * True when a learner has caught up far enough to become a voter. A voter that lags far behind
+ * would delay commits.
  */
 function mayVote(state: RaftState, leader: LeaderRole, id: string): boolean {
   const progress = leader.progress.get(id);

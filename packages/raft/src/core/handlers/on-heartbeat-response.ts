@@ -5,9 +5,9 @@ import { sendAppend } from '../replication.js';
 import { findContact, noteContact } from './leader-contact.js';
 
 /**
- * The follower is alive. If it has not acknowledged everything that was sent, an empty append asks
- * for its position. Lost appends are thus found without waiting for new entries, and a lost
- * confirmation of a snapshot without waiting for the snapshot's deadline.
+ * Records that the follower is alive. If it has not acknowledged everything that was sent, the
+ * leader sends an empty append to learn its position. This detects lost appends without waiting for
+ * new entries, and a lost snapshot confirmation without waiting for the snapshot's deadline.
  *
  * Source: Extension (re-sending, dissertation section 3.3: leaders retry indefinitely).
  */

@@ -3,8 +3,8 @@ import type { RaftState } from '../raft-state.js';
 import { notifyState } from '../snapshot-offers.js';
 
 /**
- * Appends that were sent ahead are probably lost: probe again from the last acknowledged entry.
- * Source: Extension.
+ * The transport lost messages to a peer, so its pipelined appends are probably lost. Probes again
+ * from the last acknowledged entry. Source: Extension.
  */
 export function onPeerUnreachable(state: RaftState, input: PeerUnreachableInput): void {
   if (state.role.type !== 'leader') return;

@@ -5,8 +5,8 @@ import type { RaftState } from '../raft-state.js';
 import { beginRestore } from '../snapshot-install.js';
 
 /**
- * A write is durable: messages that waited for it leave, and the server's own vote and its own copy
- * of the entries count.
+ * Handles a write that has become durable. Sends the messages that waited for it, and counts this
+ * server's own vote and its own copy of the entries.
  *
  * Source: dissertation, sections 3.8 and 10.2.1.
  */

@@ -6,8 +6,8 @@ import type { RaftState } from '../raft-state.js';
 import type { LeaderRole } from '../roles.js';
 
 /**
- * Appends commands to the leader's log. At the end of the turn they leave together, in one write
- * and one append per follower.
+ * Appends commands to the leader's log. The next `flush` batches them into one disk write and one
+ * append per follower.
  *
  * Source: dissertation, sections 3.5 and 10.2.2 (batching); the bounds are extensions.
  */
@@ -37,8 +37,8 @@ export function onPropose(state: RaftState, input: ProposeInput): void {
 }
 
 /**
- * Counts the commands that fit the limit. The first one always fits while no command waits for
- * commit.
+ * Counts how many of the commands fit into `uncommittedBytesMax`. If nothing is uncommitted, the
+ * first command may exceed that limit.
  */
 function admit(
   state: RaftState,

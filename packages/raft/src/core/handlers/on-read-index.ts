@@ -60,8 +60,8 @@ function refuse(state: RaftState, request: ReadIndexRequest): void {
 }
 
 /**
- * The leader has answered a forwarded read. Its committed entries are committed here too, as far as
- * this log is known to equal the leader's.
+ * Handles the leader's answer to a forwarded read. Also advances the commit index to the leader's,
+ * but only as far as this log is known to match the leader's.
  */
 export function onReadIndexResponse(state: RaftState, response: ReadIndexResponse): void {
   if (response.term > state.term) {

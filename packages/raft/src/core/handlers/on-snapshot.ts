@@ -53,7 +53,8 @@ function answerIfKnown(
 ): boolean {
   const { index, term } = offer.snapshot;
   const isHeld = index > state.commitIndex && state.log.termAt(index) === term;
-  // The entry is committed and this log holds it, so this log agrees with everything before it.
+  // This log has the snapshot's last entry, which is committed. So the log matches the leader's up
+  // to that entry.
   if (isHeld) {
     state.matchedIndex = Math.max(state.matchedIndex, index);
     commitTo(state, index);
@@ -119,7 +120,7 @@ export function onSnapshotTaken(state: RaftState, input: SnapshotTakenInput): vo
   compact(state);
 }
 
-/** All bytes of an offered snapshot have left, or sending failed. */
+/** Handles the end of sending a snapshot: all bytes were sent, or sending failed. */
 export function onSnapshotSent(state: RaftState, input: SnapshotSentInput): void {
   if (state.role.type !== 'leader') return;
   const progress = state.role.progress.get(input.to);

@@ -26,8 +26,8 @@ function onElectionTimeout(state: RaftState): void {
     state.redrawElectionTimer();
     return;
   }
-  // The timer fired late, so the process may have been asleep. Heartbeats may be waiting to be
-  // read: give them one interval before calling the leader silent.
+  // The timer fired late, so this process may have been paused and heartbeats may be waiting
+  // unread. Wait one more heartbeat interval before treating the leader as silent.
   const lateMs = state.nowMs - state.electionDeadlineMs;
   if (lateMs > state.config.heartbeatIntervalMs && !state.isElectionPutOff) {
     state.electionDeadlineMs = state.nowMs + state.config.heartbeatIntervalMs;

@@ -3,8 +3,8 @@ import type { RaftState } from '../raft-state.js';
 import { becomeFollower, castVote } from '../transitions.js';
 
 /**
- * Answers a candidate. The voter does not check its own configuration for either side: this server
- * may have been promoted, or the candidate admitted, by an entry that has not arrived here yet.
+ * Answers a vote request. It does not check whether the candidate or this server is a voter: either
+ * may have become one by an entry that has not arrived here yet.
  *
  * Source: dissertation, sections 3.4, 3.6.1, 4.1, 4.2.3 (live leader) and 9.6 (pre-vote).
  */
@@ -33,8 +33,8 @@ function onPreVoteRequest(state: RaftState, request: VoteRequest): void {
 }
 
 /**
- * Whether the vote must be refused because it could depose a live leader. The leader itself may ask for
- * votes, and so may a server to which it hands its role over.
+ * Whether the vote must be refused because it could depose a live leader. Requests from the leader
+ * itself, or from the target of a leadership transfer, are exempt.
  */
 function isProtectedFrom(state: RaftState, request: VoteRequest): boolean {
   if (request.isTransfer || !state.hasLiveLeader) return false;

@@ -23,7 +23,7 @@ export interface FrameContent {
 
 /** An encoded frame, and the function that adds it to the index once it is durable. */
 export interface EncodedFrame {
-  /** Valid until the next call. */
+  /** The buffer is reused, so these bytes are valid only until the next frame is encoded. */
   readonly bytes: Uint8Array;
   readonly checksum: number;
   readonly replay: (index: LogIndex, frameOffset: number) => void;
@@ -33,8 +33,8 @@ export interface FramePlace {
   readonly tag: number;
   readonly previousChecksum: number;
   /**
-   * True for the first frame of a segment. It repeats base and hard state, so that older segments
-   * can be removed.
+   * True for the first frame of a segment. That frame repeats the log's base (its compaction point)
+   * and the hard state, so that older segments can be removed.
    */
   readonly isFirst: boolean;
 }
@@ -124,7 +124,7 @@ export class BatchEncoder {
     writePositionRecord(this.#writer, type, base);
   }
 
-  /** Remembers a record that begins at the writer's end. */
+  /** Remembers a record and its offset. Call it just before the record is written. */
   #note(record: LogRecord): void {
     this.#records.push(record);
     this.#offsets.push(this.#writer.length);

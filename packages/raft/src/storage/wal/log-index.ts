@@ -54,7 +54,9 @@ export class LogIndex {
     return this.#configurations;
   }
 
-  /** Describes the missing entries of a log that is not contiguous, for a person. */
+  /**
+   * A human-readable description of the entries that are missing when the log is not contiguous.
+   */
   get gap(): string {
     const segment = (this.#spans[0]?.sequence ?? 1) - 1;
     const from = this.#base.index + 1;
@@ -64,7 +66,10 @@ export class LogIndex {
     );
   }
 
-  /** True when no entry is missing between the base and the first entry held. */
+  /**
+   * True when no entry is missing between the base (the last compacted entry) and the first stored
+   * entry.
+   */
   get isContiguous(): boolean {
     return this.#lastIndex === this.#base.index || this.#firstIndex <= this.#base.index + 1;
   }
@@ -100,7 +105,10 @@ export class LogIndex {
     }
   }
 
-  /** The term of the base or of an entry held; undefined for any other index. */
+  /**
+   * The term of a stored entry or of the base (the last compacted entry); undefined for any other
+   * index.
+   */
   termAt(index: number): number | undefined {
     if (index === this.#base.index) return this.#base.term;
     if (index < this.#base.index || index > this.#lastIndex) return undefined;
@@ -146,8 +154,8 @@ export class LogIndex {
     const span = this.#spans[this.#spans.length - 1];
     if (span === undefined || entry.index <= this.#base.index) return false;
     const isEmpty = this.#lastIndex === this.#base.index;
-    // Segments with only compacted entries may have been removed, so the first entry may lie beyond
-    // the base. A later base record then closes the gap.
+    // Allow a gap before the first entry only: older segments may have been removed by compaction.
+    // A later `base` record then closes the gap.
     if (!isEmpty && entry.index !== this.#lastIndex + 1) return false;
     this.#firstIndex = isEmpty ? entry.index : Math.min(this.#firstIndex, entry.index);
     if (span.offsets.length === 0) span.firstIndex = entry.index;

@@ -5,7 +5,7 @@ import { segmentHeaderBytes } from './segment-header.js';
 import { type LogSurvey, surveyLog } from './survey.js';
 import { keepTorn, type LogPlace } from './torn-copy.js';
 
-/** The effect of cutting a log at a place. */
+/** The effect of truncating a log at a given segment and offset. */
 export interface CutPlan {
   readonly at: LogPlace;
   /** Bytes removed, not counting the zeros that fill a segment. */
@@ -17,10 +17,10 @@ export interface CutPlan {
 }
 
 /**
- * Works out the effect of a cut; changes nothing.
+ * Computes what truncating the log at `at` would remove; changes nothing.
  *
- * @throws RaftError REFUSED when no batch begins or ends at the place, or when its file has no
- * readable header. To remove such a file as a whole, cut at the end of the segment before it.
+ * @throws RaftError REFUSED when `at` is not a boundary of a batch, or when its file has no
+ * readable header. To remove such a file as a whole, truncate at the end of the segment before it.
  */
 export async function planCut(disk: Disk, directory: string, at: LogPlace): Promise<CutPlan> {
   const before = await surveyLog(disk, directory);

@@ -143,10 +143,9 @@ function checkResult(files: SegmentFiles, index: LogIndex, active: SegmentScan |
 }
 
 /**
- * Makes the last frame durable. A process that was killed, or whose flush failed, may leave a frame
- * that can be read but is not durable, and the node must not lose it after it has acted on it.
- * After a failed flush another flush does nothing, so the frame is written again (Rebello and
- * others, ATC 2020).
+ * Makes the last frame durable. After a killed process or a failed flush, that frame may be
+ * readable but not durable, and the node must not lose a frame that it has acted on. Repeating a
+ * failed flush does nothing, so the frame is written again (Rebello and others, ATC 2020).
  */
 async function keepLastFrame({ segment, bytes, start, end }: SegmentScan): Promise<void> {
   await segment.file.write(start, bytes.subarray(start, end));

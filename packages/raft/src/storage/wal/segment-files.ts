@@ -28,8 +28,9 @@ const NAME = /^(\d{10})\.wal$/;
 const ZERO_FILL_SLICE_BYTES = 1024 * 1024;
 
 /**
- * The files of one log directory. A segment gets its final name only when its header and its zeros
- * are durable, so an unreadable header is damage and never the result of a crash.
+ * The files of one log directory. A new segment gets its final name only when its header and its
+ * preallocated zeros are durable. So an unreadable header is always damage, never the result of a
+ * crash.
  */
 export class SegmentFiles {
   readonly #options: SegmentFilesOptions;
@@ -167,8 +168,8 @@ export class SegmentFiles {
       if (result.header.sequence !== sequence) {
         throw this.corrupt(sequence, `the header says sequence ${result.header.sequence}`);
       }
-      // A crash cannot shorten a flushed file. If its end is missing, acknowledged entries may be
-      // lost with it.
+      // Check the file's length. A crash cannot shorten a flushed file, so a short file is damaged
+      // and may have lost acknowledged entries.
       const defect = lengthDefect(result.header, await file.size());
       if (defect !== undefined) throw this.corrupt(sequence, defect);
       const segment = { header: result.header, file };

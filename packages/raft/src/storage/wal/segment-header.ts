@@ -38,7 +38,7 @@ function isIdentityText(text: string): boolean {
   return text.length > 0 && textLength(text) <= IDENTITY_BYTES_MAX;
 }
 
-/** The rule for an option that is such a name. */
+/** Validates a `clusterId` or `nodeId` option: it must fit into a segment header. */
 export const identityText: OptionRule = option.rule(
   `a text of 1 to ${IDENTITY_BYTES_MAX} bytes`,
   (value) => typeof value === 'string' && isIdentityText(value),

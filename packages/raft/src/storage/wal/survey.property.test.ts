@@ -13,7 +13,7 @@ function open(disk: VirtualDisk) {
   return createWalLogStore({ directory, ...owner, segmentBytes: 4096, disk, rng: seededRng(3) });
 }
 
-/** Writes a log with some batches, truncations and compactions. */
+/** Writes a random log with some batches, truncations and compactions, and returns its disk. */
 async function written(seed: number): Promise<VirtualDisk> {
   const rng = seededRng(seed);
   const disk = new VirtualDisk({ rng });

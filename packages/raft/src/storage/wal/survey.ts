@@ -146,8 +146,8 @@ function findTear(
 }
 
 /**
- * Reports a file that is too short. Files that a cut shortens are not checked, since cutting
- * restores their full length.
+ * Reports a segment file that is too short. Files that a planned truncation affects are not
+ * checked, since truncating pads them to their full length.
  */
 function checkLength({ segments, findings }: Walk, sequence: number, sizeBytes: number): void {
   const { header, boundaries } = segments.at(-1) ?? {};
@@ -168,7 +168,8 @@ function firstIndexIn(bytes: Uint8Array, offset: number): number | undefined {
 }
 
 /**
- * Reports a tear as damage if a later segment has valid batches: a crash tears only the last batch.
+ * Reclassifies a `torn` finding as `damaged` if a later segment has valid batches: a crash can tear
+ * only the last batch.
  */
 function settle({ findings, segments }: Walk): LogFinding[] {
   const lastSequence = segments.filter(({ frameCount }) => frameCount > 0).at(-1)?.sequence ?? 0;

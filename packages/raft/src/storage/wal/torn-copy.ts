@@ -1,6 +1,6 @@
 import { type Disk, writeFileAtomically } from '@konsul/runtime';
 
-/** A place in a log's files. */
+/** A position in a log's files: a segment and a byte offset. */
 export interface LogPlace {
   readonly sequence: number;
   readonly offset: number;

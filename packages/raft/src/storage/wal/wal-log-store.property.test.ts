@@ -17,8 +17,9 @@ type Operation =
   | { readonly type: 'kill'; readonly turns: number };
 
 /**
- * The number of microtasks from the start of a write until the crash. The write takes a few. Then the log
- * creates its next segment, which takes some dozens. Crashes must hit both.
+ * The number of microtasks from the start of a write until the crash. The write takes a few, and
+ * creating the next segment afterwards takes some dozens. The two ranges make crashes hit both
+ * phases.
  */
 const turns = fc.oneof(fc.nat(6), fc.nat(60));
 

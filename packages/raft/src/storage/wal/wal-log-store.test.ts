@@ -248,7 +248,8 @@ describe('write-ahead log of a process that was killed', () => {
       disk.killProcess();
       const opened = connect({ directory: '/log', disk });
       const { lastIndex } = await opened.open();
-      // Without this append, nothing would test that the recovered content was flushed before it.
+      // Append one more entry. The crash then tests that the recovered entries were flushed before
+      // it.
       await opened.append(batch(lastIndex + 1, lastIndex + 1));
       disk.crash();
       const state = await connect({ directory: '/log', disk }).open();

@@ -196,9 +196,9 @@ class WalLogStore implements LogStore {
   }
 
   /**
-   * Writes the waiting tasks, frame after frame; never rejects. The first write begins before this
-   * call returns, so a leader's own write runs while it sends its messages. Sending them first
-   * would take longer than a fast disk needs.
+   * Writes the waiting tasks, frame after frame; never rejects. The first write starts before this
+   * call returns, so a leader's disk write overlaps with sending its messages. Sending can take
+   * longer than a write to a fast disk.
    */
   async #pump(): Promise<void> {
     while (this.#tasks.length > 0) {
@@ -278,7 +278,8 @@ class WalLogStore implements LogStore {
   }
 
   async #nextSegment(active: WritePosition): Promise<WritePosition> {
-    // If creating the segment ahead failed because the disk was full, there may be room by now.
+    // If the segment could not be created ahead of time, try again: a full disk may have free space
+    // by now.
     const segment =
       (await this.#prepared) ?? (await this.#files.create(active.segment.header.sequence + 1));
     this.#prepared = undefined;
@@ -311,8 +312,8 @@ async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
 }
 
 /**
- * The error for data that is not bytes. A foreign transport may deliver anything, which would be
- * stored as zeros.
+ * The error for entry data that is not a `Uint8Array`. A third-party transport may deliver any
+ * value, which would otherwise be stored as zeros.
  */
 function notBytes(data: unknown, index: number): RaftError {
   const message = `the data of entry ${index} must be a Uint8Array; it is ${nameOf(data)}`;

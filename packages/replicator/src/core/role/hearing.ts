@@ -15,7 +15,10 @@ import {
 import type { Version } from '../version.js';
 import { close, lacks, noteAnswer, openRun, proceed } from './opening.js';
 
-/** The heartbeat that describes this datacenter; undefined: it belongs to no federation. */
+/**
+ * Builds the heartbeat that describes this datacenter. Returns undefined if it belongs to no
+ * federation.
+ */
 export function beatOf(state: RoleState, question?: string): Beat | undefined {
   const { record, line } = state;
   if (record === undefined) return undefined;
@@ -57,9 +60,9 @@ function hearBeat(change: RoleChange, from: string, beat: Beat): void {
 }
 
 /**
- * Answers a question about the versions of this datacenter. Raises the revision, so that no answer
- * which is being applied can still add versions: the datacenter that asks must learn of all of
- * them.
+ * Answers an `Ask` with the versions that this datacenter has. It also raises the revision, which
+ * invalidates pulled changes that are still being applied. Those could add versions that the asking
+ * datacenter would never learn of.
  */
 function hearAsk(change: RoleChange, from: string, ask: Ask): void {
   adoptClaim(change, ask.record, undefined);
@@ -110,12 +113,12 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   // After a removal, a claim may arrive without the new secret. Ignore it for now: members receive
   // the secret with the next call to them, within one heartbeat.
   if (!isTold && heard.members.includes(datacenter)) return false;
-  // Detect a removal that was already carried out. Each removal raises `cuts`. If the number is not
-  // higher, this datacenter has already left because of this removal, and has joined again since,
+  // Check whether this datacenter has already obeyed the removal. Each removal raises `cuts`. If
+  // the heard `cuts` is not above that of our last removal, we have left once and then rejoined
   // through a primary that informed no other member.
   const isObeyed = removal?.id === heard.id && heard.cuts <= removal.cuts;
-  // The record may lack this datacenter because its sender does not know that it joined. Then it
-  // can join again.
+  // Leave the federation if the claim comes without secrets, or lists this datacenter as newly
+  // removed. The sender may just not know that this datacenter joined; it can then join again.
   if (!isTold || (heard.gone.includes(datacenter) && !isObeyed)) {
     // This datacenter was removed. It keeps its items as ordinary keys.
     const { id } = heard;
@@ -134,8 +137,9 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
     revision: revision + 1,
   });
   if (heard.primary !== datacenter) return true;
-  // Another datacenter names this one as primary. Either this is a planned change, or this
-  // datacenter was reset to a state from before it became the primary.
+  // The claim makes this datacenter the primary, either by a planned handover or because it was
+  // reset to a state from before it became the primary. Accept writes at once only if it has all of
+  // the sender's data.
   const isWhole = beat?.last !== undefined && catchUp === undefined && !lacks(change, beat.seen);
   if (isWhole) openRun(change);
   else close(change, 'behind');
@@ -143,8 +147,8 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
 }
 
 /**
- * Lets a member that lost its data return to its federation. If it has any items since, it does not
- * return by itself.
+ * Lets a member that lost its data rejoin its federation automatically, unless it has stored new
+ * items since.
  */
 function returnHome(change: RoleChange, heard: FederationRecord): boolean {
   const { datacenter } = change.context;

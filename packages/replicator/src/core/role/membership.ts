@@ -39,8 +39,8 @@ export function admit(
 }
 
 /**
- * Makes this datacenter a member. Its own items stay until the first comparison sets them aside.
- * Its history of runs is dropped, since it means nothing in the new federation.
+ * Makes this datacenter a member. Its own items stay until the first comparison with the primary
+ * sets them aside. Its history of runs is dropped, since it means nothing in the new federation.
  */
 export function join(change: RoleChange, action: Action<'join'>): RoleRefusal | undefined {
   const { record } = change.state;
@@ -81,8 +81,9 @@ export function remove(
 }
 
 /**
- * Begins a new run when a primary's process has started again. Its data directory may be an old
- * copy, which cannot be recognised. The new run distinguishes its writes from the lost ones.
+ * Begins a new run (a period as primary) when the primary's process has restarted. Its data
+ * directory may be an old copy, and there is no way to detect that. The new run keeps new writes
+ * from reusing the versions of lost ones.
  */
 export function coldStart(change: RoleChange): void {
   const { closed } = change.state;

@@ -15,8 +15,9 @@ export function openRun(change: RoleChange): void {
   if (record === undefined) return;
   const { datacenter, index, namedMax } = change.context;
   const version: Version = { run: change.command.random, index };
-  // Items of runs outside the history need a new version. Normally the leader assigns it soon, step
-  // by step. Only do it here if the history has become too long because no leader ever did.
+  // Items whose run is not in the history need a new version. With `namedMax`, the leader assigns
+  // it later, in steps. Assign it here only without `namedMax`, or if the history has grown too
+  // long because no leader finished that work.
   const isSettledLater = namedMax !== undefined && line.length < 2 * LINE_LENGTH_MAX;
   const kept = isSettledLater ? line : line.slice(1 - LINE_LENGTH_MAX);
   if (!isSettledLater) adoptAll(change, kept, version);
@@ -98,7 +99,10 @@ function othersOf(change: RoleChange): readonly string[] {
   return all.filter((name) => name !== change.context.datacenter && !gone.includes(name));
 }
 
-/** Opens this datacenter once all others have answered and it has all their versions. */
+/**
+ * Starts to accept global writes once all other datacenters have answered and this one has all
+ * their versions.
+ */
 export function proceed(change: RoleChange): void {
   const { closed, record } = change.state;
   if (closed === undefined || record === undefined) return;
@@ -107,8 +111,9 @@ export function proceed(change: RoleChange): void {
   if (without === 'nobody' && !othersOf(change).every(isHeard)) return;
   if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;
   const { datacenter } = change.context;
-  // The merged state exists in no other datacenter. A new epoch makes all others compare their data
-  // with it.
+  // Begin a new epoch if this datacenter was not the primary, merged data, or skipped unmerged
+  // data. Its state may then exist nowhere else, and the new epoch makes the others compare their
+  // data with it.
   const isNewReign = hasMerged || without === 'unmerged' || !isPrimary(change.state, datacenter);
   const epoch = record.epoch + (isNewReign ? 1 : 0);
   change.update({ record: { ...record, primary: datacenter, epoch } });
@@ -119,7 +124,7 @@ export function proceed(change: RoleChange): void {
   }
 }
 
-/** Whether this datacenter has never contained one of these versions. */
+/** Whether at least one of these versions is missing from this datacenter's history. */
 export function lacks(change: RoleChange, seen: readonly Version[]): boolean {
   return seen.some((version) => !covers(change.state.line, version));
 }

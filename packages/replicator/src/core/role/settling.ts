@@ -7,8 +7,8 @@ import { nextVersion, noteWrite } from './writing.js';
 type Action<Type extends RoleAction['type']> = Extract<RoleAction, { readonly type: Type }>;
 
 /**
- * Removes tombstones. Afterwards, the changes since a position before the newest of them are not
- * known any more.
+ * Removes tombstones. Afterwards this datacenter cannot list the changes since any position older
+ * than the newest removed tombstone.
  */
 export function reap(change: RoleChange, keys: readonly string[]): void {
   for (const key of keys) reapOne(change, key);
@@ -27,9 +27,9 @@ function reapOne(change: RoleChange, key: string): void {
 }
 
 /**
- * Whether items whose run is not in the state's history must be handled before anything else. This
- * is not necessary for a datacenter that was complete once, nor for a secondary, which finds them
- * by comparing.
+ * Whether the leader must first look for items whose run is not in the history. This is true on a
+ * primary that accepts writes, and before the first merge in a datacenter that never had a complete
+ * copy. A secondary finds such items by comparing digests.
  */
 export function mustSettle(state: RoleState, datacenter: string): boolean {
   const { closed, line } = state;
@@ -39,8 +39,8 @@ export function mustSettle(state: RoleState, datacenter: string): boolean {
 }
 
 /**
- * The runs that stay in a primary's history. If it is too long, half of it is dropped at once, so
- * that this happens rarely.
+ * The runs that stay in a primary's history. When the history is too long, its older half is
+ * dropped at once, so that trimming is rare.
  */
 export function lastingRuns(line: Line): Line {
   return line.length > LINE_LENGTH_MAX ? line.slice(-LINE_LENGTH_MAX / 2) : line;
@@ -48,7 +48,8 @@ export function lastingRuns(line: Line): Line {
 
 /**
  * Handles items whose run is not in the history, or is about to be dropped from it. A primary that
- * accepts writes gives them a version of its own run. Before that, it sets them aside.
+ * accepts writes gives them a version of its current run. A primary that does not accept writes yet
+ * sets them aside.
  */
 export function settle(change: RoleChange, action: Action<'settle'>): RoleRefusal | undefined {
   const { record, closed, line, revision } = change.state;

@@ -33,8 +33,8 @@ export function thaw(change: RoleChange, { token }: Action<'thaw'>): void {
 }
 
 /**
- * Reports to the present primary up to which version this datacenter has all writes; undefined: it
- * does not have them all yet.
+ * Builds the answer that tells the current primary up to which version this datacenter has all
+ * writes. Returns undefined while it has no complete copy.
  */
 export function prove(state: RoleState, { federation, claim, token }: Prove): Proof | undefined {
   const { record, catchUp, closed } = state;
@@ -45,8 +45,8 @@ export function prove(state: RoleState, { federation, claim, token }: Prove): Pr
 }
 
 /**
- * Makes another datacenter the primary. Its proof must belong to this planned change, and include
- * the last global write.
+ * Makes another datacenter the primary. That datacenter's `Proof` must belong to this planned
+ * handover, and must show that it has the last global write.
  */
 export function handOver(
   change: RoleChange,
@@ -75,9 +75,9 @@ export function handOver(
 const patience: readonly Patience[] = ['nobody', 'silent', 'unmerged'];
 
 /**
- * Makes this datacenter the primary at an operator's request. First it asks all others and merges
- * their data, so that nothing is lost that a reachable member has. With `without`, it opens without
- * some of them.
+ * Makes this datacenter the primary at an operator's request. It first asks all other datacenters
+ * and merges their data, so that no data of a reachable member is lost. `without` lets it skip some
+ * of them.
  */
 export function promote(
   change: RoleChange,
@@ -89,7 +89,8 @@ export function promote(
   if (isOpen(change.state, change.context.datacenter)) return undefined;
   if (levelOf(line) === undefined) return 'never-level';
   if (closed === undefined) {
-    // Ask all datacenters before leaving any of them out, even if the operator repeats the request.
+    // The first request must wait for all datacenters. Only a later request may skip some, once
+    // they have been asked.
     if (without !== 'nobody') return 'outdated';
     close(change, 'promotion');
     return undefined;

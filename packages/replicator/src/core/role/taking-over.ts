@@ -74,7 +74,10 @@ function isSuccessor(next: Pick<Item, 'version'>, before: Pick<Item, 'version'>)
   return next.version.run === before.version.run && next.version.index > before.version.index;
 }
 
-/** Merges an answer of another datacenter into this one, before it opens as primary. */
+/**
+ * Merges data pulled from another datacenter into this one, before this one starts to accept writes
+ * as primary.
+ */
 export function mergeAnswer(change: RoleChange, action: Action<'merge'>): RoleRefusal | undefined {
   const { closed, line } = change.state;
   if (change.state.record === undefined) return 'not-federated';
@@ -106,8 +109,8 @@ function markMerged(closed: Closed, from: string): Closed['heard'] {
 }
 
 /**
- * Whether all items are sure to have versions from the state's own history. This is certain if the
- * datacenter was complete once, and saves going through all its items.
+ * Whether all items are known to have versions from this datacenter's history, so that they need
+ * not be scanned. With `namedMax`, that holds for any datacenter that once had a complete copy.
  */
 function isSettled({ state, context }: RoleChange, closed: Closed): boolean {
   return closed.isSettled || (context.namedMax !== undefined && levelOf(state.line) !== undefined);

@@ -5,7 +5,10 @@ import type { GlobalWrite, RoleRefusal, WriteOperation } from '../role-command.j
 import { isPrimary, type RoleState } from '../role-state.js';
 import { isSameVersion, type Version } from '../version.js';
 
-/** Why a datacenter must refuse a global write; undefined: it may apply it. */
+/**
+ * Returns the reason why this datacenter must refuse a global write, or undefined if it may apply
+ * the write.
+ */
 export function refuseWrite(
   state: RoleState,
   datacenter: string,

@@ -56,7 +56,8 @@ function firstMatch(steps: readonly Step[], text: string): readonly string[] | u
   let best: { readonly notes: Note | undefined; readonly end: number } | undefined;
   let before: number | undefined;
   for (let at = 0; ; ) {
-    // A match that begins earlier is better than one that begins here.
+    // Start a new thread here only while there is no match yet: a match that begins earlier always
+    // wins.
     if (best === undefined)
       ways = [...ways, { step: 0, notes: { slot: 0, at, before: undefined } }];
     const after = text.codePointAt(at);

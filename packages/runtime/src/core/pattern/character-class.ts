@@ -54,7 +54,7 @@ export const posixClasses: Readonly<Record<string, CharacterTest>> = {
   xdigit: anyOf(digit, inRange(0x41, 0x46), inRange(0x61, 0x66)),
 };
 
-/** A test that all characters pass which fail the given one. */
+/** The negation of a character test. */
 export function complementOf(test: CharacterTest): CharacterTest {
   return (point) => !test(point);
 }
@@ -69,7 +69,7 @@ export function unionOf(tests: readonly CharacterTest[]): CharacterTest {
   return anyOf(...tests);
 }
 
-/** A test that a character passes in upper or lower case. */
+/** Makes a character test case-insensitive. */
 export function ignoringCase(test: CharacterTest): CharacterTest {
   return (point) => {
     if (test(point)) return true;

@@ -63,7 +63,10 @@ function matchesAt(steps: readonly Step[], index: number, point: number): boolea
   return step?.type === 'one' && step.matches(point);
 }
 
-/** The steps that need a character and can be reached from `pending` without one. */
+/**
+ * Follows the steps in `pending` without consuming a character, and returns the reached steps that
+ * need one.
+ */
 function follow(
   steps: readonly Step[],
   pending: number[],

@@ -26,7 +26,10 @@ export type CharacterTest = (point: number) => boolean;
 /** Tests the characters around a position; undefined stands for the start or end of the text. */
 export type AssertionTest = (before: number | undefined, after: number | undefined) => boolean;
 
-/** The reason why a text is not a supported pattern. Never leaves the compiler. */
+/**
+ * The reason why a text is not a supported pattern. The pattern compiler catches it, so callers
+ * never see it.
+ */
 export class PatternSyntaxError extends Error {
   override readonly name = 'PatternSyntaxError';
   readonly code = 'PATTERN_SYNTAX';

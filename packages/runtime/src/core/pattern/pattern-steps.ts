@@ -91,8 +91,8 @@ function emitRepeat(node: Extract<PatternNode, { readonly type: 'repeat' }>, ste
   for (let count = 0; count < countMin; count += 1) {
     const start = steps.length;
     emit(part, steps);
-    // An empty part adds no steps however often it is repeated. Without this check,
-    // `((){1000}){1000}` would loop for ever.
+    // Stop repeating a part that adds no steps. Without this check, nested empty repetitions such
+    // as `((){1000}){1000}` would take extremely long to compile.
     if (steps.length === start) break;
   }
   if (countMax === Number.POSITIVE_INFINITY) {
