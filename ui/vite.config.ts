@@ -1,7 +1,7 @@
 import { defineConfig } from 'vite';
 
 export default defineConfig({
-  // The pages may lie at any path: see `ui_config.content_path`.
+  // Use relative URLs, because the pages may be served at any path: see `ui_config.content_path`.
   base: './',
   build: {
     target: 'es2022',

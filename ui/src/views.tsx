@@ -18,14 +18,14 @@ import { Rollouts } from './rollouts/rollouts';
 
 /** An entry of the menu. */
 export interface View {
-  /** The first word of its address. */
+  /** The first segment of the view's URL. */
   readonly name: string;
   readonly title: string;
   /** The key that opens it after `g`. */
   readonly letter: string;
-  /** The page for an address without a name. */
+  /** The page that is shown if the URL names no item. */
   readonly List: (props: { readonly name: string }) => JSX.Element;
-  /** The page for one named thing. Default: the list, which gets the name. */
+  /** The page for a single named item. By default, `List` is shown and receives the name. */
   readonly One?: (props: { readonly name: string }) => JSX.Element;
 }
 

@@ -4,10 +4,10 @@ import manifest from '../package.json' with { type: 'json' };
 export const VERSION: string = manifest.version;
 
 /**
- * The Consul release whose API this agent speaks. Answers contain it where clients look for
- * Consul's version. Some clients need a minimum: Nomad places no service beside an agent whose
- * `Config.Version` is below 1.8.0. Konsul's own version would be too low, and says nothing about
- * the API.
+ * The Consul release whose API this agent implements. Answers report it wherever clients look for
+ * Consul's version, because some clients demand a minimum. For example, Nomad places no service on
+ * a node whose agent has a `Config.Version` below 1.8.0. Konsul's own version would be too low, and
+ * says nothing about the API.
  */
 export const CONSUL_VERSION = '1.21.0';
 

@@ -32,7 +32,10 @@ function config(hcl = ''): Promise<AgentConfig> {
   return loadConfig({ isDev: true, flags, hcl: [hcl] });
 }
 
-/** Uses a new connection for each request: a kept connection could lead to an agent that has stopped. */
+/**
+ * Uses a new connection for each request: a kept-alive connection could lead to an agent that has
+ * stopped.
+ */
 function ask(path: string, method = 'GET'): Promise<Response> {
   return fetch(`${API}${path}`, { method, headers: { connection: 'close' } });
 }

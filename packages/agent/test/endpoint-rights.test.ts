@@ -21,7 +21,10 @@ import { allBut, only } from './support/spelled-rights.js';
 const UNKNOWN = '66666666-6666-4666-8666-666666666666';
 const ID = '55555555-5555-4555-8555-555555555555';
 
-/** The result for callers without the rights. `open`: even a token that does not exist is accepted. */
+/**
+ * How an endpoint treats a caller without the rights. `nothing` means that nothing is withheld;
+ * `open` also accepts a token that does not exist.
+ */
 type Fate = 'refused' | 'shown less' | 'nothing' | 'open';
 
 interface Rights {
@@ -30,7 +33,10 @@ interface Rights {
   readonly without: Fate;
   /** Fields of the request that differ from an empty one. */
   readonly asks?: unknown;
-  /** The error for every caller whose token does not come from the required place. */
+  /**
+   * The error that the endpoint returns regardless of rights, because the test's tokens were not
+   * created by a login.
+   */
   readonly refusal?: string;
 }
 
@@ -251,7 +257,8 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'PreparedQuery.Instances': instances({ service: { ...query.service, service: 'web' } }),
   'PreparedQuery.List': less('query:read')(),
   'Reach.List': operatorRead,
-  // Rights on a rollout's items can replace those of an operator: see `rollouts/rights.test.ts`.
+  // A caller with rights on a rollout's items does not need operator rights: see
+  // `rollouts/rights.test.ts`.
   'Rollout.Get': operatorRead,
   'Rollout.List': anybody,
   'Rollout.Overview': operatorRead,
@@ -274,9 +281,10 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Status.Leader': open,
   'Status.Peers': open,
   'Status.Ping': open,
-  // These rights are not needed by a caller that proves that it is a member of the federation.
+  // A caller does not need these rights if it proves that it is a member of the federation.
   'Status.Summary': refused('node:read', 'service:read')(),
-  // Everybody may ask these two. `summary/endpoints.test.ts` checks what the answers show.
+  // Everybody may call these two endpoints. `summary/endpoints.test.ts` checks what their answers
+  // reveal.
   'Summary.Instances': anybody,
   'Summary.Services': anybody,
   'Txn.Apply': refused('key:write')(operation('set')),

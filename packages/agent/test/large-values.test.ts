@@ -22,8 +22,9 @@ import { mostMovedInOneTurn } from './support/moved-bytes.js';
 const COUNT = 40;
 const VALUE_BYTES = 524_288;
 /**
- * One turn may copy a few values several times, but not all values, which have 20 MiB together.
- * `replicated-state.test.ts` tests the same for the log.
+ * Limit on the bytes copied in one turn of the event loop. One turn may copy a few values several
+ * times, but not all values, which total 20 MiB. `replicated-state.test.ts` tests the same for the
+ * log.
  */
 const BYTES_MAX = 12 * 1024 * 1024;
 const COPIES_MAX = 20_000;

@@ -35,7 +35,8 @@ test('an agent runs its proxies, follows reloads and registrations, and drains t
   };
   const checks = () => node.get<Record<string, unknown>>(`/v1/agent/checks?token=${ROOT}`);
 
-  // The proxy has the rights of its registration, not those of the agent, and says why it waits.
+  // The proxy uses the token of its registration, not that of the agent. Its check reports why it
+  // is waiting.
   await eventually(async () =>
     expect((await checks())['_proxy:web-sidecar-proxy']).toMatchObject({
       ...{ Status: 'critical', Output: expect.stringContaining('ACL not found') },

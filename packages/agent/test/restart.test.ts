@@ -50,7 +50,8 @@ test('a clean stop leaves a snapshot, and the first stale read after it is right
 });
 
 test('a server answers 503 with the reason until it has started', async () => {
-  // Hold the start: the server reads this file after its snapshot, and a pipe makes it wait.
+  // Stall the start by replacing a file with a named pipe. The server reads this file after its
+  // snapshot, and blocks on the pipe.
   const path = `${directory}/leader-contact.json`;
   const contact = await readFile(path);
   await rm(path);

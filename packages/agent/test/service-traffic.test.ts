@@ -55,7 +55,7 @@ test('rule 2: the most exact intention decides, and without any the default does
     return await text(socket).catch(() => '');
   };
   await expect.poll(call).toBe('');
-  // Each rule is more exact than the one before, and says the opposite.
+  // Each intention is more specific than the one before, and has the opposite action.
   for (const [source, destination, Action] of [
     ['*', '*', 'allow'],
     ['web', '*', 'deny'],

@@ -5,12 +5,13 @@ export interface AreaTransportTuning {
   /** How long opening a connection may take, 1 ms to 10 min. Default 10 s. */
   readonly dialTimeoutMs?: number;
   /**
-   * Packets that may wait while the connection to one peer is opened; beyond that the
-   * oldest is dropped. Default 64.
+   * Maximum number of packets that may wait while the connection to one peer is opened. Beyond
+   * that, the oldest is dropped. Default 64.
    */
   readonly queuedPacketCountMax?: number;
   /**
-   * Bytes that one connection may hold unsent; while it holds more, new packets are dropped. Default 256 KiB.
+   * Maximum number of unsent bytes on one connection. Above it, new packets are dropped. Default
+   * 256 KiB.
    */
   readonly bufferedBytesMax?: number;
   /**
@@ -25,9 +26,14 @@ export interface AreaTransportTuning {
    * peer is pinged. Default 15 s.
    */
   readonly keepAliveIntervalMs?: number;
-  /** Time for the peer to answer that ping before the connection is given up. Default 10 s. */
+  /**
+   * Time for the peer to answer a keep-alive ping before the connection is closed. Default 10 s.
+   */
   readonly keepAliveTimeoutMs?: number;
-  /** Peers that have a link at one time; packets to further peers are dropped. Default 1024. */
+  /**
+   * Maximum number of peers with a link at the same time. Packets to further peers are dropped.
+   * Default 1024.
+   */
   readonly linkCountMax?: number;
 }
 
@@ -60,8 +66,8 @@ export function resolveTuning(tuning: AreaTransportTuning): Required<AreaTranspo
 }
 
 /**
- * Picks the tuning options that are set. Callers pass all options of a transport, so the others
- * must be left out.
+ * Picks the tuning options that are set. Callers pass all options of a transport, so options that
+ * are not about tuning must be filtered out.
  */
 function definedOf(tuning: AreaTransportTuning): Partial<Required<AreaTransportTuning>> {
   const names = Object.keys(DEFAULTS) as (keyof AreaTransportTuning)[];

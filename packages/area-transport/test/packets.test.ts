@@ -20,7 +20,10 @@ async function receive(server: AreaServer) {
   return packets;
 }
 
-/** A server that may send: a transport sends nothing before it listens. */
+/**
+ * Starts a server that is able to send. It must listen, because a transport sends nothing before
+ * that.
+ */
 async function startSender(options: Parameters<Servers['start']>[0]): Promise<AreaServer> {
   const server = await servers.start(options);
   await receive(server);
@@ -146,7 +149,7 @@ describe('a slow or missing peer', () => {
     left.transport.datagrams.send(right.endpoint, new Uint8Array(60_000));
     await until(() => accepted !== undefined);
     await until(() => left.metrics.value('area.connections.outgoing') === 1);
-    // More bytes than the buffers of both kernels hold.
+    // Send more bytes than the kernel buffers of both ends can hold.
     for (let round = 0; round < 400; round += 1)
       left.transport.datagrams.send(right.endpoint, new Uint8Array(60_000));
     expect(left.metrics.value('area.packets.dropped{congested}')).toBeGreaterThan(0);

@@ -13,7 +13,7 @@ beforeAll(async () => {
   authority = await createAuthority('Area CA');
 });
 
-/** Long enough for a busy machine; the members need far less. */
+/** A timeout that is long enough for a busy machine. The members normally need far less. */
 const PATIENCE_MS = 60_000;
 
 async function startMember(

@@ -14,8 +14,9 @@ export interface RouterConfig {
    */
   readonly rebalanceJitterMs: number;
   /**
-   * New connections a second that rebalancing nodes should at most cause at one server. The interval grows
-   * with the number of members in the pool to keep this rate. 1 to 10,000, default 64.
+   * The maximum rate of new connections per second that rebalancing should cause at one server. The
+   * interval grows with the number of members in the pool to stay within this rate. 1 to 10,000,
+   * default 64.
    */
   readonly rebalanceConnectionsPerSecond: number;
   /**

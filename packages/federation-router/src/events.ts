@@ -2,7 +2,7 @@ import type { EventNames } from '@konsul/runtime';
 
 /** The events of a router, with their arguments. */
 export type RouterEvents = {
-  /** No server of the datacenter gets calls through this area any more. */
+  /** The last callable server of the datacenter in this area has become unavailable. */
   'datacenter-offline': readonly [{ readonly areaId: string; readonly datacenter: string }];
   /** A server of an offline datacenter answered a ping or joined. */
   'datacenter-online': readonly [{ readonly areaId: string; readonly datacenter: string }];

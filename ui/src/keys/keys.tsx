@@ -14,7 +14,7 @@ interface FoundKey {
   readonly Excerpt: string;
 }
 
-/** The agent is asked when the user has not typed for this long. */
+/** A search is sent to the agent once the user has stopped typing for this long. */
 const TYPING_PAUSE_MS = 250;
 
 const keyColumn: Column<FoundKey> = {

@@ -17,7 +17,10 @@ interface Session {
   readonly Behavior: string;
 }
 
-/** All sessions, and a way to end one that holds a lock for too long. `name` begins the search. */
+/**
+ * Lists all sessions, each with a button to end it if it holds a lock for too long. `name` is the
+ * initial search text.
+ */
 export function Sessions({ name }: { readonly name: string }): JSX.Element {
   const live = useLive<readonly Session[]>('session/list?stale');
   const [sought, setSought] = useState(name);

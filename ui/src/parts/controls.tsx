@@ -8,7 +8,7 @@ interface TextProps {
   readonly onChange: (text: string) => void;
 }
 
-/** A field that selects entries of a list. Enter opens the first one. */
+/** A search field that filters a list. Enter opens the first matching entry. */
 export function Search({ label, value, onChange }: TextProps): JSX.Element {
   return (
     <input

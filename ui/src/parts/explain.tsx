@@ -19,15 +19,20 @@ interface Explanation {
 const SHOWN_COUNT_MAX = 3;
 
 interface ExplainProps {
-  /** A datacenter, a service or a node; empty: the own datacenter. */
+  /**
+   * The name of the datacenter, service or node to explain. Empty means the agent's own datacenter.
+   */
   readonly name: string;
-  /** Describes the failure. The servers are asked again when it changes. */
+  /**
+   * A text that identifies the current failure. The explanation is fetched again when this text
+   * changes.
+   */
   readonly version?: string;
   /** Show nothing unless a cause is found. */
   readonly isQuiet?: boolean;
   /** A kind of cause that the page states already, so that it is left out here. */
   readonly known?: string;
-  /** Further hints, which stand before the servers' answer. */
+  /** Further hints, which are shown before the servers' answer. */
   readonly children?: ComponentChildren;
 }
 
@@ -73,13 +78,19 @@ export function Explain({
   );
 }
 
-/** Causes of one kind share their cure. Keeps the order, in which the deepest cause comes first. */
+/**
+ * Groups causes by kind, since causes of one kind have the same remedy. Keeps their order, in which
+ * the root cause comes first.
+ */
 export function byKind(causes: readonly ExplainedCause[]): readonly (readonly ExplainedCause[])[] {
   const kinds = new Set(causes.map(({ Cause }) => Cause));
   return [...kinds].map((kind) => causes.filter(({ Cause }) => Cause === kind));
 }
 
-/** Leaves out that a node does not answer, if the first cause says why it does not. */
+/**
+ * Drops the cause `node-failed` for a node if the first cause already explains why that node does
+ * not answer.
+ */
 function withoutConsequences(causes: readonly ExplainedCause[]): readonly ExplainedCause[] {
   const [first] = causes;
   return causes.filter(
@@ -87,7 +98,7 @@ function withoutConsequences(causes: readonly ExplainedCause[]): readonly Explai
   );
 }
 
-/** A cure, in which commands in parentheses are set as code. */
+/** The text of a remedy. Commands in parentheses are formatted as code. */
 function Cure({ text }: { readonly text: string }): JSX.Element {
   const pieces = text.split(/(?<=\()(konsul [^)]+)(?=\))/);
   return (

@@ -18,12 +18,18 @@ export function worstFirst(left: { Status: string }, right: { Status: string }):
 
 interface MarkProps {
   readonly tone: Tone;
-  /** The page that explains the state. Every red mark has one, unless it is on that page. */
+  /**
+   * A link to the page that explains the state. Every red mark has this link, unless the mark is
+   * already on that page.
+   */
   readonly href?: string | undefined;
   readonly children: ComponentChildren;
 }
 
-/** The outlines of the signs. Each tone has its own shape, for people who do not see its colour. */
+/**
+ * The SVG paths of the icons. Each tone has its own shape, for people who cannot distinguish the
+ * colours.
+ */
 const SIGNS: Readonly<Record<Tone, string>> = {
   good: 'M3 8.5l3.5 3.5 6.5-8',
   warning: 'M8 2l6.5 12h-13zM8 7v2.5M8 11.7v.1',
@@ -31,7 +37,7 @@ const SIGNS: Readonly<Record<Tone, string>> = {
   quiet: 'M8 6.5a1.5 1.5 0 1 0 0 3a1.5 1.5 0 1 0 0-3',
 };
 
-/** A state in words, with a sign. */
+/** Shows a state as text with an icon. */
 export function Mark({ tone, href, children }: MarkProps): JSX.Element {
   const content = (
     <>

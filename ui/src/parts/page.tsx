@@ -30,7 +30,10 @@ export function Head({ title, within, live, children }: HeadProps): JSX.Element 
   );
 }
 
-/** The text in place of a list without entries. `command` is a way to make the first entry. */
+/**
+ * The text that is shown instead of an empty list. `command` is a command that creates the first
+ * entry.
+ */
 export function Empty({
   children,
   command,
@@ -46,7 +49,10 @@ export function Empty({
   );
 }
 
-/** Tells that there is no answer yet, or that the shown one is old or incomplete, and why. */
+/**
+ * A notice that there is no answer yet, or that the displayed answer is old or incomplete, with the
+ * reason.
+ */
 export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Element | null {
   const { value, error, asOfMs, caveat } = live;
   if (error !== undefined) {

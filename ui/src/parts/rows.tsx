@@ -24,7 +24,7 @@ interface RowsProps<T> {
   readonly keyOf: (item: T) => string;
 }
 
-/** The items that are drawn, for a page that is scrolled to some place. */
+/** The items to render at the current scroll position. */
 export function rowsInSight(
   count: number,
   { top, height }: { readonly top: number; readonly height: number },

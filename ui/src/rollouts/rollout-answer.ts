@@ -12,7 +12,10 @@ export interface RolloutChange {
   readonly Kind: string;
   readonly Name: string;
   readonly Action: string;
-  /** In base64; null: there is no such item. Absent: the answer has no values. */
+  /**
+   * The item's value before the change, in base64. Null if the item does not exist; absent if the
+   * answer contains no values.
+   */
   readonly Before?: string | null;
   readonly After?: string | null;
 }
@@ -24,7 +27,7 @@ export interface Rollout {
   readonly State: string;
   readonly Reason: string;
   readonly Hold: string;
-  /** The number of open waves. */
+  /** The number of waves that have started. */
   readonly Wave: number;
   readonly Waves: readonly Wave[];
   readonly Changes: readonly RolloutChange[];

@@ -5,7 +5,7 @@ import { momentOf } from '../data/words';
 import { Mark, type Tone } from '../parts/mark';
 import { durationOf, isActive, type Rollout, type Wave } from './rollout-answer';
 
-/** The part of one datacenter in a rollout, as it reports it. */
+/** A datacenter's own report of its status in a rollout. */
 interface Report {
   readonly Datacenter: string;
   readonly Wave: number;
@@ -14,7 +14,10 @@ interface Report {
   readonly HealthyFor: string | null;
 }
 
-/** Longer than the agent waits for the reports of other datacenters. */
+/**
+ * The polling interval. It is longer than the time that the agent waits for the reports of other
+ * datacenters.
+ */
 const POLL_MS = 3000;
 
 /** The waves of a rollout. While it is active, each of their datacenters reports its state. */

@@ -4,7 +4,9 @@ import type { WatchAnswer, WatchChange, WatchPlan, WatchRequest } from './watch-
 export interface WatchHost {
   /** Waits for this time, or until the signal aborts. */
   readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /** Sends a request to the agent. Rejects if there is no answer, or an error as the answer. */
+  /**
+   * Sends a request to the agent. Rejects if the agent does not answer, or answers with an error.
+   */
   readonly ask: (request: WatchRequest, signal: AbortSignal) => Promise<WatchAnswer>;
   /** Handles a change. The watch looks for the next change once the promise has settled. */
   readonly handle: (change: WatchChange) => Promise<void>;
@@ -13,8 +15,8 @@ export interface WatchHost {
 }
 
 /**
- * Sends requests and calls `handle` for each change, until the signal is aborted. A failed request is
- * repeated after a pause. The promise only rejects if that of `handle` does.
+ * Sends requests and calls `handle` for each change, until the signal is aborted. A failed request
+ * is repeated after a pause. The returned promise only rejects if `handle` rejects.
  */
 export async function runWatch(
   plan: WatchPlan,

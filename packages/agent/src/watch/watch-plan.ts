@@ -33,8 +33,8 @@ export class WatchPlan {
   readonly #subject: WatchSubject & { readonly type: WatchType };
   readonly #result: WatchResult;
   /**
-   * The index after which the next request waits for a change; empty: it returns the present state
-   * at once.
+   * The index for the next blocking query. If empty, the next request returns the current state at
+   * once.
    */
   #index = '';
   #failureCount = 0;
@@ -64,8 +64,8 @@ export class WatchPlan {
    * @throws RangeError for an answer without an index.
    */
   take({ status, index, body }: WatchAnswer): WatchChange | undefined {
-    // Refuse an answer without an index: the next request would return at once, and so would all
-    // after it.
+    // Refuse an answer without an index: without one, later requests cannot block, and the watch
+    // would spin.
     if (index === '') throw new RangeError('the answer has no index');
     this.#failureCount = 0;
     const before = this.#index;
@@ -85,7 +85,10 @@ export class WatchPlan {
     return Math.min(RETRY_MS_MAX, RETRY_MS * this.#failureCount ** 2);
   }
 
-  /** Whether the index went back. Indexes of events and hashes have no order, so they never do. */
+  /**
+   * Whether the index has decreased. Always false for the indexes of events and for hashes, which
+   * have no order.
+   */
   #isBehind(index: string, before: string): boolean {
     if (before === '' || ['event', 'agent_service'].includes(this.#subject.type)) return false;
     return Number(index) < Number(before);

@@ -37,8 +37,8 @@ export class WatchResult {
   }
 
   /**
-   * The events after the last one that was seen before. The first time, all events, if there are
-   * any.
+   * Returns the events that follow the last one already seen. The first call returns all events, if
+   * there are any.
    */
   #newEvents(events: readonly { readonly ID?: unknown }[]): string | undefined {
     const seenAt = events.findIndex(({ ID: id }) => id === this.#lastEventId);

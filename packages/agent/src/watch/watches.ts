@@ -7,8 +7,8 @@ import { type WatchAnswer, WatchPlan, type WatchRequest } from './watch-plan.js'
 
 export interface WatchesOptions {
   /**
-   * Sends a request to this agent with a token; empty: the agent's own token. Rejects if there is
-   * no usable answer.
+   * Sends a request to this agent with the given token, or with the agent's own token if that is
+   * empty. Rejects if there is no usable answer.
    */
   readonly ask: (
     request: WatchRequest,
@@ -22,8 +22,9 @@ export interface WatchesOptions {
 /** The watches of the configuration. */
 export interface Watches {
   /**
-   * Starts these watches, and stops all others. A watch that already runs continues. Otherwise a
-   * handler that requests a reload would be called again by that reload, without end.
+   * Starts these watches, and stops all others. A watch that is already running is not restarted.
+   * If it were, a handler that requests a reload would be called again by that reload, in an
+   * endless loop.
    */
   run(watches: readonly ConfiguredWatch[]): void;
   /** Stops all watches. A handler that is running is not interrupted. */

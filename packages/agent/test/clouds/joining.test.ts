@@ -65,7 +65,8 @@ test('an area joins by a query without keys, with those of the environment', asy
   const url = await mockCloud((asked) => isSignedBy(SECRET, asked) && instancesXml([other]));
   vi.stubEnv('AWS_ENDPOINT_URL_EC2', url);
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAGIVEN').stubEnv('AWS_SECRET_ACCESS_KEY', SECRET);
-  // The agents stop first, so that none of them ever asks without these variables.
+  // Remove the variables only after the agents have stopped, so that no agent ever queries the
+  // cloud without them.
   onTestFinished(() => void vi.unstubAllEnvs());
   const [first, second] = await Promise.all([
     start(own, {}),

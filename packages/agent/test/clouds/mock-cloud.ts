@@ -17,7 +17,10 @@ export interface Asked {
   readonly body: string;
 }
 
-/** Starts a server on loopback. Its answer is a text, JSON, or status 403 for an Error and 404 for undefined. */
+/**
+ * Starts a server on loopback. It sends the handler's result as text or JSON. An Error becomes
+ * status 403, and undefined becomes 404.
+ */
 export async function mockCloud(
   answer: (asked: Asked) => unknown,
   tls?: ServerOptions,
@@ -47,7 +50,10 @@ export async function mockCloud(
   return `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Runs a query on a machine with only these variables and files. No request of it can leave loopback. */
+/**
+ * Runs a cloud query on a fake machine that has only these variables and files. The query's
+ * requests cannot leave loopback.
+ */
 export function find(
   query: string,
   env: Readonly<Record<string, string>> = {},
@@ -65,7 +71,7 @@ export function find(
   });
 }
 
-/** Checks a signature of AWS, version 4, by its public description. */
+/** Verifies an AWS Signature Version 4, following its public specification. */
 export function isSignedBy(secret: string, { headers, body, path }: Asked): boolean {
   const form = /Credential=\w+\/(\S+), SignedHeaders=(\S+), Signature=(\w+)/;
   const [, scope = '', names = '', signature] = form.exec(headers.authorization ?? '') ?? [];

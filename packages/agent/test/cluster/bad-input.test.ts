@@ -306,8 +306,8 @@ describe("invalid bytes on the agent's ports", () => {
     const oversized = Uint8Array.of(0xff, 0xff, 0xff, 0xff);
     for (const protocol of ['rpc', 'raft']) {
       for (let count = 0; count < 10; count += 1) {
-        // Close our side after the bytes: some of them read as the start of a longer message, for which the
-        // agent would wait.
+        // Close our side after sending: some random bytes look like the start of a longer message,
+        // and the agent would wait for the rest.
         await untilRefused(protocol, randomBytes(500), { isLast: true });
       }
       await untilRefused(protocol, oversized, { isLast: false });
@@ -438,7 +438,7 @@ describe('a damaged Raft log', () => {
     await server.start();
     await leaderKnownBy(server);
     expect(await server.log()).toContain('the end of the log was torn and has been cut');
-    // At most the last batch is lost, because it was never whole on this disk.
+    // At most the last batch is lost, because it never reached this disk completely.
     const keys = await server.get<string[]>('/v1/kv/log/?keys');
     expect(keys.slice(0, WRITE_COUNT - 1)).toEqual(
       Array.from({ length: WRITE_COUNT - 1 }, (_, count) => keyOf(count)),

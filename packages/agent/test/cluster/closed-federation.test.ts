@@ -37,7 +37,8 @@ const second = serverOf('dc2', hosts[1]);
 beforeAll(async () => {
   await Promise.all([first.start(), second.launch()]);
   await leaderKnownBy(first);
-  // Found the federation at once: the primary would otherwise first wait to hear of an existing one.
+  // Create the federation explicitly. Otherwise the primary would first wait to see whether a
+  // federation already exists.
   await first.http(`${FEDERATION}/found`, { method: 'PUT' });
   await activeRoot(first);
   // The tokens of dc2 come from the primary, so dc2 refuses every request until it has replicated them.

@@ -160,7 +160,10 @@ async function handOver(agent: AgentProcess): Promise<void> {
   });
 }
 
-/** Makes the first server with access control the leader, because only such a leader can set it up. */
+/**
+ * Transfers leadership to the first server that has access control enabled, because only a leader
+ * with access control can initialise it.
+ */
 async function leadBy(agent: AgentProcess, other: AgentProcess): Promise<void> {
   await eventually(async () => {
     const { Servers } = await other.get<{

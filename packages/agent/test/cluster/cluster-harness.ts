@@ -23,7 +23,10 @@ const POLL_INTERVAL_MS = 50;
 const REQUEST_TIMEOUT_MS = 15_000;
 const COMMAND_TIMEOUT_MS = 20_000;
 const LOG_LINES_SHOWN = 15;
-/** The same leader must be found this many times in a row. That takes half a second, as long as an election. */
+/**
+ * A leader counts as stable once it is seen this many times in a row. That takes half a second, as
+ * long as an election.
+ */
 const SAME_LEADER_COUNT = 10;
 
 /** Calls `check` again and again until it no longer throws. @returns the result of `check`. */
@@ -108,7 +111,8 @@ export class AgentProcess {
     await this.launch();
     await eventually(async () => {
       if (!this.isRunning) return;
-      // Another agent at this address must not be taken for this one.
+      // Check that the answer comes from this test's agent, and not from another agent at the same
+      // address.
       const { Meta } = await this.get<{ Meta: Readonly<Record<string, string>> }>('/v1/agent/self');
       if (Meta['cluster'] !== basename(this.#directory)) throw new Error(`${this.host} is taken`);
     });
@@ -239,7 +243,7 @@ export class Cluster {
     return agent;
   }
 
-  /** Declares several servers that found one cluster together, without starting them. */
+  /** Declares several servers that bootstrap one cluster together, without starting them. */
   servers(hosts: readonly string[], options: ServersOptions = {}): AgentProcess[] {
     const { datacenter = 'dc1', config = {} } = options;
     return hosts.map((host, index) =>
@@ -301,8 +305,9 @@ export async function clusterOfThisFile(): Promise<Cluster> {
 }
 
 /**
- * Waits until the agent has known the same leader for a moment: shortly after a start, another server may take
- * the place of the first one, and a write would fail. @returns its address.
+ * Waits until the agent has reported the same leader for a short while. Soon after a start, another
+ * server may replace the first leader, and a write would then fail.
+ * @returns the leader's address.
  */
 export function leaderKnownBy(agent: AgentProcess): Promise<string> {
   let known = '';

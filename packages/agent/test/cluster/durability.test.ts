@@ -66,7 +66,10 @@ class Writers {
   }
 }
 
-/** Chooses the leader or a follower by the seed, so that the choice does not depend on who leads. */
+/**
+ * Uses the seed to choose between the leader and a follower, so that the choice does not depend on
+ * which server leads.
+ */
 async function chooseVictim(): Promise<{ server: AgentProcess; isLeader: boolean }> {
   const leader = await leaderKnownBy(client);
   const isLeader = ({ host }: AgentProcess): boolean => leader === `${host}:${SERVER_PORT}`;

@@ -131,8 +131,8 @@ describe('a federation of datacenters', () => {
         expect(agent.name).toContain(Datacenter);
       });
     }
-    // Send the query without the field `Global`, as a client does that does not know it. The field must keep
-    // its value.
+    // Send the query without the field `Global`, like a client that does not know this field. The
+    // field must keep its value.
     const { Global: _, ...known } = { ...body, Name: 'sql' };
     await second.put(`/v1/query/${ID}`, JSON.stringify(known));
     await eventually(async () =>

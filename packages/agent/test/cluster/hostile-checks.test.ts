@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type AgentProcess, clusterOfThisFile, eventually } from './cluster-harness.js';
 
 const HOST = '127.0.3.151';
-/** This name is too long to be valid, so it is refused without a question to a name server. */
+/** This name is too long to be valid, so the lookup fails without asking a name server. */
 const NO_NAME = `${'x'.repeat(64)}.invalid`;
 
 const cluster = await clusterOfThisFile();

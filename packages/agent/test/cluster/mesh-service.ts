@@ -17,7 +17,7 @@ const WAIT = '60s';
 /** The pause before a proxy asks its agent again after a failed request. */
 const RETRY_MS = 500;
 const CALL_TIMEOUT_MS = 20_000;
-/** The pause between calls, which leaves the agents some time on a machine with two cores. */
+/** The pause between calls. It leaves CPU time for the agents on a machine with two cores. */
 const PAUSE_MS = 20;
 
 interface Roots {
@@ -33,8 +33,8 @@ interface Leaf {
 }
 
 /**
- * A service that uses mutual TLS like a proxy. It trusts the roots that its agent names, and shows the
- * certificate that its agent gives it. Blocking queries tell it of every change to both.
+ * A service that uses mutual TLS like a proxy. It gets its trusted roots and its own certificate
+ * from its agent, and follows changes to both with blocking queries.
  */
 export class MeshService {
   readonly name: string;

@@ -41,8 +41,7 @@ const rebuilt = serverOf('us-east-new', '127.0.61.4', 'us-west');
 let operator = '';
 
 /**
- * Runs a line of a runbook with the operator's token. `-yes` replaces the answer that a terminal would ask
- * for.
+ * Runs a line of a runbook with the operator's token. `-yes` skips the interactive confirmation.
  */
 async function type(line: string, token: string = operator): Promise<CommandResult> {
   const [program, ...words] = line.split(' ');

@@ -24,7 +24,7 @@ const client = cluster.agent({
   token: ROOT,
 });
 
-/** An answer is kept at the second request, and sent again from the third. */
+/** An answer is cached at the second request, and served from the cache from the third on. */
 const REPEATS = [1, 2, 3];
 
 beforeAll(async () => {

@@ -25,7 +25,10 @@ const first = serverOf('dc1', firstHost, { primary_datacenter: 'dc1' });
 const second = serverOf('dc2', '127.0.50.2', { primary_datacenter: 'dc1' });
 const misled = serverOf('dc3', '127.0.50.3', { primary_datacenter: 'dcl' });
 
-/** Founds a federation at once. The primary would otherwise first wait to hear of an existing one. */
+/**
+ * Creates a federation explicitly. Otherwise the primary would first wait to see whether a
+ * federation already exists.
+ */
 async function found(agent: AgentProcess): Promise<void> {
   await leaderKnownBy(agent);
   await agent.put(`${FEDERATION}/found`);

@@ -17,8 +17,8 @@ const CONFIGURATION = '/v1/connect/ca/configuration';
  */
 const RENEWAL_MS = 120_000;
 
-// Lifetimes are minutes instead of days, so that certificates end and old roots are forgotten during the
-// test.
+// Lifetimes are minutes instead of days, so that certificates expire and old roots are removed
+// during the test.
 const lives = { LeafCertTTL: '1m', IntermediateCertTTL: '4m', SkipValidate: true };
 const keys = [
   { PrivateKeyType: 'rsa', PrivateKeyBits: 2048 },
@@ -41,7 +41,8 @@ const [first, second] = [near[0], far[0]] as [AgentProcess, AgentProcess];
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all([leaderKnownBy(nearClient), leaderKnownBy(farClient)]);
-  // Found the federation at once: the primary would otherwise first wait to hear of an existing one.
+  // Create the federation explicitly. Otherwise the primary would first wait to see whether a
+  // federation already exists.
   await first.http(`${FEDERATION}/found`, { method: 'PUT' });
   await eventually(async () => {
     const level = { Role: 'secondary', State: 'level' };
@@ -68,7 +69,10 @@ async function isTakenBy(services: readonly MeshService[], rootId: string): Prom
   }, RENEWAL_MS);
 }
 
-/** Makes several roots in the primary, each with another type of key. Every second one is replaced at once. */
+/**
+ * Rotates the root several times in the primary, each time with a different key type. Every second
+ * new root is immediately rotated again.
+ */
 async function rotate(primary: AgentProcess, services: readonly MeshService[]): Promise<void> {
   for (let at = 0; at < ROTATIONS; at += 1) {
     const Config = { ...lives, ...keys[at % keys.length] };
@@ -78,7 +82,7 @@ async function rotate(primary: AgentProcess, services: readonly MeshService[]): 
   }
 }
 
-// Set ROTATIONS to run this test: it waits for certificates to end, which takes minutes.
+// Set ROTATIONS to run this test: it waits for certificates to expire, which takes minutes.
 test.runIf(ROTATIONS)(
   'services of two datacenters can connect while roots, intermediates and certificates change',
   async () => {

@@ -75,8 +75,8 @@ describe('a snapshot', () => {
     expect(await fresh.get('/v1/catalog/service/ledger')).toMatchObject([{ Node: 'outside' }]);
     await eventually(async () => {
       const servers = await fresh.get<{ Node: string }[]>('/v1/catalog/service/consul');
-      // Do not expect the new server alone: the leader removes the old datacenter's servers only after a
-      // minute.
+      // The list may contain other servers besides the new one: the leader removes the old
+      // datacenter's servers only after a minute.
       expect(servers.map(({ Node }) => Node)).toContain(fresh.name);
     });
   });

@@ -14,7 +14,9 @@ export interface AgentSpec {
   readonly host: string;
   readonly name?: string;
   readonly datacenter?: string;
-  /** Default: the agent is a server that founds its datacenter alone. */
+  /**
+   * Whether the agent is a client. By default it is a server that bootstraps its datacenter alone.
+   */
   readonly isClient?: boolean;
   /** The data directory. Default: a new temporary directory. */
   readonly directory?: string;
@@ -25,7 +27,7 @@ export interface AgentSpec {
 export interface TestAgent {
   readonly host: string;
   readonly agent: Agent;
-  /** Everything that the agent has logged, one entry a line. */
+  /** Everything that the agent has logged, one entry per line. */
   log(): string;
   ask(path: string, init?: RequestInit): Promise<{ status: number; text: string }>;
   /** The JSON of an answer. Rejects if the request failed. */
@@ -80,7 +82,7 @@ export async function start(spec: AgentSpec): Promise<TestAgent> {
     agent,
     log: () => lines.join(''),
     async ask(path, init = {}) {
-      // Close the connection: a kept connection could lead to an agent that has stopped.
+      // Close the connection: a kept-alive connection could lead to an agent that has stopped.
       const headers = { connection: 'close' };
       const response = await fetch(`http://${host}:8500${path}`, { headers, ...init });
       return { status: response.status, text: await response.text() };

@@ -97,7 +97,7 @@ describe('a server with the certificate of another datacenter', () => {
       serverWith('dc2', { host: '127.0.43.34', datacenter: 'dc2' }),
     ]);
     expect(await other.put(`/v1/agent/join/${honest.host}?wan=1`)).toMatchObject({ status: 200 });
-    // Start it without `-bootstrap`, so that it does not found a cluster of its own.
+    // Start the server without `-bootstrap`, so that it does not create a cluster of its own.
     const hcl = `server = true\nretry_join = ["${honest.host}"]`;
     const foreign = await serverWith('dc2', { host: '127.0.37.6', isClient: true, hcl });
     await eventually(() =>
@@ -111,7 +111,7 @@ describe('a server with the certificate of another datacenter', () => {
     expect(raft).toMatchObject({ Servers: [{ Node: 'node-5' }] });
     expect(await honest.get('/v1/catalog/service/consul')).toMatchObject([{ Node: 'node-5' }]);
     expect(await honest.get('/v1/catalog/nodes')).toMatchObject([{ Node: 'node-5' }]);
-    // If the false server were believed, about half of these calls would go to it and fail.
+    // If the impostor were accepted as a server, about half of these calls would go to it and fail.
     for (let count = 0; count < 10; count += 1) {
       expect(await other.ask('/v1/kv/a?dc=dc1&raw')).toMatchObject({ status: 200, text: '"x"' });
     }

@@ -109,7 +109,8 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
   });
   await eventually(async () => expect(await callOnce(west.host, 9191)).toBe('hello'));
 
-  // A gateway drains as `konsul gateway` does it. No call fails when its last connections are cut.
+  // Drain a gateway in the same way as `konsul gateway` does. No call may fail when its last
+  // connections are cut.
   void leaving?.drain();
   await east.put(`/v1/agent/service/deregister/${EAST.gateways[0]}`);
   await eventually(() => {

@@ -15,7 +15,9 @@ async function valuesOf(caller: Caller, key: string): Promise<readonly (string |
   return history.map(({ Value }) => Value && atob(Value));
 }
 
-/** The history names the writers, and an undo needs the right to write. */
+/**
+ * Checks that the history of a key names each writer, and that an undo needs the right to write.
+ */
 async function keysGoBack(dc1: Caller, dc2: Caller): Promise<void> {
   const token = await dc2.tokenWith('writer', 'key_prefix "global/app/" { policy = "write" }');
   const { SecretID } = await dc2.tokenWith('reader', 'key "global/app/é" { policy = "read" }');
@@ -52,7 +54,10 @@ async function keysGoBack(dc1: Caller, dc2: Caller): Promise<void> {
   ]);
 }
 
-/** Policies, roles, tokens, intentions and queries go back, and show no secret. */
+/**
+ * Checks that changes to policies, roles, tokens, intentions and queries can be undone, and that
+ * their history reveals no secret.
+ */
 async function otherEntriesGoBack(dc2: Caller): Promise<void> {
   const token = await dc2.tokenWith('web', 'key "a" { policy = "read" }');
   const policy = await dc2.ok<{ ID: string }>('GET acl/policy/name/web');
@@ -91,7 +96,10 @@ async function otherEntriesGoBack(dc2: Caller): Promise<void> {
   expect(await dc2.ok(`GET query/${ID}`)).toMatchObject([{ Name: 'db', Token: ROOT }]);
 }
 
-/** An undo below a rollout prefix is a rollout, and its result is recorded with its starter. */
+/**
+ * Checks that an undo below a rollout prefix starts a rollout, and that the history attributes the
+ * result to the token that started it.
+ */
 async function undoGoesInWaves(dc2: Caller): Promise<void> {
   await dc2.ok('PUT kv/global/waves/a', 'old');
   await dc2.ok('DELETE kv/global/waves/a');

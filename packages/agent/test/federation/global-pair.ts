@@ -62,7 +62,8 @@ export async function startPair(
   const first = new Caller(await start({ host: hosts[0], hcl: shared }));
   const joining = `${shared} \n retry_join_wan = ["${hosts[0]}"]`;
   const second = new Caller(await start({ host: hosts[1], datacenter: 'dc2', hcl: joining }));
-  // Found and join by request: the servers would wait ten seconds before they do it themselves.
+  // Create and join the federation explicitly: the servers would wait ten seconds before doing so
+  // automatically.
   await eventually(async () => {
     await first.ask('PUT operator/federation/found');
     await second.ask('PUT operator/federation/join?name=dc1');

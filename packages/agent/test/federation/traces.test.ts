@@ -33,7 +33,10 @@ function attribute(attributes: readonly OtlpAttribute[], name: string): unknown 
   return Object.values(attributes.find(({ key }) => key === name)?.value ?? {})[0];
 }
 
-/** Takes the spans that the real SDK exports. Without the right API key it refuses them. */
+/**
+ * Starts a collector for the spans that the real SDK exports. It refuses them without the right API
+ * key.
+ */
 async function startCollector() {
   const spans: (OtlpSpan & { readonly node: unknown })[] = [];
   const server = createServer((request, response) => {
@@ -49,7 +52,7 @@ async function startCollector() {
   await once(server, 'listening');
   onTestFinished(() => void server.close().closeAllConnections());
   const { port } = server.address() as AddressInfo;
-  /** The spans below a parent, as `node: name`, in the order of the request's way. */
+  /** The spans below a parent, as `node: name`, in the order of the request's hops. */
   const below = (traceId: string, parent: string): string[] =>
     spans
       .filter((span) => span.traceId === traceId && span.parentSpanId === parent)

@@ -8,7 +8,7 @@ import type { AuditedRequest } from '../../src/telemetry/audit-line.js';
 import { HttpHarness, parse, until } from './http-harness.js';
 
 /**
- * An authorizer for which a token is the text of its own rules. Callers without a token have no
+ * An authorizer that reads each token as the text of its ACL rules. Callers without a token have no
  * rights.
  */
 const spelledOut: Authorizer = {

@@ -234,8 +234,8 @@ describe('a new root certificate', () => {
     const wanted = { trustDomain: 'x.consul', settings: defaultAuthority, own: undefined };
     const atMs = api.clock.wallMs();
     const made = await makeRoot(wanted, { signer, roots }, atMs);
-    // Bring the state to that of a secondary datacenter that knows the primary's root and waits for its
-    // intermediate.
+    // Put the state into that of a secondary datacenter that knows the primary's root certificate
+    // and is waiting for its own intermediate.
     apply(entryOf(activateRoot, { formerId: roots[0]?.id ?? '', root: made.root, signer, atMs }));
     await rootsOf('/v1/agent/connect/ca/roots');
     api.clock.advanceBy(31_000);

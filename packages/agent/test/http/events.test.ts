@@ -60,7 +60,8 @@ test('a blocking list waits while its last event is the one that the caller know
   await until(() => api.clock.pendingCount > 0);
   api.clock.advanceBy(17_000);
   expect(parse(await late)).toHaveLength(1);
-  // Any index other than the current one returns at once, even a greater one.
+  // A request with any index other than the current one returns at once, even if the index is
+  // greater.
   expect(parse(await api.get('/v1/event/list?name=b&index=18446744073709551615'))).toHaveLength(1);
   expect(await api.get('/v1/event/list?index=-1')).toMatchObject({ status: 400 });
 });

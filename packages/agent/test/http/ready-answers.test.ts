@@ -8,7 +8,7 @@ let api: HttpHarness;
 
 afterEach(() => api.stop());
 
-/** Starts the API, and asks for a key until its answer is kept. */
+/** Starts the API, and requests a key until its answer is cached. */
 async function startWithKeptAnswer(options: HarnessOptions = {}): Promise<void> {
   api = await new HttpHarness(options).start();
   await api.put(KEY, 'välue');

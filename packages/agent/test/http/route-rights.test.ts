@@ -23,7 +23,7 @@ let closed: ClosedDatacenter;
 let ids: Readonly<Record<string, string>>;
 
 interface Sample {
-  /** Replaces the route's path, which has placeholders. */
+  /** The concrete path to request, instead of the route's path with its placeholders. */
   readonly path?: string;
   readonly body?: unknown;
 }

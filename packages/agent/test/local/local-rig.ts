@@ -34,7 +34,7 @@ export function registrationOf(
   return { service: serviceWith(parts), checks, token: '', replaceExistingChecks: false };
 }
 
-/** Lets promises settle that wait only for each other. */
+/** Lets all promises settle that do not wait for a timer or for I/O. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 60; turn += 1) await Promise.resolve();
 }

@@ -21,7 +21,7 @@ const TOKEN_LIFE_MS = 1500;
 const POLICY_ID = idOf(5);
 const ROLE_ID = idOf(6);
 
-/** Rules from the widest to none. */
+/** Sets of ACL rules, from the most permissive one to the empty one. */
 export const RULES: readonly string[] = [
   'key_prefix "" { policy = "read" } service_prefix "" { policy = "read" } node_prefix "" { policy = "read" }',
   'key "a" { policy = "read" } service "web" { policy = "read" } node "n1" { policy = "read" }',
@@ -43,7 +43,7 @@ export function setRole(hasPolicy: boolean, type: 'create' | 'update' = 'update'
   return { type: `acl-role-${type}`, ...role, policies: hasPolicy ? linkTo(POLICY_ID) : [] };
 }
 
-/** Links the token `direct`, or the anonymous one, to the policy or to nothing. */
+/** Attaches the policy to the token `direct` or to the anonymous token, or detaches it. */
 export function setToken(name: 'direct' | 'anonymous', hasPolicy: boolean): Command {
   const token = name === 'direct' ? tokenOf(SECRETS.direct, {}) : anonymousToken;
   const policies = hasPolicy ? linkTo(POLICY_ID) : [];

@@ -41,19 +41,25 @@ export interface Mistakes extends ClusterChanges {
   readonly isReloadForgotten?: boolean;
 }
 
-/** A blocking query, sent once with and once without kept answers. */
+/** A blocking query, sent once with the answer cache and once without it. */
 interface Watch {
   readonly question: Question;
   kept?: HttpResult;
   anew?: HttpResult;
 }
 
-/** DNS repeats a response only when it has several, so a question is asked more often than that. */
+/**
+ * The DNS server only answers from its cache once it holds several responses to a question, so each
+ * question is asked more often than that.
+ */
 const DNS_REPEAT_COUNT = 12;
 
-/** Asks agents that keep answers, and compares each answer with one that the same agent makes anew. */
+/**
+ * Queries agents that cache answers, and compares each answer with one that the same agent computes
+ * without the cache.
+ */
 export class Comparison {
-  /** How many responses were sent again, by metric. */
+  /** How many responses came from the cache, by metric. */
   readonly readyCounts: Record<string, number> = {};
   readonly #cluster: SmallCluster;
   readonly #mistakes: Mistakes;
@@ -63,7 +69,10 @@ export class Comparison {
   readonly #restore: () => void;
   #watches: Watch[] = [];
   #areWatchesHeld = false;
-  /** Until then, a stale read at the client may lack a change, because its watch is held back. */
+  /**
+   * Until this time, a stale read at the client may miss a change, because the answer to the
+   * client's watch is held back.
+   */
   #mayBeOldUntilMs = -1;
 
   constructor(questions: readonly Question[], mistakes: Mistakes = {}) {
@@ -108,7 +117,8 @@ export class Comparison {
       case 'leader':
         return cluster.changeLeader(event.isTold);
       case 'restore':
-        // Servers wake every query after a restore. A shared wait goes on if its answer is the same.
+        // Stop comparing the open blocking queries, since their results may differ: servers wake
+        // every query after a restore, but a shared wait continues if its answer is the same.
         this.#watches = [];
         return this.#restore();
       case 'lag':
@@ -127,7 +137,8 @@ export class Comparison {
       case 'reload':
         this.#settings.defaultToken = event.defaultToken;
         if (this.#mistakes.isReloadForgotten !== true) this.#settings.version += 1;
-        // A waiting request keeps the default token that it began with, or takes the new one.
+        // Stop comparing the open blocking queries: a waiting request may use either the old
+        // default token or the new one.
         this.#watches = [];
         return;
     }
@@ -137,7 +148,10 @@ export class Comparison {
     this.#cluster.commit(encodeCommand(command));
   }
 
-  /** Reads that begin after the command must show it, although older answers arrive after them. */
+  /**
+   * Commits a command while reads are in flight. Reads that begin after the commit must reflect it,
+   * even though older answers arrive later.
+   */
   async #race(command: Command): Promise<void> {
     const cluster = this.#cluster;
     cluster.hold('plain');
@@ -161,7 +175,8 @@ export class Comparison {
     if (isStaleAtClient && this.#cluster.clock.nowMs() <= this.#mayBeOldUntilMs) return;
     const anew = await this.#ask(question, 'anew');
     if (question.type === 'http' && isStaleAtClient) {
-      // A client adds the time since its last confirmation, so it may only report a higher age.
+      // A client agent adds the time since it last confirmed its cached answer, so the cached
+      // answer may be reported as older, but never as newer.
       const [ours, theirs] = [kept[0], anew].map((result) => splitAge(result as HttpResult));
       expect(ours?.rest, JSON.stringify(question)).toEqual(theirs?.rest);
       expect(ours?.ageMs).toBeGreaterThanOrEqual(theirs?.ageMs ?? 0);

@@ -102,7 +102,7 @@ test('every kept answer equals one made anew, whatever happens to data, rights, 
     }
   };
   await fc.assert(propertyWith({}, count), { numRuns: RUN_COUNT });
-  // The comparison means nothing unless answers were really sent again.
+  // The comparison proves nothing unless answers really came from the cache.
   expect(Math.min(...Object.values(counts))).toBeGreaterThan(5 * RUN_COUNT);
 }, 3_600_000);
 
@@ -149,7 +149,8 @@ describe('the comparison finds a planted mistake', () => {
       endOnFailure: true,
     });
     expect(errorInstance).toMatchObject({ name: 'AssertionError' });
-    // The same steps pass without the mistake, so it is the mistake that was found.
+    // Check that the same steps pass without the injected bug. This proves that the bug caused the
+    // failure.
     const [questions = [], events = []] = counterexample ?? [];
     await new Comparison(questions).run(events);
   });

@@ -17,7 +17,7 @@ interface Setup {
   /** The names of all counted and sampled metrics so far. */
   readonly measured: string[];
   commit(command: Command): void;
-  /** Asks until the answer is kept. @returns its index. */
+  /** Repeats a request until its answer is cached. @returns the answer's index. */
   warm(url: string): Promise<string>;
 }
 

@@ -18,7 +18,7 @@ import type { WaitableWatchSet } from '../../src/store/watch-set.js';
 
 export type AgentName = 'first' | 'second' | 'client';
 
-/** Changes to the parts of a cluster, by which tests plant mistakes or add limits. */
+/** Overrides for the parts of a cluster. Tests use them to inject bugs or to add limits. */
 export interface ClusterChanges {
   readonly authorizer?: (right: Authorizer) => Authorizer;
   readonly watchSet?: (right: WaitableWatchSet) => WaitableWatchSet;
@@ -84,7 +84,7 @@ export class SmallCluster {
   /** All calls between agents so far. */
   readonly calls: RequestEnvelope[] = [];
   leader: 'first' | 'second' = 'first';
-  /** Since when the follower has heard nothing of the leader; undefined: it is up to date. */
+  /** When the follower last heard from the leader; undefined while it is up to date. */
   lagSinceMs: number | undefined;
   readonly #servers: Readonly<Record<'first' | 'second', Server>>;
   readonly #log: Uint8Array[] = [];
@@ -135,7 +135,9 @@ export class SmallCluster {
     }
   }
 
-  /** Makes the follower the leader. The former leader has not heard of it unless `isTold`. */
+  /**
+   * Makes the follower the leader. The former leader only learns of the change if `isTold` is set.
+   */
   changeLeader(isTold: boolean): void {
     this.catchUp();
     this.leader = this.leader === 'first' ? 'second' : 'first';
@@ -145,7 +147,7 @@ export class SmallCluster {
     }
   }
 
-  /** Holds back the answers to calls that wait for a change, or to all others. */
+  /** Holds back answers: `waiting` those to blocking queries, `plain` those to all other calls. */
   hold(which: 'waiting' | 'plain'): void {
     if (!this.#held.has(which === 'waiting')) this.#held.set(which === 'waiting', []);
   }
@@ -176,7 +178,8 @@ export class SmallCluster {
       ...{ datacenter: 'dc1', router, pool, clock, rng, usesTls: false, holdTimeoutMs: 7000 },
       endpoints: stateEndpoints as ReadonlyMap<string, Endpoint>,
       callTimeoutMs: () => 60_000,
-      // Cut lists of a few items, so that answers in parts are kept, too.
+      // Split even short lists into parts, so that the tests also cover caching of multi-part
+      // answers.
       partWeightMax: 2000,
       ...(authorizer && { role, authorizer: changes.authorizer?.(authorizer) ?? authorizer }),
       ...changes.path?.[name],
@@ -196,7 +199,7 @@ export class SmallCluster {
   }
 }
 
-/** Lets all work end that waits for neither time nor the network. */
+/** Lets all work finish that is not waiting for the clock or the network. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 12; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }

@@ -32,7 +32,7 @@ import type { AgentName, SmallCluster } from './small-cluster.js';
 /** The settings of an agent that a reload changes. */
 export interface Reloadable {
   defaultToken: string;
-  /** Stands for the identity of the configuration. */
+  /** The version of the configuration. A reload increments it. */
   version: number;
 }
 
@@ -44,7 +44,7 @@ export interface HttpResult {
 
 export interface SurfaceOptions {
   readonly settings: Reloadable;
-  /** The memory for kept answers; 0: every answer is made anew. */
+  /** Memory limit for cached answers; 0 turns the cache off. */
   readonly readyBytesMax: number;
   readonly metrics?: Metrics;
 }

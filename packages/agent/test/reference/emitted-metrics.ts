@@ -113,7 +113,9 @@ function keysOf(node: ts.Expression | undefined): readonly string[] {
   );
 }
 
-/** The names that an expression can have. Empty if the name comes from a parameter. */
+/**
+ * The metric names that an expression can evaluate to. Empty if the name comes from a parameter.
+ */
 function textsOf(
   node: ts.Expression,
   constants: ReadonlyMap<string, ts.Expression>,

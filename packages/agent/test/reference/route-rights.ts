@@ -5,7 +5,9 @@ export interface RouteRights {
    * whose token exists.
    */
   readonly needs: readonly string[];
-  /** The result for a caller without these rights. */
+  /**
+   * How the route treats a caller without these rights. `nothing` means that nothing is withheld.
+   */
   readonly without: 'refused' | 'shown less' | 'nothing';
 }
 
@@ -79,7 +81,8 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'PUT /v1/catalog/register': refused('node:write', 'service:write'),
   'GET /v1/catalog/service/*': readInstances,
   'GET /v1/catalog/services': less('service:read'),
-  // These are the rights for kinds that concern services. Other kinds need `mesh`.
+  // These rights apply to the kinds of config entries that concern services. Other kinds need
+  // `mesh`.
   'PUT /v1/config': refused('service:write'),
   'GET /v1/config/:kind': less('service:read'),
   'GET /v1/config/:kind/:name': refused('service:read'),

@@ -23,11 +23,14 @@ export interface ApplicationOptions {
   readonly fault: Fault;
   /** Time from a change of the value to its effect on the service. */
   readonly delayMs: number;
-  /** Whether the datacenter shows the bad value. */
+  /** Whether the datacenter serves the bad value. */
   readonly isBad: (site: Site) => boolean;
 }
 
-/** Runs a service in a datacenter that is broken for as long as the datacenter shows a bad value. */
+/**
+ * Runs a service in a datacenter. The service is broken for as long as the datacenter serves a bad
+ * value.
+ */
 export async function runApplication(
   world: World,
   site: Site,

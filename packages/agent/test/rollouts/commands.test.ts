@@ -1,4 +1,5 @@
-// The commands and the HTTP API of rollouts, with a real server that is a federation of its own.
+// Tests the commands and the HTTP API of rollouts, against a real server that forms a federation by
+// itself.
 import { expect, test } from 'vitest';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';

@@ -80,7 +80,7 @@ test('a value read in the first wave cannot be written back, not even to an olde
 test('replication proves a datacenter equal while it shows other values', async () => {
   const { world, dc2, open } = await startScene();
   await open({ ...LONG, writes: keys({ 'global/app': undefined, 'global/b': 'new' }) });
-  // A new leader computes its digests from the tables.
+  // Elect a new leader, because a new leader recomputes its digests from the tables.
   dc2.elect();
   await world.pass(2000);
   expect(dc2.federation.report()).toMatchObject({
@@ -131,7 +131,8 @@ test('intentions with one destination all take effect', async () => {
   );
   await open({ writes: [...keys({ 'global/app': 'new' }), ...intentions] });
   expect([sourcesIn(dc1), [...sourcesIn(dc2)].sort()]).toEqual([[], ['api', 'web']]);
-  // This write would change nothing of what dc2 shows, and be lost if the rollout were taken back.
+  // This write must be refused. It matches the staged value in dc2, so it would change nothing
+  // there, but it would be lost if the rollout were rolled back.
   await expect(world.finish(dc2.path.write(intentionApply, allowing('api')))).rejects.toThrow(
     'is changing config entry "service-intentions/db"',
   );

@@ -28,7 +28,10 @@ async function withPrefix(options?: WorldOptions): Promise<Scene> {
   return scene;
 }
 
-/** Sends a plain write. @returns its answer, and the id of the rollout that it became. */
+/**
+ * Sends an ordinary write.
+ * @returns its answer, and the id of the rollout that the write started.
+ */
 async function plain(
   { world }: Scene,
   site: Site,

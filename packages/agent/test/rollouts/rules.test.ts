@@ -44,7 +44,7 @@ test('1: a datacenter shows nothing of a rollout before a wave that names it ope
 
 test('2: all changes appear together and disappear together, however large they are', async () => {
   const { world, dc1, open, becomes, level } = await startScene();
-  // The final write has more bytes than one answer of replication.
+  // Use values so large that the rollout's final write does not fit into one replication response.
   const names = ['global/app', 'global/b', 'global/c', 'global/d'];
   const seen = world.sites.map((site) =>
     record(site, () => names.filter((key) => pairOf(site, key)?.value.length === 90_000).length),
@@ -152,7 +152,8 @@ test('8: a datacenter that cannot be watched is named, and does not hold a wave 
   });
   world.island.clear();
   await level();
-  // The first wave is lost between the start and its opening.
+  // Next case: the datacenter of the first wave becomes unavailable after the rollout starts, but
+  // before that wave opens.
   const seen = world.sites.map((site) => record(site, () => shown(site)));
   await world.finish(
     start(dc1, { id: 'r2', waves: [['dc3']], writes: keys({ 'global/app': 'v3' }) }),
@@ -241,7 +242,8 @@ test('12: a start needs the rights to write each change, in any datacenter', asy
   const denial = `lacks permission 'key:write' on "global/app"`;
   for (const site of [dc1, dc3])
     await expect(world.finish(start(site, request, operator))).rejects.toThrow(denial);
-  // The primary checks by itself, since the other datacenter may have no access control.
+  // The primary must check the rights itself, since the forwarding datacenter may have no access
+  // control.
   const { rollout } = await world.finish(start(dc3, { ...request, isDryRun: true }, writer));
   const changes = rollout.changes.map((one) => ({ ...one, value: new Uint8Array(8) }));
   await expect(

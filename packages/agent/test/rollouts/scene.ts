@@ -11,9 +11,9 @@ export interface Scene {
   readonly dc3: Site;
   /** The value of a key in each datacenter. */
   values(key?: string): readonly (string | undefined)[];
-  /** Starts a rollout in dc1, and waits until dc2 shows a new value of `global/app`. */
+  /** Starts a rollout in dc1, and waits until dc2 serves a new value of `global/app`. */
   open(request?: Parameters<typeof start>[1], token?: string): Promise<void>;
-  /** Waits until a datacenter sees rollout `r` in this state. @returns its reason. */
+  /** Waits until a datacenter sees rollout `r` in this state. @returns the rollout's reason. */
   becomes(state: RolloutState, site?: Site): Promise<string>;
   /** Waits until all datacenters have the primary's data. */
   level(): Promise<number>;

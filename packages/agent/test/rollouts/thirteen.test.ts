@@ -4,7 +4,7 @@ import { keys, rolloutAt, shown, start, steer } from './requests.js';
 import { record, startScene } from './scene.js';
 import type { Site } from './site.js';
 
-/** `ALL_TRIES=1` makes 20 tries, with all faults. */
+/** Set `ALL_TRIES=1` to run 20 tries, which cover all faults. */
 const TRY_COUNT = process.env['ALL_TRIES'] === undefined ? 2 : 20;
 const TIMEOUT_MS = 170_000;
 const regions = ['ap', 'eu', 'us'].flatMap((region) => [1, 2, 3, 4].map((at) => `${region}-${at}`));
@@ -24,7 +24,7 @@ test(
       await world.finish(
         Promise.all(sites.map((site) => runApplication(world, site, application))),
       );
-      // Each datacenter is the first wave once, and the primary, too.
+      // The datacenters take turns as the first wave. This includes the primary.
       const first = names[at % names.length] ?? '';
       const request = {
         id,

@@ -10,7 +10,7 @@ import { isMalformed } from '../../src/store/codec.js';
 import type { ClosedDatacenter } from '../support/closed-datacenter.js';
 import { type Release, Site } from './site.js';
 
-/** Time after which a request or an answer that a cut has dropped counts as lost. */
+/** Time after which a request or answer that was dropped by a network partition counts as lost. */
 const LOSS_MS = 1500;
 const WAIT_MS_MAX = 120_000;
 
@@ -54,7 +54,7 @@ export class World {
     }
   }
 
-  /** Founds a federation, and waits until all datacenters have joined it. */
+  /** Creates a federation, and waits until all datacenters have joined it. */
   static async start(options: WorldOptions = {}): Promise<World> {
     const world = new World(options);
     for (const site of world.sites) site.elect();
@@ -71,12 +71,15 @@ export class World {
     return site;
   }
 
-  /** Lets an operator found, join, promote, switch or remove. A promotion waits for nobody. */
+  /**
+   * Runs an operator's action on the federation: `found`, `join`, `promote`, `switch` or `remove`.
+   * A promotion does not wait for unreachable members.
+   */
   act(name: string, action: string, datacenter = ''): Promise<unknown> {
     return this.finish(this.beginAct(name, action, datacenter));
   }
 
-  /** Like {@link act}, but lets no time pass. */
+  /** Like {@link act}, but does not advance the virtual clock. */
   async beginAct(name: string, action: string, datacenter = ''): Promise<unknown> {
     const site = this.site(name);
     const wish = { action, datacenter, epoch: roleOf(site.state).record?.epoch ?? 0 };
@@ -87,7 +90,10 @@ export class World {
     return await site.federation.act({ ...wish, without: 'silent' });
   }
 
-  /** Whether all datacenters follow one open primary, know all members, and have all its data. */
+  /**
+   * Whether all datacenters follow the same primary, which accepts writes, and whether they know
+   * all members and have all the primary's data.
+   */
   isLevel(): boolean {
     const roles = this.sites.map(({ state }) => roleOf(state));
     const primary = roles[0]?.record?.primary;
@@ -103,7 +109,7 @@ export class World {
     );
   }
 
-  /** Lets time pass until a condition holds. @returns whether it did within the limit. */
+  /** Advances virtual time until a condition holds. @returns whether it did within the limit. */
   async within(limitMs: number, isMet: () => boolean): Promise<boolean> {
     const endMs = this.clock.nowMs() + limitMs;
     for (;;) {
@@ -118,7 +124,7 @@ export class World {
     return false;
   }
 
-  /** Lets time pass until a condition holds. @returns the time that it took. */
+  /** Advances virtual time until a condition holds. @returns the time that it took. */
   async until(isMet: () => boolean): Promise<number> {
     const fromMs = this.clock.nowMs();
     if (await this.within(WAIT_MS_MAX, isMet)) return this.clock.nowMs() - fromMs;
@@ -129,7 +135,7 @@ export class World {
     await this.within(durationMs, () => false);
   }
 
-  /** Lets time pass until a request has its result. */
+  /** Advances virtual time until a request has its result. */
   async finish<T>(work: Promise<T>): Promise<T> {
     let isOver = false;
     const end = (): void => {
@@ -140,7 +146,7 @@ export class World {
     return await work;
   }
 
-  /** Resolves after some virtual time, which somebody else must let pass. */
+  /** Resolves after some virtual time. Other code must advance the clock. */
   pause(durationMs: number): Promise<void> {
     return new Promise((resolve) => this.clock.schedule(this.clock.nowMs() + durationMs, resolve));
   }

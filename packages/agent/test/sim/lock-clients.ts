@@ -81,7 +81,10 @@ export class LockClients {
     return this.call(async ({ keeper }) => (await keeper.renew(id)).length);
   }
 
-  /** Asks a server that considers itself the leader. Undefined: the outcome is unknown. */
+  /**
+   * Sends a request to a server that considers itself the leader. Resolves with undefined if the
+   * outcome is unknown.
+   */
   async call<Answer>(
     ask: (leader: ServerProcess) => Promise<Answer>,
     timeoutMs: number = CALL_TIMEOUT_MS,

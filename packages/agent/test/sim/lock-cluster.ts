@@ -20,7 +20,10 @@ import type { CommandResult } from '../../src/store/command-result.js';
 
 const VOTERS = ['s1', 's2', 's3'].map((id) => ({ id, address: `${id}:1` }));
 
-/** The limit is this low so that ending a session with two locks takes several turns. */
+/**
+ * Steps per turn of the event loop. The limit is low, so that ending a session with two locks takes
+ * several turns.
+ */
 const STEPS_PER_TURN = 2;
 const TURN_MS = 3;
 

@@ -4,7 +4,10 @@ import type { Owner } from './locked-key-model.js';
 /** The number of attempts to lock each further key, once the first one is locked. */
 const FURTHER_TRIES = 3;
 
-/** Starts one machine after another that wants the lock of a key, until the time is over. */
+/**
+ * Starts machines one after another until the time is over. Each machine competes for the lock on a
+ * key.
+ */
 export async function contend(clients: LockClients, key: string, untilMs: number): Promise<void> {
   while (clients.nowMs() < untilMs) {
     const owner: Owner = {

@@ -34,7 +34,10 @@ export type KeyHistory = Operation<KeyInput, KeyOutput>[];
 interface KeyState extends Held {
   /** The cause of the present lock delay, during which nobody may get the lock. */
   readonly delay: string | undefined;
-  /** Whether a backup was restored: a lock delay from the backup may refuse even the owner. */
+  /**
+   * Whether a backup was restored. A lock delay from the backup may then refuse even the lock's
+   * owner.
+   */
   readonly isRestored: boolean;
 }
 
@@ -44,15 +47,16 @@ export function lostIn(cause: string, { session }: Owner): string {
 }
 
 /**
- * A key that one session at a time can lock. When the session ends, the key is deleted or kept in the same
- * moment, and nobody gets the lock before the lock delay is over. Clients that do not use locks can still
- * write and delete the key.
+ * The model of a key that one session at a time can lock. When the session ends, the key is
+ * atomically either deleted or kept, and nobody gets the lock before the lock delay is over.
+ * Clients that do not use locks can still write and delete the key.
  */
 export const lockedKeyModel: SequentialModel<KeyState, KeyInput, KeyOutput> = {
   initial: { value: undefined, owner: undefined, delay: undefined, isRestored: false },
   step(state, input, output) {
     const after = stepKey(state, input, output);
-    // An operation without an answer may not have happened. Try it only if it would change the key.
+    // An operation without an answer may never have happened, so the search only needs to apply it
+    // where it would change the key.
     const isIdle = output === undefined && after !== undefined && keyOf(after) === keyOf(state);
     return isIdle ? undefined : after;
   },

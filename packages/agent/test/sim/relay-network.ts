@@ -31,7 +31,7 @@ export class Connection {
    * ones.
    */
   readonly heldUntilMs: Map<string, number> = new Map();
-  /** When the caller last got something. */
+  /** When the caller last received data. */
   heardAtMs = 0;
 
   close(detail: string): void {
@@ -190,7 +190,9 @@ export class RelaySlot {
     }
   }
 
-  /** Replaces the connection if the server answers on a new one, but not on this one. */
+  /**
+   * Replaces the connection if the server answers on a new connection but not on the current one.
+   */
   renew(): Promise<boolean> {
     this.#renewal ??= this.#renew().finally(() => {
       this.#renewal = undefined;

@@ -26,7 +26,10 @@ export interface RelayRun {
   readonly callCount: number;
   /** Answered calls that went through another datacenter. */
   readonly relayedCount: number;
-  /** The longest read between two datacenters that had a permitted way all the time. */
+  /**
+   * The duration of the slowest read between two datacenters that had a permitted route the whole
+   * time.
+   */
   readonly slowestReadMs: number;
 }
 
@@ -39,12 +42,12 @@ export interface RelayRunOptions {
 }
 
 /**
- * Makes calls between datacenters while links are cut and servers hang. These promises must hold:
+ * Makes calls between datacenters while links are cut and servers hang. These guarantees must hold:
  *
- * 1. No call is answered if the policies allow no way.
- * 2. Every call ends. It succeeds if a permitted way has been there for a moment and stays. A write
- *    may fail if a link has just failed, or fails under it.
- * 3. A write that fails although a way stayed has an unknown outcome.
+ * 1. No call is answered if the policies allow no route.
+ * 2. Every call ends. It succeeds if a permitted route has existed for a short while and remains. A
+ *    write may still fail if a link has just failed, or fails during the write.
+ * 3. A write that fails although a route remained is reported with an unknown outcome.
  * 4. No write is applied twice, and one that succeeded is applied once.
  */
 export async function runRelays(seed: number, options: RelayRunOptions = {}): Promise<RelayRun> {

@@ -86,7 +86,7 @@ function drawLinks(rng: Rng, names: readonly string[]): readonly Link[] {
   return [...links.values()];
 }
 
-/** In some runs everything may pass, in others a part of all calls. */
+/** Draws a relay policy. In some runs it allows all calls, in others only some of them. */
 function drawPolicy(rng: Rng, names: readonly string[]): RelayPolicy {
   const percent = [100, 100, 70, 40][randomBelow(rng, 4)] as number;
   const forbidden = new Set<string>();

@@ -28,7 +28,7 @@ const noMetrics = { increment() {}, gauge() {}, sample() {} };
 export interface Tampering {
   /** Whether every relay passes on every call. */
   readonly isPolicyOff?: boolean;
-  /** Whether changed adverts wait for the next heartbeat instead of being pushed at once. */
+  /** Whether changed route adverts wait for the next heartbeat instead of being pushed at once. */
   readonly isPushOff?: boolean;
   /** Changes the adverts that a server sends. */
   readonly adverts?: (body: Uint8Array) => Uint8Array;
@@ -82,7 +82,8 @@ export class RelayWorld {
   /** Advances the virtual time as long as the condition holds. */
   async runWhile(condition: () => boolean): Promise<void> {
     while (condition() && this.#options.clock.runNext()) {
-      // A callback of `nextTick` that is queued by a promise runs after all other promises.
+      // Wait until all pending promise callbacks have run: a `nextTick` callback that is queued
+      // from a microtask runs after all other microtasks.
       await new Promise<void>((resolve) => queueMicrotask(() => process.nextTick(resolve)));
     }
   }

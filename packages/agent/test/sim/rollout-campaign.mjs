@@ -1,7 +1,7 @@
-// Runs the simulation of rollouts with many seeds, then hunts for every planted mistake:
+// Runs the simulation of rollouts with many seeds, then checks that it detects every injected bug:
 //   npm run sim:rollouts -- [--seeds 1000] [--from 1] [--no-mistakes]
 // The sources are bundled first, and each core of the machine runs one thread. A failing seed
-// prints its steps. Ends with 1 when a rule is broken or a mistake is not found.
+// prints its steps. Exits with 1 if a rule is broken or an injected bug goes undetected.
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';

@@ -6,15 +6,15 @@ import { WatchdogCore, type WatchdogInput } from '../../src/features/rollouts/wa
 import { WaveCore, type WaveInput } from '../../src/features/rollouts/wave-core.js';
 import { runRollouts } from './rollout-run.js';
 
-/** Number of seeds within which the simulation must find a mistake. */
+/** Number of seeds within which the simulation must detect an injected bug. */
 const SEARCHED_SEEDS = 300;
 
 type Undo = () => void;
 
-/** A mistake that is planted into the real code, to prove that the simulation would find it. */
+/** A bug that is injected into the real code, to prove that the simulation would detect it. */
 export interface Mistake {
   readonly name: string;
-  /** Matches the violation that the mistake must cause. */
+  /** Matches the violation that the bug must cause. */
   readonly violation: RegExp;
   plant(): Undo;
 }
@@ -70,7 +70,10 @@ function changeReports(change: Partial<StandingReport>): Undo {
 
 const kind = globalRollouts as Required<GlobalKind>;
 
-/** Leaves the staged values alone after an action, unless it changed the record of a rollout. */
+/**
+ * Injects a bug: staged values are not updated after an action of this type, unless the action
+ * changed the record of a rollout.
+ */
 function skipStaging(type: string): Undo {
   return replace(kind, 'afterChange', (afterChange) => (transaction, change) => {
     const isOnRollout = change.keys.some((key) => key.startsWith('rollout/'));
@@ -78,7 +81,7 @@ function skipStaging(type: string): Undo {
   });
 }
 
-/** All planted mistakes. The first is found in the fewest seeds. */
+/** All injected bugs. The first one needs the fewest seeds to be detected. */
 export const mistakes: readonly Mistake[] = [
   {
     name: 'the log accepts rival writes',
@@ -132,7 +135,10 @@ export const mistakes: readonly Mistake[] = [
   },
 ];
 
-/** Runs seeds with a mistake. @returns the first one that finds it; undefined: none does. */
+/**
+ * Runs seeds with an injected bug.
+ * @returns the first seed that detects it, with the violation; undefined if no seed does.
+ */
 export async function hunt({ plant, violation }: Mistake): Promise<string | undefined> {
   const undo = plant();
   try {

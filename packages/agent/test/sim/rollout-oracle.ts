@@ -22,7 +22,7 @@ const FLAG_BYTES = 8;
 export interface Plan {
   readonly id: string;
   readonly keys: readonly string[];
-  /** The datacenters of each wave, without those of the last one. */
+  /** The datacenters of each wave, except for the last wave. */
   readonly waves: readonly (readonly string[])[];
   readonly holdMs: number;
   /** Whether the value breaks a service wherever it appears. */
@@ -34,17 +34,26 @@ interface Course {
   /** The highest wave that any primary has opened. */
   openWaveCount: number;
   isDone: boolean;
-  /** For each datacenter: since when it shows the values, and its longest time under one leader. */
+  /**
+   * For each datacenter: since when it has served the rollout's values, and (`longestMs`) the
+   * longest time that it served them under one leader.
+   */
   readonly shownSinceMs: Map<string, number>;
   readonly longestMs: Map<string, number>;
 }
 
-/** Checks the rules after every log entry of every datacenter. A violation begins with its rule. */
+/**
+ * Checks the rules of rollouts after every log entry of every datacenter. The text of each
+ * violation begins with the rule that was broken.
+ */
 export class RolloutOracle {
   readonly violations: string[] = [];
   readonly #world: World;
   readonly #courses: Course[] = [];
-  /** Since when each datacenter has had the same leader and no way to its primary. */
+  /**
+   * Since when each datacenter has been unable to reach its primary, without a change of its own
+   * leader.
+   */
   readonly #aloneSinceMs: Map<string, number> = new Map();
 
   constructor(world: World) {

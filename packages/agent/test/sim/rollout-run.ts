@@ -65,7 +65,7 @@ class Run {
   async play(): Promise<RunResult> {
     const world = this.#world;
     await this.#prepare();
-    // One cut of a run may last long enough for the timeouts of 10 s.
+    // At most one network partition per run lasts long enough to trigger the timeouts of 10 s.
     let hasLongCut = false;
     for (let step = 0; step < STEP_COUNT && this.#oracle.violations.length === 0; step += 1) {
       this.#oracle.look();
@@ -90,7 +90,8 @@ class Run {
       write(world.site('dc1'), setting(key, 'first')),
     );
     for (let at = 0; at < PLAN_COUNT; at += 1) {
-      // Older datacenters come last: a rollout that begins in one is refused at once.
+      // Put datacenters of older releases last: a rollout whose first wave is such a datacenter is
+      // refused at once.
       const order = world.sites.map(({ name, release }) => ({
         name,
         rank: rng.uint32() + (release === 'present' ? 0 : 2 ** 32),
@@ -119,7 +120,10 @@ class Run {
     await world.until(() => world.isLevel());
   }
 
-  /** Begins a random operation or fault. It may fail: only the rules must hold. */
+  /**
+   * Starts a random operation or fault. The operation may fail; the run only requires that the
+   * rules hold.
+   */
   #takeStep(isFirst: boolean): void {
     const [world, rng] = [this.#world, this.#rng];
     const [site, other] = [pick(rng, world.sites), pick(rng, world.sites)];
@@ -181,7 +185,9 @@ class Run {
     }
   }
 
-  /** Ends all faults and upgrades all servers. Every rollout must then end by itself. */
+  /**
+   * Ends all faults and upgrades all servers. Every rollout must then finish without intervention.
+   */
   async #settle(): Promise<void> {
     const world = this.#world;
     const oracle = this.#oracle;
@@ -237,7 +243,10 @@ function primaryOf({ state }: Site): string {
   return roleOf(state).record?.primary ?? '';
 }
 
-/** A client's read-modify-write, which would carry a staged value into all datacenters. */
+/**
+ * A client's read-modify-write. If it were accepted on a staged value, it would spread that value
+ * to all datacenters.
+ */
 function writeBack(site: Site, key: string): Promise<boolean> {
   return write(site, swapping(key, `${shown(site, key)}+`, pairOf(site, key)?.modifyIndex ?? 0));
 }

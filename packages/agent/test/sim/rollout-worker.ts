@@ -1,4 +1,5 @@
-// A thread of `rollout-campaign.mjs`. It answers each seed or mistake with its result.
+// A worker thread of `rollout-campaign.mjs`. It runs each seed or injected bug that it is sent, and
+// replies with the result.
 import { parentPort } from 'node:worker_threads';
 import { hunt, mistakes } from './rollout-mistakes.js';
 import { runRollouts } from './rollout-run.js';

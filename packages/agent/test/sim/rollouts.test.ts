@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { hunt, mistakes } from './rollout-mistakes.js';
 import { runRollouts } from './rollout-run.js';
 
-// `npm run sim:rollouts` runs 1000 seeds, and hunts for all planted mistakes.
+// Time limit of these tests. For a longer run with 1000 seeds and all injected bugs, use `npm run
+// sim:rollouts`.
 const TIMEOUT_MS = 120_000;
 
 test.each([1, 2])(

@@ -14,7 +14,10 @@ export type ConsulValue =
   | readonly ConsulValue[]
   | { readonly [field: string]: ConsulValue };
 
-/** Writes the older form of msgpack, as Consul does. It has one type for text and bytes. */
+/**
+ * Encodes a value in the older msgpack format, as Consul does. That format uses the same type for
+ * text and bytes.
+ */
 export function packConsul(value: ConsulValue): Buffer {
   if (value === null) return Buffer.from([0xc0]);
   if (typeof value === 'boolean') return Buffer.from([value ? 0xc3 : 0xc2]);

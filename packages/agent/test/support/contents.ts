@@ -10,10 +10,11 @@ export interface Reply {
 export type Contents = Readonly<Record<string, { readonly index: number; readonly body: unknown }>>;
 
 /**
- * Reads all replicated data. This file imports nothing and uses only paths that later releases keep, so that
- * programs of any release can read their data with it.
+ * Reads all replicated data. This file imports nothing and uses only API paths that later releases
+ * keep, so that it works with any release.
  *
- * @param extra - further paths, such as those of deleted keys, whose index comes from a tombstone.
+ * @param extra - further paths to read, such as those of deleted keys, whose index comes from a
+ * tombstone.
  */
 export async function contentsOf(
   ask: (path: string) => Promise<Reply>,

@@ -68,7 +68,7 @@ export class FederatedDatacenters {
     return site;
   }
 
-  /** Founds the federation, lets dc2 join, and waits until dc2 has all data of dc1. */
+  /** Creates the federation, lets dc2 join, and waits until dc2 has all data of dc1. */
   async start(): Promise<this> {
     const wish = { datacenter: '', epoch: 0, without: 'nobody' };
     const [first, second] = [this.of('dc1'), this.of('dc2')];

@@ -6,7 +6,7 @@ import {
 
 const FOLDER = new URL('../../../../test-support/authorities/', import.meta.url);
 
-/** A certificate authority that an operator brings, and the files that its agents get. */
+/** A certificate authority that an operator supplies, and the files that its agents get. */
 export interface BroughtAuthority {
   readonly name: string;
   readonly signer: KeyedCertificate;
@@ -16,7 +16,7 @@ export interface BroughtAuthority {
   readonly between: string;
 }
 
-/** A recorded authority. `test-support/authorities/record` made it. */
+/** Loads a prerecorded certificate authority, which `test-support/authorities/record` generated. */
 export function recordedAuthority(file: string): KeyedCertificate {
   const text = readFileSync(new URL(file, FOLDER), 'utf8');
   const end = text.indexOf('-----END CERTIFICATE-----') + '-----END CERTIFICATE-----\n'.length;

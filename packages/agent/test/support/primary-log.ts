@@ -12,7 +12,7 @@ export function keyWrite(key: string, text: string | undefined): WriteOperation 
   return { type: 'set', key, kind: itemKinds.kv, value: globalValue(0n, Buffer.from(text)) };
 }
 
-/** The log of dc1, which has founded a federation. */
+/** The log of dc1, which has created a federation. */
 export class PrimaryLog {
   readonly holder: StateHolder = new StateHolder(applyCommand);
 
@@ -20,7 +20,7 @@ export class PrimaryLog {
     this.#apply({ type: 'found', secret: '0'.repeat(32) });
   }
 
-  /** Applies a write. @returns why it was refused; undefined: it was not. */
+  /** Applies a write. @returns the reason if it was refused, otherwise undefined. */
   write(...operations: readonly WriteOperation[]): string | undefined {
     return this.#apply({ type: 'write', claim: undefined, id: undefined, operations }).refusal;
   }

@@ -17,8 +17,8 @@ const words = [
 ];
 
 /**
- * Rules that grant every right except this one, such as `key:write`. Of this one, they grant the level
- * below.
+ * Rules that grant every right except the given one. For that right they grant the next lower
+ * level, for example `key:read` instead of `key:write`.
  */
 export function allBut(right: string): string {
   const [missing, access] = right.split(':');

@@ -1,6 +1,7 @@
 /**
- * The name of a network area on the wire. Each side creates the area for itself, under an id of its own; only
- * the pair of datacenters is the same on both sides. The order of the two does not matter.
+ * The name of a network area on the wire. Each side creates the area separately, under its own id,
+ * so only the pair of datacenters is the same on both sides. The order of the two datacenters does
+ * not matter.
  *
  * Source: Consul's network areas, where an area is created on each side separately.
  */

@@ -41,7 +41,7 @@ export function encodePong(): Uint8Array {
   return encode(PONG, EMPTY);
 }
 
-/** Joins several frames into one array, so that they leave in one write. */
+/** Joins several frames into one array, so that they are sent in one write. */
 export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
   const joined = new Uint8Array(frames.reduce((sum, frame) => sum + frame.length, 0));
   let at = 0;
@@ -64,7 +64,7 @@ export class LinkDecoder {
     this.#decoder = new FrameDecoder({ frameBytesMax });
   }
 
-  /** The reason why decoding has stopped for good, or undefined while the link is sound. */
+  /** The reason why decoding has stopped permanently, or undefined while the link is healthy. */
   get rejected(): LinkRejectReason | undefined {
     return this.#rejected ?? this.#decoder.rejected;
   }

@@ -1,5 +1,8 @@
 export interface LinkMonitorOptions {
-  /** Time in which packets may go out without proof that they arrive, in milliseconds. */
+  /**
+   * How long packets may be sent without proof that they arrive before the peer is pinged, in
+   * milliseconds.
+   */
   readonly intervalMs: number;
   /** Time in which a ping must be answered, in milliseconds. */
   readonly timeoutMs: number;
@@ -9,13 +12,15 @@ export interface LinkMonitorOptions {
 export type LinkVerdict = 'ping' | 'dead' | 'nothing';
 
 /**
- * Detects a link that is cut although neither side has closed it. Packets are not answered on their own
- * link, so the peer is pinged from time to time. A link on which nothing is sent is not pinged: it may
- * become idle and be closed.
+ * Detects a link that is broken although neither side has closed it. Replies to packets do not come
+ * back on the same link, so the peer is pinged from time to time. A link on which nothing is sent
+ * is not pinged, so that it can become idle and be closed.
  */
 export class LinkMonitor {
   readonly #options: LinkMonitorOptions;
-  /** When the oldest packet was sent that is not proven to have arrived; undefined when there is none. */
+  /**
+   * The send time of the oldest packet whose arrival is not confirmed; undefined if there is none.
+   */
   #unprovenSinceMs: number | undefined;
   #askedAtMs: number | undefined;
 
@@ -23,7 +28,7 @@ export class LinkMonitor {
     this.#options = options;
   }
 
-  /** The instant of the next tick, or undefined while nothing is unproven. */
+  /** The time of the next tick, or undefined while no packet is unconfirmed. */
   get deadlineMs(): number | undefined {
     const { intervalMs, timeoutMs } = this.#options;
     if (this.#askedAtMs !== undefined) return this.#askedAtMs + timeoutMs;

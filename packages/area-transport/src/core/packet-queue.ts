@@ -1,5 +1,5 @@
 export interface PacketQueueOptions {
-  /** Packets that the queue holds at most. */
+  /** Maximum number of packets in the queue. */
   readonly countMax: number;
 }
 

@@ -31,7 +31,10 @@ import { type PacketDropReason, PacketLink } from './packet-link.js';
 export interface AreaTransportOptions extends AreaTransportTuning {
   /** The two datacenters of the area, ours first. Their order does not matter on the wire. */
   readonly area: AreaPair;
-  /** Opens the connections, and tells peers who we are. One pool serves the whole process. */
+  /**
+   * The connection pool, which opens connections and identifies this server to its peers. One pool
+   * serves the whole process.
+   */
   readonly pool: ConnectionPool;
   /** Accepts the connections. One listener serves everything on the server port; it must be listening. */
   readonly listener: PortListener;
@@ -74,12 +77,12 @@ const RULES: OptionRules<AreaTransportOptions> = {
 };
 
 /**
- * Carries one network area's gossip over the server port. Packets to a peer share one kept connection; each
- * exchange of full state has a connection of its own.
+ * Carries one network area's gossip over the server port. Packets to a peer share one persistent
+ * connection; each full state exchange has a connection of its own.
  *
- * Counts `area.packets.sent`, `.received` and `.dropped` (by reason), `area.links.rejected` and `.held`.
- * `area.connections.outgoing` is the number of kept connections or, towards peers that do not keep
- * connections, a counter of opened ones. All metrics carry the label `area`.
+ * Counts `area.packets.sent`, `.received` and `.dropped` (by reason), `area.links.rejected` and
+ * `.held`. `area.connections.outgoing` is the number of persistent connections. For peers that do
+ * not support those, it is a counter of opened connections. All metrics carry the label `area`.
  *
  * @throws AreaTransportError `INVALID_CONFIG`, `NOT_LISTENING`.
  */
@@ -185,7 +188,8 @@ class AreaDatagrams implements DatagramTransport {
 
   send(to: Endpoint, bytes: Uint8Array): void {
     if (this.#ingest === undefined || this.#isClosed) return;
-    // The peer would reject the frame as too large and cut the connection, losing all packets behind it.
+    // Drop an oversized packet here: the peer would reject its frame and close the connection, and
+    // all later packets would be lost.
     if (bytes.length > this.#context.tuning.packetBytesMax) {
       this.#onDropped('oversize', 1);
       return;

@@ -36,13 +36,17 @@ interface Inlet {
   isClosed: boolean;
 }
 
-/** Packets handed over in one turn of the event loop; the rest waits for the next turn. */
+/**
+ * Maximum number of packets delivered in one turn of the event loop. The rest wait for the next
+ * turn.
+ */
 const PACKET_COUNT_PER_TURN = 128;
 
 /**
- * Receives the packets of all connections of an area and hands them over turn by turn. When too many
- * packets wait, connections are left unread until half of the packets are gone: first the peer's kernel and
- * then the peer hold back the rest.
+ * Receives the packets of all connections of an area, and delivers a limited number in each turn of
+ * the event loop. When too many packets wait, reading from the connections pauses until half of the
+ * packets are delivered. This backpressure first fills the peer's kernel buffer, and then makes the
+ * peer hold back the rest.
  */
 export class PacketIngest {
   readonly #options: PacketIngestOptions;
@@ -123,7 +127,8 @@ export class PacketIngest {
 
   #onStreamClosed(inlet: Inlet): void {
     inlet.isClosed = true;
-    // A held connection may still have whole packets in its decoder. They are read when there is room again.
+    // Do not forget a paused connection: its decoder may still hold complete packets. They are read
+    // once the queue has space again.
     if (!inlet.isHeld) this.#inlets.delete(inlet);
   }
 

@@ -19,11 +19,11 @@ export type PacketDropReason =
 
 export interface PacketLinkOptions {
   /**
-   * Opens a connection to the peer. `isPooling` of the result tells whether all packets
-   * share it or it takes only one.
+   * Opens a connection to the peer. The result's `isPooling` tells whether the connection can carry
+   * all packets or only a single one.
    */
   readonly acquire: () => Promise<PooledStream>;
-  /** The frame with our address; the first on every connection. */
+  /** The frame that announces our address. It is the first frame on every connection. */
   readonly announce: Uint8Array;
   readonly queuedPacketCountMax: number;
   readonly bufferedBytesMax: number;
@@ -115,7 +115,10 @@ export class PacketLink {
     else this.#adopt(stream);
   }
 
-  /** Several dials can end with the same connection, if the peer has begun to keep connections meanwhile. */
+  /**
+   * Writes the queued packets to a connection. Several dials can yield the same connection, if the
+   * peer has meanwhile begun to support persistent connections.
+   */
   #writeQueued(stream: PooledStream): void {
     for (const packet of this.#queue.takeAll()) this.#write(stream, packet);
   }

@@ -1,7 +1,10 @@
 import { pick, type Rng, randomRatio } from '@konsul/runtime/core';
 import { type BreakerSettings, PlaceBreaker } from './place-breaker.js';
 
-/** Time for which an instance that failed gets calls only if there is no other one. */
+/**
+ * After a failure, an instance is avoided for this long: it only gets calls if there is no other
+ * instance.
+ */
 const AVOID_MS = 5000;
 
 /**
@@ -18,7 +21,10 @@ interface Load {
   avoidUntilMs: number;
 }
 
-/** Chooses the instance for each call: in the first place that works, the least busy instance. */
+/**
+ * Chooses the instance for each call: the least busy instance of the first working place (usually a
+ * datacenter).
+ */
 export class Balancer<Instance> {
   readonly #keys: InstanceKeys<Instance>;
   readonly #settings: BreakerSettings;
@@ -34,7 +40,7 @@ export class Balancer<Instance> {
     this.#rng = rng;
   }
 
-  /** Takes the healthy instances, those of the preferred place first. */
+  /** Sets the list of healthy instances. Those of the preferred place must come first. */
   setInstances(instances: readonly Instance[], nowMs: number): void {
     const { keyOf, placeOf } = this.#keys;
     const before = this.#instances;
@@ -68,7 +74,7 @@ export class Balancer<Instance> {
     });
     const place =
       places.find(({ breaker }) => this.#mayGetCall(breaker, nowMs)) ??
-      // If every place declined the call, use one that is still ramping up: there is no other.
+      // If every place declined the call, fall back to a place that is still ramping up.
       places.find(({ breaker }) => !breaker.isOpen) ??
       places[0];
     const chosen = place === undefined ? undefined : this.#leastBusy(place.instances, nowMs);
@@ -77,19 +83,27 @@ export class Balancer<Instance> {
     return chosen;
   }
 
-  /** Reports the end of a call. A call fails if the instance did not take it, or did not answer. */
+  /**
+   * Reports the end of a call. A call counts as failed if the instance did not accept it, or did
+   * not answer.
+   */
   onEnded(instance: Instance, hasFailed: boolean, nowMs: number): void {
     this.onReleased(instance);
     this.onOutcome(instance, hasFailed, nowMs);
   }
 
-  /** The first half of `onEnded`: the call does not occupy the instance any more. */
+  /**
+   * Reports that a call has stopped occupying the instance. This is the first half of `onEnded`.
+   */
   onReleased(instance: Instance): void {
     const load = this.#loadOf(instance);
     if (load !== undefined) load.openCallCount = Math.max(0, load.openCallCount - 1);
   }
 
-  /** The second half of `onEnded`, for a connection that is known to work long before it ends. */
+  /**
+   * Reports whether a call has succeeded. This is the second half of `onEnded`. Call it separately
+   * for a connection that is known to work long before it ends.
+   */
   onOutcome(instance: Instance, hasFailed: boolean, nowMs: number): void {
     const load = this.#loadOf(instance);
     if (load !== undefined) load.avoidUntilMs = hasFailed ? nowMs + AVOID_MS : 0;

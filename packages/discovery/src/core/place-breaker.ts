@@ -1,10 +1,13 @@
 /** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
 export interface BreakerSettings {
-  /** Failed calls in a row after which a datacenter gets no calls. 1 to 1000, default 5. */
+  /**
+   * The number of consecutive failed calls after which a datacenter gets no calls. 1 to 1000,
+   * default 5.
+   */
   readonly failureCountMax: number;
   /**
-   * Time until one call tries the datacenter again. It doubles with every further failure, up to 30 times its
-   * value. 10 ms to 1 h, default 1 s.
+   * Time until a single trial call is sent to the failed datacenter. It doubles with every further
+   * failure, up to 30 times this value. 10 ms to 1 h, default 1 s.
    */
   readonly retryDelayMs: number;
   /**
@@ -27,7 +30,7 @@ const DELAY_GROWTH_MAX = 30;
 export class PlaceBreaker {
   readonly #settings: BreakerSettings;
   #failureCount = 0;
-  /** When one call may try the datacenter again; undefined while it is not open. */
+  /** When the next trial call may go to the datacenter; undefined while the breaker is not open. */
   #retryAtMs: number | undefined;
   #retryDelayMs: number;
   #returnedAtMs = Number.NEGATIVE_INFINITY;
@@ -41,20 +44,26 @@ export class PlaceBreaker {
     return this.#retryAtMs !== undefined;
   }
 
-  /** The share of the calls that this datacenter should get while it is not open: 0 to 1. */
+  /**
+   * The share of the calls, from 0 to 1, that this datacenter should get while the breaker is not
+   * open.
+   */
   share(nowMs: number): number {
     const { returnMs } = this.#settings;
     return returnMs === 0 ? 1 : Math.min(1, (nowMs - this.#returnedAtMs) / returnMs);
   }
 
-  /** Whether an open breaker lets this one call try the datacenter. The next one must wait again. */
+  /**
+   * Whether an open breaker lets this call through as a trial. If so, the next trial must wait for
+   * the retry delay again.
+   */
   takeTrial(nowMs: number): boolean {
     if (this.#retryAtMs === undefined || nowMs < this.#retryAtMs) return false;
     this.#retryAtMs = nowMs + this.#retryDelayMs;
     return true;
   }
 
-  /** The datacenter has healthy instances again. */
+  /** Reports that the datacenter has healthy instances again, which starts the ramp-up. */
   onReturned(nowMs: number): void {
     this.#returnedAtMs = nowMs;
   }

@@ -1,4 +1,4 @@
-/** A service, as a DNS name of Konsul asks for it. */
+/** The service that a Konsul DNS name refers to. */
 export interface ServiceHost {
   readonly service: string;
   readonly tag: string | undefined;

@@ -4,7 +4,10 @@ import { type DiscoveredService, type DiscoveryOptions, discover } from '../node
 import { ServiceRequest } from './service-request.js';
 
 export interface ServiceDispatcherOptions extends Omit<DiscoveryOptions, 'tag' | 'datacenter'> {
-  /** Time for a connection to an instance before another one is tried, in milliseconds. Default 2 s. */
+  /**
+   * Time limit for connecting to an instance before another one is tried, in milliseconds. Default
+   * 2 s.
+   */
   readonly connectTimeoutMs?: number;
 }
 
@@ -49,9 +52,10 @@ class CalledServices {
 }
 
 /**
- * Creates a dispatcher for `fetch` and undici. A request to `http://web.service.global/` goes to a healthy instance
- * of `web` in the nearest datacenter that works, one to `http://web.service.consul/` to the agent's own datacenter.
- * Requests to other hosts are sent as usual.
+ * Creates a dispatcher for `fetch` and undici. A request to `http://web.service.global/` goes to a
+ * healthy instance of `web` in the nearest datacenter that works. A request to
+ * `http://web.service.consul/` stays in the agent's own datacenter. Requests to other hosts are
+ * sent as usual.
  *
  * @throws DiscoveryError INVALID_CONFIG for a wrong option, at the first request to a service.
  */

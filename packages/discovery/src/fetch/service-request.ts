@@ -20,8 +20,9 @@ const NO_CONTROLLER: Dispatcher.DispatchController = {
 };
 
 /**
- * One request to a service. It goes to another instance when no connection can be made, and a read also when the
- * connection breaks before the answer begins. A write that may have run is never sent twice.
+ * One request to a service. It is retried on another instance if no connection can be made. A read
+ * is also retried if the connection breaks before the answer begins. A write that may have run is
+ * never sent twice.
  */
 export class ServiceRequest implements Dispatcher.DispatchHandler {
   readonly #dispatch: Dispatcher.Dispatch;

@@ -38,7 +38,10 @@ export interface AgentAnswer {
   readonly status: number;
   /** The index to wait on for a change; 0 if there is none. */
   readonly index: number;
-  /** The hash to wait on for a change, at paths about the agent itself; empty if there is none. */
+  /**
+   * The content hash for the next blocking query. Only paths about the agent itself return one;
+   * otherwise it is empty.
+   */
   readonly hash: string;
   readonly text: string;
 }

@@ -28,8 +28,8 @@ export interface DiscoveryOptions extends AgentOptions {
   /** Only instances with this tag. Default: all. */
   readonly tag?: string | undefined;
   /**
-   * A datacenter, or `'*'` for all that the agent's own one reaches, the nearest first. Default: the agent's own
-   * one.
+   * The datacenter to search. `'*'` means all datacenters that the agent's own can reach, the
+   * nearest first. Default: the agent's own datacenter.
    */
   readonly datacenter?: string | undefined;
   /** The circuit breaker's settings: when calls to a datacenter stop, and how they resume. */
@@ -46,7 +46,10 @@ export type DiscoveryEvents = {
 
 /** An instance that was chosen for one call. */
 export interface ChosenInstance extends Instance {
-  /** Reports the end of the call, once. `true`: the instance did not take the call, or did not answer. */
+  /**
+   * Reports the end of the call; call it once. Pass `true` if the instance did not accept the call,
+   * or did not answer.
+   */
   readonly done: (hasFailed?: boolean) => void;
 }
 
@@ -125,7 +128,7 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
   }
 
   /**
-   * Chooses an instance for one call: in the nearest datacenter that works, the least busy one.
+   * Chooses an instance for one call: the least busy one in the nearest datacenter that works.
    *
    * @param tried - instances that already failed in this call.
    * @throws DiscoveryError NO_INSTANCE if there is none left.
@@ -146,7 +149,7 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     return this.#list.start();
   }
 
-  /** Ends the reads. The last list stays. */
+  /** Stops following changes. The last list stays available. */
   stop(): void {
     this.#list.stop();
   }
@@ -182,7 +185,7 @@ export async function discover(
   const problem = option.text(service, 'service');
   if (problem !== undefined) refuse(problem);
   checkOptions(options, rules, refuse);
-  // The name may be the one that `fetch` takes, such as web.service.dc2.consul.
+  // The name may also be a host name, as used with `fetch`, such as web.service.dc2.consul.
   const { service: name, ...place } = parseServiceHost(service) ?? { service };
   const found = new DiscoveredService(name, { ...place, ...withoutUndefined(options) });
   await found.start();

@@ -26,7 +26,10 @@ export interface FollowedPath {
   readonly isIndexUnordered?: boolean;
   /** The longest pause between two reads that fail. Default 30 s. */
   readonly retryMsMax?: number;
-  /** Gets the text of each new answer, and of the first one after a failure; undefined if the path is not found (404). */
+  /**
+   * Called with the text of each new answer, and of the first answer after a failure. The text is
+   * undefined if the path is not found (404).
+   */
   readonly onValue: (text: string | undefined) => void;
 }
 
@@ -76,7 +79,9 @@ export class FollowedValue {
     void this.#follow();
   }
 
-  /** Follows the value although its first read has failed: it is read again after a pause. */
+  /**
+   * Starts following the value after its first read has failed. The next read comes after a pause.
+   */
   followLater(): void {
     void this.#pause(RETRY_MS_MIN).then(() => this.#follow());
   }
@@ -96,13 +101,14 @@ export class FollowedValue {
       try {
         await this.#readWithin(SILENCE_MS_MAX);
         delayMs = RETRY_MS_MIN;
-        // Without an index or a hash the agent answers at once: do not ask without a pause.
+        // Without an index or a hash the query cannot block, so pause to avoid a busy loop.
         if (!this.#canWait) await this.#pause(delayMs);
       } catch (error) {
         if (this.#isStopped) return;
         const level = delayMs === RETRY_MS_MIN ? 'warn' : 'debug';
         logger[level]('an answer of the agent may be outdated', { path, error });
-        // An agent that has started anew may give another answer under the same index.
+        // Forget the index and the hash: an agent that has restarted may give a different answer
+        // under the same index.
         this.#index = 0;
         this.#hash = '';
         await this.#pause(randomBetween(rng, delayMs / 2, delayMs));
@@ -111,7 +117,10 @@ export class FollowedValue {
     }
   }
 
-  /** Has its own timer: in Node 20, `AbortSignal.any` loses a timeout to the garbage collector. */
+  /**
+   * Reads with a time limit. It uses its own timer, because in Node 20 a timeout signal inside
+   * `AbortSignal.any` can be garbage-collected.
+   */
   async #readWithin(limitMs: number): Promise<void> {
     if (this.#isStopped) throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
     const reading = new AbortController();
@@ -153,7 +162,8 @@ export class FollowedValue {
     }
     if (isPatient && index === this.#index && hash === this.#hash) return;
     this.#hash = hash;
-    // An index that goes back means that the agent's servers were replaced: read all anew.
+    // A lower index means that the agent's servers were replaced. Reset the index, so that the next
+    // read returns the current value at once.
     this.#index = !isIndexUnordered && index < this.#index ? 0 : index;
     onValue(status === 404 ? undefined : text);
   }

@@ -1,12 +1,13 @@
 /** Times of a breaker, in milliseconds. */
 export interface BreakerTimings {
-  /** Time for a server to answer a ping before it gets no more calls. */
+  /** Time limit for a server to answer a ping. After it, the server gets no more calls. */
   readonly patienceMs: number;
   /**
-   * Time before the first ping to a server that gets no calls. It doubles with every ping without an answer.
+   * Delay before the first ping after the breaker has opened. It doubles with every unanswered
+   * ping.
    */
   readonly probeDelayMsMin: number;
-  /** Longest time between two such pings. */
+  /** Maximum delay between two pings while the breaker is open. */
   readonly probeDelayMsMax: number;
 }
 
@@ -41,7 +42,7 @@ export class Breaker {
     return this.#isOpen;
   }
 
-  /** The next instant at which `isDue` or `onTick` must be asked, or undefined for never. */
+  /** The next time at which `isDue` or `onTick` must be called, or undefined for never. */
   get deadlineMs(): number | undefined {
     if (this.#askedAtMs === undefined) return this.#probeAtMs;
     return this.#isOpen ? undefined : this.#askedAtMs + this.#timings.patienceMs;
@@ -52,7 +53,10 @@ export class Breaker {
     return this.#askedAtMs === undefined && (this.#probeAtMs ?? Number.POSITIVE_INFINITY) <= nowMs;
   }
 
-  /** Something suggests that the server is gone: plan a ping at once, unless one is planned. */
+  /**
+   * Call this when something suggests that the server is gone. Schedules a ping at once, unless one
+   * is already scheduled.
+   */
   onDoubt(nowMs: number): void {
     if (!this.#isOpen) this.#probeAtMs ??= nowMs;
   }
@@ -71,7 +75,7 @@ export class Breaker {
     this.#probeDelayMs = this.#timings.probeDelayMsMin;
   }
 
-  /** The ping failed: keep calls from the server, and ping it again later. */
+  /** Call this when a ping has failed. The server gets no calls, and is pinged again later. */
   onDead(nowMs: number): void {
     this.#isOpen = true;
     this.#askedAtMs = undefined;

@@ -1,6 +1,6 @@
 import { type Rng, randomBetween } from '@konsul/runtime/core';
 
-/** Failures of a forwarded call, as far as they decide whether to try again. */
+/** The kinds of failure of a forwarded call that matter for the decision to retry. */
 export type ForwardFailure =
   /** The other side has no leader, or is not ready to serve yet. */
   | 'no-leader'
@@ -26,12 +26,12 @@ export interface ForwardAttempt {
 const FIRST_WINDOW_DIVISOR = 16;
 
 /**
- * Decides whether to send a call to the own datacenter's leader again, and after how long.
+ * Decides whether to resend a call to the local datacenter's leader, and after how long.
  *
- * A write that may have run is never repeated; a read is. The wait is random, between the previous wait and a
- * limit that doubles with every attempt.
+ * A write that may have run is never repeated; a read is. The wait is random, between the previous
+ * wait and a limit that doubles with every attempt.
  *
- * @returns milliseconds to wait, or undefined when the caller must be given the failure.
+ * @returns milliseconds to wait, or undefined if the failure must be returned to the caller.
  */
 export function retryDelayMs(attempt: ForwardAttempt, rng: Rng): number | undefined {
   if (!isRetryable(attempt)) return undefined;

@@ -19,7 +19,10 @@ export function orderByDistance(
     .map(({ server }) => server);
 }
 
-/** Round trips below 1 ms are band 0; each further band is twice as far away. */
+/**
+ * Groups round-trip times into bands. Those below 1 ms are band 0; each further band is about twice
+ * as far away.
+ */
 function distanceBand(seconds: number): number {
   return Math.floor(Math.log2(1 + seconds * 1000));
 }

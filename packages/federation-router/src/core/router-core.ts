@@ -68,23 +68,24 @@ export interface RouterCoreOptions {
   readonly rng: Rng;
 }
 
-/** Time for a server to answer a ping before it gets no more calls. */
+/** Time limit for a server to answer a ping. After it, the server gets no more calls. */
 const PATIENCE_MS = 3000;
-/** Time before the first ping to a server that gets no calls. */
+/** Delay before the first ping to a server whose breaker has opened. */
 const PROBE_DELAY_MS_MIN = 1000;
 
 /**
  * Decides which server, in which area, gets a call for a datacenter.
  *
- * Gossip is advice: a server that it reports as failed goes to the end of its list and is pinged. A
- * failed call has the same effect. Only a server that does not answer a ping gets no calls, until
- * it answers or joins again.
+ * Gossip is only a hint: a server that gossip reports as failed moves to the end of its list and is
+ * pinged. A failed call has the same effect. A server is only excluded from calls if it does not
+ * answer a ping, and only until it answers or joins again.
  */
 export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   readonly #options: RouterCoreOptions;
   readonly #table: AreaTable;
   /**
-   * Pings to servers in doubt, by the id of the ping. The periodic checks of whole lists are not among them.
+   * Running pings to suspected servers, by the id of the ping. Pings for the periodic checks of
+   * whole lists are not included.
    */
   readonly #probes = new Map<number, Breaker>();
   #nextPingId = 1;
@@ -158,8 +159,8 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   }
 
   /**
-   * Finds the server for a call: the first one that gets calls and was not tried. The areas are searched in
-   * the order in which they were added.
+   * Finds the server for a call: the first one whose breaker is closed and that was not tried. The
+   * areas are searched in the order in which they were added.
    *
    * @param isTried - true for servers that this call has already been sent to.
    */

@@ -1,6 +1,6 @@
 import type { Endpoint } from '@konsul/runtime/core';
 
-/** A server that takes calls, as one area knows it. */
+/** A server that accepts calls, as seen through one area. */
 export interface RouterServer {
   /** Unique within its datacenter and area. Failures and departures name the server by it. */
   readonly name: string;

@@ -20,8 +20,9 @@ export interface ListedServer {
 /**
  * The servers of one datacenter, as seen through one area. The first one gets the next call.
  *
- * Source: Consul's soft-fail behaviour. Gossip can move a server to the end but never remove it. Only a
- * server that does not answer a ping gets no calls, until it answers or joins again.
+ * Source: Consul's soft-fail behaviour. Gossip can move a server to the end but never remove it. A
+ * server is only excluded from calls if it does not answer a ping, and only until it answers or
+ * joins again.
  */
 export class ServerList {
   readonly #timings: BreakerTimings;
@@ -44,7 +45,7 @@ export class ServerList {
     return this.#listed.map(({ server }) => server);
   }
 
-  /** True when no server of the list gets calls. */
+  /** True when the breakers of all servers in the list are open, so that none can be called. */
   get isOffline(): boolean {
     return this.#listed.every(({ breaker }) => breaker.isOpen);
   }
@@ -54,12 +55,13 @@ export class ServerList {
   }
 
   /**
-   * Adds a server at the end, or replaces the one of the same name in its place. Joining proves that it
-   * lives, so its breaker starts closed.
+   * Adds a server at the end, or replaces the server of the same name in place. A server that joins
+   * is evidently alive, so its breaker starts closed.
    */
   put(server: RouterServer): void {
     const index = this.#listed.findIndex((listed) => listed.server.name === server.name);
-    // Always a new breaker: the result of a ping to the former address says nothing about the new one.
+    // Always create a new breaker: the result of a ping to the server's former address says nothing
+    // about its new address.
     const listed = { server, breaker: new Breaker(this.#timings) };
     if (index === -1) this.#listed.push(listed);
     else this.#listed[index] = listed;

@@ -21,8 +21,8 @@ export interface AttachPoolOptions {
 }
 
 /**
- * Makes a gossip pool an area of the router. Its members become servers, its coordinates give the distances,
- * and its failure reports are taken as advice.
+ * Makes a gossip pool an area of the router. The pool's members become servers, its coordinates
+ * give the distances, and its failure reports are treated as hints.
  *
  * @returns a function that removes the area again.
  */

@@ -36,9 +36,9 @@ export interface FederationRouterOptions {
   /** The name of our own datacenter, which always counts as the nearest. Must not be empty. */
   readonly localDatacenter: string;
   /**
-   * Asks one server whether it takes calls. A rejection counts as no. The promise must settle: until then the
-   * server's list is not checked again. Default: a call of the method `ping` over `pool`, to which any answer
-   * counts.
+   * Asks one server whether it accepts calls. A rejection counts as no. The promise must settle,
+   * because the server's list is not checked again until then. Default: calls the method `ping`
+   * over `pool`, and counts any answer as yes.
    */
   readonly ping?: Ping;
   /** The connections for {@link FederationRouter.call}, from `createConnectionPool` of `@konsul/rpc`. */
@@ -59,7 +59,10 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
   /** `secondsTo` estimates the round trip to a server through this area; the default is infinity for all. */
   addArea(areaId: string, secondsTo?: SecondsTo): void;
   removeArea(areaId: string): void;
-  /** Tells the number of members in the area's pool. The more members, the longer the time between checks. */
+  /**
+   * Sets the number of members in the area's pool. The more members, the longer the time between
+   * checks.
+   */
   resizeArea(areaId: string, memberCount: number): void;
   serverJoined(areaId: string, server: RouterServer): void;
   serverFailed(areaId: string, server: RouterServer): void;
@@ -70,12 +73,13 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
    * for it are notified at once.
    */
   serverSilent(areaId: string, server: RouterServer): void;
-  /** The server answers again, and gets calls at once. */
+  /** Reports that a silent server answers again. It gets calls again at once. */
   serverHeard(areaId: string, server: RouterServer): void;
   /**
-   * Calls a method of a server in the datacenter, and waits for the answer. If the server does not get the
-   * call, or says that it has not begun it, another server gets it, three at most. After that only a repeatable
-   * call goes on to another server. Needs the option `pool`.
+   * Calls a method of a server in the datacenter, and waits for the answer. If the server does not
+   * receive the call, or reports that it has not started it, another server is tried, up to three
+   * in total. If a server may have started the call, another one is only tried if the call is
+   * repeatable. Needs the option `pool`.
    *
    * Rejects with RouterError if no server can be called, and with RpcError if the call fails.
    */
@@ -229,7 +233,10 @@ class Questions {
     return result;
   }
 
-  /** Whether the server answers the ping under way; false: there is none. */
+  /**
+   * Resolves with whether the server answers the ping in flight, or with false if there is no such
+   * ping.
+   */
   isAlive(areaId: string, server: RouterServer): Promise<boolean> {
     return this.#open.get(questionKey(areaId, server))?.isAlive ?? Promise.resolve(false);
   }

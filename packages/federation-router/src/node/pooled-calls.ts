@@ -11,8 +11,8 @@ export type CallPool = Pick<ConnectionPool, 'call'>;
 /** The options of `router.call`. */
 export interface DatacenterCallOptions {
   /**
-   * Whether the call may run twice without harm, as a read may. Only then another server gets a call that the
-   * first one may have begun. Default false.
+   * Whether the call may run twice without harm, as a read may. Only such a call is sent to another
+   * server after the first one may have started it. Default false.
    */
   readonly isRepeatable?: boolean;
   /** The time limit for the answer, all attempts together, in milliseconds; 0 for none. Default 60 s. */
@@ -32,7 +32,10 @@ const DEADLINE_MS = 60_000;
 const PING_DEADLINE_MS = 3000;
 const NOTHING = new Uint8Array(0);
 
-/** Failures that another server would not prevent, and that say nothing about the server. */
+/**
+ * Errors that end the call: trying another server would not help, and they say nothing about the
+ * server's health.
+ */
 const FINAL: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
   'CANCELLED',
   'CLOSED',
@@ -68,7 +71,10 @@ export async function callOverPool(
   });
 }
 
-/** Pings a server by a call. Any answer is a sign of life, even that the server has no such method. */
+/**
+ * Pings a server with a call. Any answer proves that it is alive, even the error that it has no
+ * such method.
+ */
 export function pingOverPool(pool: CallPool | undefined): Ping {
   if (pool === undefined)
     refuseOption('ping must be a function if there is no pool; it is undefined');

@@ -1,6 +1,6 @@
 import type { RouterServer } from '../core/router-server.js';
 
-/** Asks a server, through an area, whether it takes calls. */
+/** Asks a server, through an area, whether it accepts calls. */
 export type Ping = (server: RouterServer, areaId: string) => Promise<boolean>;
 
 /** The server for one call. */

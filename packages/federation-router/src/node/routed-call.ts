@@ -36,8 +36,8 @@ export interface RoutedCallOptions<Answer> {
 /** One call is tried on at most this many servers. */
 const ATTEMPT_COUNT_MAX = 3;
 /**
- * Time for the first server to answer before it is pinged, and then for the ping before another
- * server gets the call too.
+ * If the first server has not answered after this time, it is pinged. If the ping stays unanswered
+ * for the same time again, the call may also go to another server.
  */
 const FIRST_PACE_MS = 1000;
 /** Like {@link FIRST_PACE_MS}, for every further server that the call tries. */
@@ -47,9 +47,10 @@ const PATIENCE_MS = 3000;
 
 /**
  * Calls a datacenter, and fails over to another server when one fails. A server that does not
- * receive the call goes to the end of its list, and another one is tried at once if that cannot run
- * the call twice. A slow server is pinged: as long as it answers pings, the call waits for it.
- * While it is silent, a repeatable call goes to another server too, and the first answer counts.
+ * receive the call moves to the end of its list. Another server is then tried at once, unless that
+ * could run the call twice. A slow server is pinged, and the call waits for it as long as it
+ * answers pings. If it does not, a repeatable call is also sent to another server, and the first
+ * answer counts.
  *
  * Rejects with the error of the last attempt, or with that of {@link RouteFinder.findRoute}.
  */
@@ -91,7 +92,10 @@ class RoutedCall<Answer> {
     if (this.#options.signal?.aborted === true) this.#onAbort();
   }
 
-  /** Sends the call to the next server. If there is none, the call ends with its last open attempt. */
+  /**
+   * Sends the call to the next server. If no server is left, the call ends when its last running
+   * attempt does.
+   */
   #tryNext(): void {
     const { router, datacenter, canTake = () => true } = this.#options;
     if (this.#isSettled) return;
@@ -145,7 +149,10 @@ class RoutedCall<Answer> {
     attempt.route.isAlive().then(onVerdict, () => onVerdict(false));
   }
 
-  /** Drops the attempt at a silent server, unless the server has a request that must not run twice. */
+  /**
+   * Abandons the attempt at a silent server, unless the request was already sent and must not run
+   * twice.
+   */
   #giveUp(attempt: OpenAttempt): void {
     if (!this.#open.has(attempt)) return;
     if (attempt.isSent && !this.#options.isRepeatable) return;

@@ -1,7 +1,7 @@
 /**
- * The way to another datacenter: `none` directly to the instance, `remote` through a gateway there, `local` through
- * one here. Without a mode, through a gateway there if one is healthy, else directly.
- * Source: Consul's `MeshGateway.Mode`.
+ * The route to another datacenter: `none` goes directly to the instance, `remote` through a gateway
+ * in that datacenter, `local` through a gateway in this one. Without a mode, a remote gateway is
+ * used if one is healthy, otherwise the direct route. Source: Consul's `MeshGateway.Mode`.
  */
 export type GatewayMode = '' | 'none' | 'local' | 'remote';
 
@@ -20,7 +20,10 @@ export interface DefaultsEntry extends WithGatewayMode {
 
 const MODES: readonly GatewayMode[] = ['', 'none', 'local', 'remote'];
 
-/** The first mode that these parts name; undefined if that is no known mode. */
+/**
+ * Returns the first gateway mode that one of these parts sets, or undefined if that mode is
+ * unknown.
+ */
 export function firstGatewayMode(
   ...parts: readonly (WithGatewayMode | null | undefined)[]
 ): GatewayMode | undefined {
@@ -28,7 +31,10 @@ export function firstGatewayMode(
   return MODES.find((mode) => mode === String(named).toLowerCase());
 }
 
-/** The mode that config entries give to the calls of a service to one upstream. The most exact setting decides. */
+/**
+ * The gateway mode that config entries set for a service's calls to one upstream. The most specific
+ * setting wins.
+ */
 export function defaultGatewayMode(
   upstream: string,
   ofService: DefaultsEntry | undefined,

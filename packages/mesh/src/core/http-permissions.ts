@@ -32,11 +32,14 @@ export interface Permission {
 export interface RequestRules {
   /** The first permission that matches decides. */
   readonly permissions: readonly Permission[];
-  /** Decides about a request that no permission matches. */
+  /** Whether a request that matches no permission is allowed. */
   readonly isAllowedByDefault: boolean;
 }
 
-/** The decision of intentions about a caller: all of its bytes may pass, none, or some HTTP requests. */
+/**
+ * The decision of the intentions about a caller: true allows all its traffic, false allows none,
+ * and rules allow some HTTP requests.
+ */
 export type Verdict = boolean | RequestRules;
 
 /** The parts of an HTTP request that permissions look at. */
@@ -44,15 +47,17 @@ export interface RequestHead {
   readonly method: string;
   /** Path and query, as they were sent. */
   readonly target: string;
-  /** The values of each header, by its name in small letters. */
+  /** The values of each header, by its name in lower case. */
   readonly headers: Readonly<Record<string, readonly string[] | undefined>>;
 }
 
 /**
- * Decides whether a request may pass. Services differ in how they read a path, so the path must be allowed in each
- * of its readings: `/%61dmin` and `//admin` do not get past a rule that denies `/admin`.
+ * Decides whether a request is allowed. Services differ in how they decode and normalise a path, so
+ * the path must be allowed under every interpretation. For example, `/%61dmin` and `//admin` do not
+ * get past a rule that denies `/admin`.
  *
- * @throws SyntaxError if the decision depends on a pattern that cannot be compiled; the request must then be denied.
+ * @throws SyntaxError if the decision depends on a pattern that cannot be compiled; the request
+ * must then be denied.
  */
 export function mayRequest(verdict: Verdict, request: RequestHead): boolean {
   if (typeof verdict === 'boolean') return verdict;
@@ -68,7 +73,7 @@ export function mayRequest(verdict: Verdict, request: RequestHead): boolean {
 function matches(rule: HttpRule, reading: PathReading, request: RequestHead): boolean {
   const { method, headers: sent } = request;
   const { path, target, spellStart, spellPart } = reading;
-  // Envoy offers these parts of a request as headers, and rules that were written for it use them.
+  // Add the pseudo-headers that Envoy provides, because rules that were written for Envoy use them.
   const headers = { ...sent, ':authority': sent['host'], ':method': [method], ':path': [target] };
   const { PathExact, PathPrefix, PathRegex, Methods, Header } = rule;
   return (

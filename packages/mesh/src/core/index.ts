@@ -1,4 +1,5 @@
-// The pure parts: names, identities, and the decision where a service is looked for.
+// The pure parts of the mesh: server names, identities, and the resolution of a service to its
+// targets.
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
 export type { Permission, RequestHead, RequestRules, Verdict } from './http-permissions.js';

@@ -1,20 +1,26 @@
 /** Rewrites a part of a URL. */
 export type Respell = (text: string) => string;
 
-/** One way in which a service may understand the target of a request. */
+/** One interpretation that a service may give to the target (path and query) of a request. */
 export interface PathReading {
   readonly path: string;
   /** Path and query. */
   readonly target: string;
-  /** Spells a rule like this reading, if the rule describes the path from its start. */
+  /**
+   * Normalises the text of a rule in the same way as this interpretation's path. Used for rules
+   * that match from the start of the path.
+   */
   readonly spellStart: Respell;
-  /** Spells a rule that may match anywhere. Escaped separators stay: a denial of `%2F` must not deny `/`. */
+  /**
+   * Normalises the text of a rule that may match anywhere in the path. Escaped separators stay
+   * escaped: a rule that denies `%2F` must not deny `/`.
+   */
   readonly spellPart: Respell;
 }
 
 const SEPARATORS = '%./\\;?&=';
 
-/** Writes escapes in capital letters, and characters outside ASCII as escapes of their UTF-8 bytes. */
+/** Converts percent escapes to upper case, and percent-encodes non-ASCII characters as UTF-8. */
 const escaped: Respell = (text) =>
   text
     .replace(/%[\da-f]{2}/gi, (found) => found.toUpperCase())
@@ -32,15 +38,15 @@ function decoding(kept: string): Respell {
 const decoded = decoding('');
 const partlyDecoded = decoding(SEPARATORS);
 
-/** Every way in which a reading spells a pattern. */
+/** All normalisations that may be applied to a pattern. */
 export const PATTERN_SPELLINGS: readonly Respell[] = [escaped, partlyDecoded];
 
 /**
- * Reads a target in three ways: as it was sent, decoded except for separators, and fully decoded without parameters
- * and repeated slashes.
+ * Interprets a request target in three ways: as it was sent; decoded except for separators; and
+ * fully decoded, with `;` parameters and repeated slashes removed.
  *
  * @param sent - one character for each byte, as Node reports it.
- * @returns undefined if the target is no path, or has a segment `.` or `..`.
+ * @returns undefined if the target is not a path, or has a segment `.` or `..`.
  */
 export function readingsOf(sent: string): readonly PathReading[] | undefined {
   const target = sent.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`);

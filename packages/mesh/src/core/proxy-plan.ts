@@ -27,7 +27,9 @@ export interface Upstream extends Wanted {
   readonly listen: LocalPlace;
 }
 
-/** The way in to a service: where other proxies connect, and where the service itself listens. */
+/**
+ * The inbound side of a proxy: where other proxies connect, and where the service itself listens.
+ */
 export interface Inbound {
   readonly listen: Place;
   readonly local: LocalPlace;

@@ -50,9 +50,10 @@ const PROXY_KEYS = ['bind_address', 'bind_port', 'local_service_address'];
 const UPSTREAM_KEYS = ['connect_timeout_ms'];
 
 /**
- * The work that a registration gives to its proxy.
+ * Converts a proxy's registration into its configuration.
  *
- * @returns a text instead if the registration is that of no proxy, or asks for something impossible.
+ * @returns an error text instead if the registration is not for a proxy, or asks for something
+ * impossible.
  */
 export function planOfRegistration(registration: RegisteredProxy): ProxyPlan | string {
   const { ID, Kind, Proxy: proxy } = registration;

@@ -5,7 +5,10 @@ import { PATTERN_SPELLINGS, type Respell } from './path-readings.js';
 const compiled = new Map<string, LinearPattern>();
 const COMPILED_COUNT_MAX = 1000;
 
-/** Finds quoted text, backslash escapes, character classes, and (as group 1) characters that a URL may respell. */
+/**
+ * Matches quoted text, backslash escapes and character classes in a pattern. Group 1 matches
+ * percent escapes and non-ASCII characters, which a URL can spell in several ways.
+ */
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\\[^%]|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\]|\\?(%[\da-fA-F]{2}|[^\p{ASCII}])/gsu;
 
@@ -21,7 +24,9 @@ export function matchesPattern(source: string, text: string, respell?: Respell):
   return pattern.test(text);
 }
 
-/** Why the pattern of a permission cannot be compiled; undefined: it can. */
+/**
+ * Returns the reason why the pattern of a permission cannot be compiled, or undefined if it can.
+ */
 export function patternProblem(source: string): string | undefined {
   for (const respell of [undefined, ...PATTERN_SPELLINGS]) {
     const pattern = compile(source, respell);
@@ -45,7 +50,7 @@ function respelled(source: string, respell: Respell): string {
     if (token.startsWith('\\Q')) return respell(token);
     if (literal === undefined) return token;
     const spelled = respell(literal);
-    // A repetition after `é` applies to all of `%C3%A9`.
+    // Wrap the escapes in a group, so that a quantifier after `é` applies to all of `%C3%A9`.
     if (!literal.startsWith('%')) return `(?:${spelled})`;
     return spelled.length === 1 ? `\\x${literal.slice(1)}` : spelled;
   });

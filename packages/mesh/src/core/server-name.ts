@@ -1,4 +1,4 @@
-/** A service that a connection is for, as the server name of its TLS hello says it. */
+/** The service that a connection is for, according to the server name (SNI) in its TLS hello. */
 export interface MeshTarget {
   readonly service: string;
   /** A subset of `service-resolver`; empty for all instances. */

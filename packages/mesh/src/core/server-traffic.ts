@@ -1,16 +1,17 @@
-/** The server that a connection of another datacenter's server is for. */
+/** The server that a server of another datacenter wants to connect to. */
 export interface WantedServer {
-  /** The node's name, percent-encoded and in small letters; empty: any server. */
+  /** The node's name, percent-encoded and in lower case. Empty means any server. */
   readonly node: string;
-  /** Empty: the caller does not say it. */
+  /** The datacenter of the wanted server; empty if the caller does not name it. */
   readonly datacenter: string;
-  /** The datacenter that the caller claims to be in; empty: it does not say it. */
+  /** The datacenter that the caller claims to be in; empty if the caller does not name it. */
   readonly source: string;
 }
 
 /**
- * Reads the server name of a connection between servers: `NODE.server.DC.from.SOURCE`. A server
- * that joins knows no node yet, and sends `server.DC.DOMAIN` or no name. Source: `@konsul/rpc`.
+ * Parses the TLS server name of a connection between servers: `NODE.server.DC.from.SOURCE`. A
+ * server that is joining knows no node name yet, so it sends `server.DC.DOMAIN` or no name. Source:
+ * `@konsul/rpc`.
  *
  * @returns undefined for any other name.
  */

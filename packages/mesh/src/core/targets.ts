@@ -1,4 +1,4 @@
-/** A place where a service is looked for. */
+/** A set of instances to try: a service in a datacenter, optionally narrowed to a subset. */
 export interface Target {
   readonly service: string;
   readonly datacenter: string;
@@ -33,12 +33,14 @@ export interface ResolverEntry {
   readonly Failover?: Readonly<Record<string, Failover>>;
 }
 
-/** The most redirects in a row that are followed. This also ends a loop. */
+/**
+ * Maximum number of consecutive redirects that are followed. The limit also breaks redirect loops.
+ */
 const REDIRECT_COUNT_MAX = 8;
 
 /**
- * Decides where a service is looked for: redirects, then the service itself, then its failover targets.
- * Source: Consul's `service-resolver`.
+ * Resolves a service to its targets: follows redirects, then lists the service itself, then its
+ * failover targets. Source: Consul's `service-resolver`.
  *
  * @param entryOf - gives the entry of a service; undefined if there is none.
  * @returns the targets in the order in which they are tried.

@@ -5,7 +5,7 @@ interface Address {
   readonly Port: number;
 }
 
-/** An instance in the agent's lists of healthy instances, as far as its address goes. */
+/** The address fields of an entry in the agent's lists of healthy instances. */
 export interface AddressedEntry {
   readonly Node: { readonly Node: string; readonly Address: string };
   readonly Service: Address & {
@@ -13,7 +13,9 @@ export interface AddressedEntry {
   };
 }
 
-/** The address of an instance; from another datacenter, its WAN address if it has one. */
+/**
+ * The address of an instance. For an instance in another datacenter, its WAN address is preferred.
+ */
 export function placeOf({ Node, Service }: AddressedEntry, isFar: boolean): Place {
   const wan = isFar ? Service.TaggedAddresses?.['wan'] : undefined;
   return {

@@ -37,7 +37,8 @@ export async function ownDatacenterOf(world: MeshWorld): Promise<string> {
   const { status, text } = await callAgent(world, { path: 'agent/self', accepts: 403 });
   if (status === 200)
     return (JSON.parse(text) as { Config: { Datacenter: string } }).Config.Datacenter;
-  // The token of a service lacks agent:read. This list needs no right but a server, and begins with the own one.
+  // A service's token lacks `agent:read`, so fall back to the list of datacenters. That list needs
+  // a reachable server but no rights, and it begins with the agent's own datacenter.
   const all = await callAgent(world, { path: 'catalog/datacenters' });
   return (JSON.parse(all.text) as readonly string[])[0] ?? '';
 }

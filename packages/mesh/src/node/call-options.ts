@@ -6,8 +6,9 @@ import type { Caller } from './service-listener.js';
 
 export interface ConnectOptions extends MeshOptions {
   /**
-   * The service that calls. Intentions name it as the source. Default: the one service that this process serves
-   * by `serveAs`, whose agent and token are then the defaults, too; else the variable `KONSUL_SERVICE`.
+   * The name of the calling service. Intentions name it as the source. If this process serves
+   * exactly one service with `serveAs`, that service is the default, and so are its agent and
+   * token. Otherwise the default is the variable `KONSUL_SERVICE`.
    */
   readonly as?: string;
   /** A datacenter, or several in the order in which they are tried. Default: the agent's own one. */

@@ -7,7 +7,7 @@ import { onlyServed } from './serve-as.js';
 import { ServiceDialer } from './service-dialer.js';
 import { stopIfFailed } from './stop-if-failed.js';
 
-/** The callers of this process by agent and name, and their dialers by target. */
+/** Caches of this process: the calling services by agent and name, and their dialers by target. */
 const callers = new Map<string, Promise<CallingService>>();
 const dialers = new Map<string, Promise<ServiceDialer>>();
 
@@ -39,7 +39,7 @@ export async function connectService(
   return await dialer.connect();
 }
 
-/** The service that calls if the option `as` is missing. */
+/** The default calling service, used if the option `as` is missing. */
 function ownService(): { readonly service: string; readonly options: MeshOptions } {
   const service = process.env['KONSUL_SERVICE'];
   return (
@@ -58,7 +58,10 @@ async function startCaller(service: string, options: MeshOptions): Promise<Calli
   return caller;
 }
 
-/** Opens a part once for each key. A failure is not kept: the next call tries again. */
+/**
+ * Calls `open` once for each key, and caches the result. A failure is not cached, so the next call
+ * tries again.
+ */
 function kept<T>(parts: Map<string, Promise<T>>, of: unknown, open: () => Promise<T>): Promise<T> {
   const key = JSON.stringify(of);
   const known = parts.get(key);

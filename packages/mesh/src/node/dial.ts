@@ -14,7 +14,10 @@ export const TCP_OPTIONS: {
 } = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 export interface DialOptions {
-  /** Whether the connection stays open for writing after the other end has ended its direction. Default true. */
+  /**
+   * Whether the connection stays open for writing after the other end has closed its sending side.
+   * Default true.
+   */
   readonly allowHalfOpen?: boolean;
   /** Default 3 s. */
   readonly timeoutMs?: number | undefined;

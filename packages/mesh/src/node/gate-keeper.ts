@@ -10,12 +10,16 @@ interface Authorization {
   readonly DefaultAllow?: boolean;
 }
 
-/** An agent that comes back is noticed within this time, and with it the intentions that changed meanwhile. */
+/**
+ * Maximum pause between retries. An agent that has come back, and any intentions that changed
+ * meanwhile, are noticed within this time.
+ */
 const RETRY_MS_MAX = 1000;
 
 /**
- * Decides by intentions whether a caller may connect to a service. The agent's answers are kept until an
- * intention changes, or until the agent comes back from an outage, perhaps with another default.
+ * Decides by intentions whether a caller may connect to a service. The agent's answers are cached
+ * until an intention changes, or until the agent comes back from an outage, since its default
+ * policy may then be different.
  */
 export class GateKeeper {
   readonly #world: MeshWorld;
@@ -23,7 +27,7 @@ export class GateKeeper {
   readonly #intentions: FollowedValue;
   #answers = new Map<string, Promise<Verdict>>();
 
-  /** @param onChange - called when callers must be judged again. */
+  /** @param onChange - called when connected callers must be authorised again. */
   constructor(world: MeshWorld, service: string, onChange: () => void) {
     this.#world = world;
     this.#service = service;
@@ -47,8 +51,8 @@ export class GateKeeper {
   }
 
   /**
-   * Judges the holder of a certificate. Rejects if the agent gives no answer: a new caller must then be refused,
-   * and a connected one may stay.
+   * Decides whether the holder of a certificate may connect. Rejects if the agent does not answer.
+   * In that case a new caller must be refused, but a caller that is already connected may stay.
    */
   async judge(uri: string): Promise<Verdict> {
     const answers = this.#answers;
@@ -59,7 +63,8 @@ export class GateKeeper {
       asked.catch(() => answers.delete(uri));
     }
     const verdict = await asked;
-    // An answer that was overtaken by a change may be outdated.
+    // Ask again if the intentions changed while the request was in flight, because the answer may
+    // be outdated.
     return answers === this.#answers ? verdict : await this.judge(uri);
   }
 

@@ -3,8 +3,9 @@ import { type DefaultsEntry, defaultGatewayMode, type GatewayMode } from '../cor
 import type { MeshWorld } from './mesh-world.js';
 
 /**
- * Follows `MeshGateway.Mode` in the config entries `service-defaults` and `proxy-defaults` for one calling service.
- * The reads begin with the first call to another datacenter, since each takes a connection to the agent.
+ * Follows `MeshGateway.Mode` in the config entries `service-defaults` and `proxy-defaults` for one
+ * calling service. The blocking queries only start with the first call to another datacenter, since
+ * each occupies a connection to the agent.
  */
 export class GatewayDefaults {
   readonly #world: MeshWorld;
@@ -46,7 +47,7 @@ export class GatewayDefaults {
     return defaultGatewayMode(upstream, ofService, ofAll);
   }
 
-  /** Calls back after each change. @returns a function that ends it. */
+  /** Calls back after each change. @returns a function that removes the listener. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -4,23 +4,32 @@ import { callAgent } from './agent-call.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/** The healthy addresses that a connection can be passed on to. */
+/**
+ * Identifies a list of healthy addresses to forward to: the instances of a service, or the gateways
+ * of a datacenter.
+ */
 export type GatewayList =
   | { readonly type: 'service'; readonly name: string; readonly filter: string }
   | { readonly type: 'gateways'; readonly name: string };
 
-/** A value of this age is read anew when it is used. */
+/** A cached value of this age is refreshed when it is used. */
 const FRESH_MS = 1000;
-/** A connection waits for that read if the list is older than this, but no longer than `PATIENCE_MS`. */
+/**
+ * If the cached list is older than this, a connection waits for the refresh, but no longer than
+ * `PATIENCE_MS`.
+ */
 const STALE_MS = 5000;
 const PATIENCE_MS = 1000;
-/** Above this number of simultaneous reads, only names that the catalogue has are looked up. */
+/**
+ * Above this number of simultaneous reads, a name is only looked up if it exists in the catalogue.
+ */
 const READ_COUNT_MAX = 8;
 
 /**
- * The addresses behind a gateway. They are read when a connection needs them, and no read waits for changes: an
- * agent takes a limited number of connections, and a gateway may serve many services. Names come from strangers, so
- * only lists that have addresses are kept, and a flood of invented names neither fills memory nor delays real ones.
+ * Caches the addresses that a gateway forwards to. They are read when a connection needs them.
+ * Blocking queries are not used, because an agent accepts a limited number of connections and a
+ * gateway may serve many services. The names come from untrusted callers, so only non-empty lists
+ * are cached. A flood of invented names thus neither fills memory nor delays real names.
  */
 export class GatewayLists {
   readonly #world: MeshWorld;
@@ -35,9 +44,10 @@ export class GatewayLists {
   }
 
   /**
-   * The addresses of a list; none if nothing of it is healthy. While the agent is away: the last ones.
+   * Returns the healthy addresses of a list, which may be none. While the agent is unreachable,
+   * returns the last known addresses.
    *
-   * @throws MeshError NOT_READY if a list that is not known cannot be read.
+   * @throws MeshError NOT_READY if a list is not cached and cannot be read.
    */
   async get(list: GatewayList): Promise<readonly Place[]> {
     const { clock } = this.#world;
@@ -74,7 +84,10 @@ export class GatewayLists {
     return reading;
   }
 
-  /** Whether the catalogue has this service or datacenter. One read a second answers for all names. */
+  /**
+   * Whether the catalogue has this service or datacenter. The names are read at most once per
+   * second, and shared by all lookups.
+   */
   async #isInCatalog({ type, name }: GatewayList): Promise<boolean> {
     const path = type === 'service' ? 'catalog/services' : 'catalog/datacenters';
     const nowMs = this.#world.clock.nowMs();
@@ -84,7 +97,7 @@ export class GatewayLists {
       this.#names.set(path, known);
     }
     const names = await known.names;
-    // A service may be registered by its proxy alone.
+    // The catalogue may contain only the proxy of a service, and not the service itself.
     return ['', '-proxy', '-sidecar-proxy'].some((end) => names.has(name + end));
   }
 

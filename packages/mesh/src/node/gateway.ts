@@ -25,9 +25,9 @@ interface Passage {
 }
 
 /**
- * The one port by which a datacenter is entered. It reads the server name of a TLS hello, and passes the
- * connection on as it is: to the proxy of a service, to a server, or to the gateway of another datacenter. It has
- * no key and no certificate.
+ * The single entry port of a datacenter. It reads the server name in a TLS hello, and forwards the
+ * connection unchanged: to the proxy of a service, to a server, or to the gateway of another
+ * datacenter. It has no key and no certificate.
  */
 export class Gateway {
   readonly #options: GatewayOptions;
@@ -58,7 +58,7 @@ export class Gateway {
     });
   }
 
-  /** Resolves with the port when connections can come. */
+  /** Resolves with the port once the gateway accepts connections. */
   start(): Promise<number> {
     return stopIfFailed(this, async () => {
       await this.#services.start();
@@ -71,7 +71,7 @@ export class Gateway {
     return this.#connectionCount;
   }
 
-  /** Takes no new connections. Resolves when the open ones have ended. */
+  /** Stops accepting connections. Resolves when the open ones have ended. */
   drain(): Promise<void> {
     return this.#port.drain();
   }
@@ -111,7 +111,8 @@ export class Gateway {
     const { target } = passage;
     if ('source' in passage)
       return { target, labels: { source_dc: passage.source, target_dc: own } };
-    // The origin of a service's call from outside is not known, since TLS hides it.
+    // For a call into this datacenter, the source datacenter is unknown, because TLS hides the
+    // caller's identity.
     const source = passage.datacenter === own ? 'unknown' : own;
     return { target, labels: { source_dc: source, target_dc: passage.datacenter } };
   }

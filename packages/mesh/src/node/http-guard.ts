@@ -13,25 +13,29 @@ import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /**
- * Headers that concern one connection, and are not passed on. Without `Upgrade` no request can turn its connection
- * into a tunnel whose further requests nobody would judge.
+ * Hop-by-hop headers, which are not forwarded. Dropping `Upgrade` prevents a request from turning
+ * its connection into a tunnel, in which further requests would go unchecked.
  */
 const OF_CONNECTION = new Set(['connection', 'keep-alive', 'upgrade', 'http2-settings', 'expect']);
 
-/** A caller that sends more requests ahead of their responses loses its connection. */
+/** Maximum number of pipelined requests. A caller that sends more loses its connection. */
 const RUNNING_COUNT_MAX = 100;
 
 interface Guarded {
   verdict: Verdict;
   /** Keeps one connection to the service for this caller. */
   readonly agent: Agent;
-  /** The requests that have no whole response yet, each with its copy for the service. */
+  /**
+   * The requests whose response is not complete yet, each with the request that was forwarded to
+   * the service.
+   */
   readonly running: Map<IncomingMessage, ClientRequest>;
 }
 
 /**
- * Passes HTTP/1 requests on to a service one by one, for callers whose intention has `Permissions`. Other bytes
- * never reach the service: they are answered with status 400, and their connection ends.
+ * Checks HTTP/1 requests and forwards them to a service one by one, for callers whose intention has
+ * `Permissions`. Bytes that are not HTTP/1 never reach the service: they are answered with status
+ * 400, and the connection is closed.
  */
 export class HttpGuard {
   readonly #world: MeshWorld;
@@ -47,7 +51,8 @@ export class HttpGuard {
     this.#service = service;
     this.#local = local;
     this.#warn = limitedLog(world, 'warn', 'a request could not be passed on');
-    // By default Node hides headers beyond a count, but still obeys them. The limit on their bytes remains.
+    // Lift the limit on the number of headers: by default Node hides the excess headers but still
+    // acts on them. The limit on their total size remains.
     this.#server.maxHeadersCount = 0;
   }
 
@@ -64,7 +69,11 @@ export class HttpGuard {
     this.#server.emit('connection', socket);
   }
 
-  /** Gives a connection new rules. @returns false if it is not served here, or a running request breaks them. */
+  /**
+   * Replaces the rules of a connection.
+   * @returns false if this guard does not serve the connection, or if a running request violates
+   * the new rules.
+   */
   revise(socket: TLSSocket, verdict: Verdict): boolean {
     const caller = this.#callers.get(socket);
     if (caller === undefined) return false;
@@ -131,7 +140,8 @@ export class HttpGuard {
     });
     passed.on('response', (given) => {
       try {
-        // Node chooses the framing itself, since a caller with HTTP/1.0 cannot read chunks.
+        // Drop `Transfer-Encoding: chunked` and let Node choose the framing, since an HTTP/1.0
+        // caller cannot read chunks.
         const isChunked = given.headers['transfer-encoding'] === 'chunked';
         response.writeHead(
           given.statusCode ?? 502,
@@ -140,13 +150,16 @@ export class HttpGuard {
         response.flushHeaders();
         pipeline(given, response, () => undefined);
       } catch (error) {
-        // Node reads some responses that it refuses to write, such as those with a status below 100.
+        // Node can parse some responses that it refuses to write, such as those with a status below
+        // 100.
         passed.destroy(error as Error);
       }
     });
-    // A service may answer without reading the whole body. The caller's next request lies behind the rest.
+    // Discard the rest of the request body, which a service may leave unread. The caller's next
+    // request comes after it.
     passed.once('close', () => request.unpipe().resume());
-    // The service would read bytes without framing as another request.
+    // Forward a body only if the headers delimit it. Otherwise the service would read its bytes as
+    // another request.
     return framingOf(request) === 'framed' ? request.pipe(passed) : passed.end();
   }
 }

@@ -16,7 +16,10 @@ export interface InboundPortOptions extends Inbound {
   readonly meter: TrafficMeter;
 }
 
-/** Makes the port of a proxy at which other proxies connect. It passes allowed callers on to the service. */
+/**
+ * Creates the inbound port of a proxy, to which other proxies connect. It forwards allowed callers
+ * to the service.
+ */
 export function inboundPort(options: InboundPortOptions): ServiceListener {
   const { world, identity, meter, listen, local } = options;
   const labels = { service: identity.service };

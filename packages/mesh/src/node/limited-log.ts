@@ -4,8 +4,9 @@ const LINE_COUNT_MAX = 10;
 const PERIOD_MS = 1000;
 
 /**
- * Makes a function that logs one message at most ten times a second. Strangers cause these lines, and must not
- * fill the disk with them. The field `skipped` of the next line counts the lines that were left out.
+ * Makes a function that logs one message at most ten times a second. Untrusted callers can trigger
+ * these lines, and must not be able to fill the disk. The field `skipped` of the next line counts
+ * the lines that were left out.
  */
 export function limitedLog(
   { clock, logger }: MeshWorld,

@@ -1,12 +1,13 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import { HANDSHAKE_MS_MAX } from './dial.js';
 
-/** The most connections that wait at one port. */
+/** Maximum number of connections at one port that have not finished their hello or handshake. */
 export const NEWCOMER_COUNT_MAX = 2000;
 
 /**
- * Limits the connections that have not finished their hello or handshake, in time and in number. At the limit the
- * oldest one is refused and not the newest, so that silent connections cannot lock out a caller that is quick.
+ * Limits the number and duration of connections that have not finished their hello or handshake. At
+ * the limit, the oldest connection is dropped rather than the newest, so that idle connections
+ * cannot lock out a fast caller.
  */
 export class Newcomers<Connection> {
   readonly #clock: Clock;

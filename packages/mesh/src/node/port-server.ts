@@ -25,7 +25,7 @@ export class PortServer {
   /** Resolves with the port, which is 0 for a Unix socket. */
   async listen(place: LocalPlace): Promise<number> {
     if ('path' in place) await removeIfAbandoned(place.path);
-    // Without a host, Node takes all addresses also on a machine that has no IPv6.
+    // For `::`, pass no host: Node then listens on all addresses, even on a machine without IPv6.
     this.#server.listen('host' in place && place.host === '::' ? { port: place.port } : place);
     await once(this.#server, 'listening');
     // An accept can fail, for example when the process has no file descriptor left.
@@ -36,7 +36,7 @@ export class PortServer {
     return typeof address === 'object' && address !== null ? address.port : 0;
   }
 
-  /** Takes no new connections. Resolves when the open ones have ended. */
+  /** Stops accepting connections. Resolves when the open ones have ended. */
   async drain(): Promise<void> {
     await new Promise((resolve) => this.#server.close(resolve));
   }
@@ -49,7 +49,10 @@ export class PortServer {
   }
 }
 
-/** Removes the socket file of a process that was killed. A socket that somebody serves stays. */
+/**
+ * Removes the socket file that a killed process has left. A socket on which a process still listens
+ * is kept.
+ */
 async function removeIfAbandoned(path: string): Promise<void> {
   const file = await lstat(path).catch(() => undefined);
   if (file?.isSocket() !== true) return;

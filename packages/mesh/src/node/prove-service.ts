@@ -14,18 +14,22 @@ export function proveService(
   return new Promise((resolve, reject) => {
     const socket = connect({
       socket: raw,
-      // No session is resumed: Node would then not show the certificate of the other end.
+      // Do not resume TLS sessions: with a resumed session, Node would not expose the peer's
+      // certificate.
       secureContext: identity.context,
       servername: serverNameOf(target, identity.trustDomain),
       rejectUnauthorized: true,
-      // The service is named in the URI of its certificate, which is checked below, and in no DNS name.
+      // Skip the host name check: the certificate names the service in a URI, not in a DNS name.
+      // That URI is checked below.
       checkServerIdentity: () => undefined,
     });
-    // Node builds an object of the whole chain for `checkServerIdentity`, which is slow and unused here.
+    // Stub `getPeerCertificate` during the handshake. Node calls it to build an object of the whole
+    // chain for `checkServerIdentity`, which is slow and not needed here.
     socket.getPeerCertificate = () => ({}) as DetailedPeerCertificate;
     const fail = (error: Error): void => {
       cancelLate();
-      // This ends the raw socket, too. Node 20 crashes if both are destroyed during `secureConnect`.
+      // Destroy only the TLS socket, which also closes the raw socket. Node 20 crashes if both are
+      // destroyed during `secureConnect`.
       socket.destroy();
       reject(explained(error, target));
     };
@@ -57,10 +61,13 @@ function objectionTo(uri: string, { service, datacenter }: Target): string | und
   return `the other end showed the certificate of "${peer.service}" in ${peer.datacenter}`;
 }
 
-/** Errors of TLS when a proxy has an authority that is not ours, or a gateway says so by an alert. */
+/**
+ * Matches the TLS errors that mean that the peer uses a different certificate authority, including
+ * the alert by which a gateway reports this.
+ */
 const FOREIGN_AUTHORITY = /^(SELF_SIGNED_CERT|DEPTH_ZERO_SELF|UNABLE_TO_(GET|VERIFY))|UNKNOWN_CA$/;
 
-/** Names the cause behind the errors of TLS that operators can mend. */
+/** Replaces the TLS errors that an operator can fix by errors that name the cause. */
 function explained(error: Error, { datacenter }: Target): Error {
   const { code = '' } = error as NodeJS.ErrnoException;
   if (code.endsWith('UNRECOGNIZED_NAME')) {

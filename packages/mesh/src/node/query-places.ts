@@ -10,12 +10,13 @@ interface QueryResult {
   readonly Nodes: readonly AddressedEntry[] | null;
 }
 
-/** A result of this age is not used without asking again. */
+/** A cached result of this age is refreshed before it is used. */
 const FRESH_MS = 1000;
 
 /**
- * The addresses that a prepared query finds. No read can wait for a change of a query's result, so the query runs
- * when a connection needs it. As in Consul, its instances are called directly, and never through a gateway.
+ * The addresses that a prepared query finds. Prepared queries do not support blocking, so the query
+ * runs when a connection needs it. As in Consul, its instances are called directly, and never
+ * through a gateway.
  */
 export class QueryPlaces implements PlaceSource {
   readonly #caller: CallingService;

@@ -1,19 +1,25 @@
 import type { Socket } from 'node:net';
 import { HELLO_BYTES_MAX, readClientHello } from '../wire/client-hello.js';
 
-/** First byte of an agent's connection that continues with TLS. Source: the server port of `@konsul/rpc`. */
+/**
+ * The first byte that an agent sends on a connection that then continues with TLS. Source: the
+ * server port of `@konsul/rpc`.
+ */
 const SERVER_TLS_BYTE = 0x03;
 
 /** The beginning of a connection to a gateway. */
 export interface Greeting {
   /** All bytes that were read; the target must get them. */
   readonly bytes: Buffer;
-  /** Whether a server of another datacenter calls, and not a service. */
+  /** Whether the caller is a server of another datacenter, as opposed to a service. */
   readonly isOfServer: boolean;
   readonly serverName: string;
 }
 
-/** Reads a connection up to the end of its TLS hello, and pauses it. A text says why there is no hello. */
+/**
+ * Reads a connection up to the end of its TLS hello, and pauses it. If there is no valid hello,
+ * `done` gets the reason as a text.
+ */
 export function readGreeting(socket: Socket, done: (greeting: Greeting | string) => void): void {
   const parts: Buffer[] = [];
   let length = 0;
@@ -23,7 +29,7 @@ export function readGreeting(socket: Socket, done: (greeting: Greeting | string)
     done(greeting);
   };
   const onEnd = (): void => {
-    // A health check connects and sends nothing: that is no refusal.
+    // Do not report a refusal if nothing was sent: health checks connect and send nothing.
     if (length === 0) socket.destroy();
     else finish('the connection ended within its hello');
   };

@@ -35,7 +35,10 @@ export class ResolverEntries {
     return this.#entries.get(service.toLowerCase());
   }
 
-  /** The condition of a subset, which is empty for all instances; undefined if no entry defines the subset. */
+  /**
+   * Returns the filter expression of a subset. It is empty if the subset has all instances, and
+   * undefined if no entry defines the subset.
+   */
   filterOf(service: string, subset: string): string | undefined {
     if (subset === '') return '';
     const subsets = Object.entries(this.get(service)?.Subsets ?? {});

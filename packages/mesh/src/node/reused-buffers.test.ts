@@ -10,7 +10,8 @@ test('bytes stay as they are until they are released, while other reads use buff
   const sent = randomBytes(4_000_000);
   connect((server.address() as { port: number }).port, '127.0.0.1').end(sent);
   const [socket] = (await once(server, 'connection')) as [Socket];
-  // If a release of Node drops these fields, proxies still work but get slower: this line tells of it.
+  // This assertion detects a release of Node that drops these fields. Proxies would still work
+  // then, but more slowly.
   expect(onreadFieldsOf(socket)).toBeDefined();
   const parts: Buffer[] = [];
   const memory = new Set<ArrayBufferLike>();

@@ -1,12 +1,15 @@
 import type { Socket } from 'node:net';
 
-/** One TLS record. An idle connection holds a buffer of this size. */
+/** The size of one TLS record. An idle connection holds a buffer of this size. */
 const SMALL_BYTES = 16 * 1024;
 /** A connection gets a buffer of this size after a read that filled its buffer. */
 const LARGE_BYTES = 256 * 1024;
-/** A read below this share of its buffer is copied, so that a few waiting bytes do not occupy a whole buffer. */
+/**
+ * A read that fills less than this share of its buffer is copied out, so that a few waiting bytes
+ * do not occupy a whole buffer.
+ */
 const COPIED_SHARE = 1 / 8;
-/** The most memory of unused buffers of each size. */
+/** Memory limit for the unused buffers of each size. */
 const SPARE_BYTES_MAX = 16 * 1024 * 1024;
 
 const spare = new Map<number, Buffer[]>([
@@ -15,7 +18,7 @@ const spare = new Map<number, Buffer[]>([
 ]);
 
 /**
- * Gets the bytes of one read. They stay valid until it calls `release`.
+ * Receives the bytes of one read. They stay valid until the listener calls `release`.
  *
  * @returns false to stop reading until the socket is resumed.
  */
@@ -35,7 +38,7 @@ export function readReusing(socket: Socket, onRead: ReadListener): void {
     socket.on('data', (bytes: Buffer) => onRead(bytes) || socket.pause());
     return;
   }
-  // Bytes that Node has read already come first.
+  // First deliver the bytes that Node has already buffered.
   if (socket.readableLength > 0) onRead(socket.read());
   let buffer = take(SMALL_BYTES);
   const onBytes = (length: number, filled: Buffer): boolean => {

@@ -20,7 +20,10 @@ interface Served {
   readonly options: MeshOptions;
 }
 
-/** The agent removes the registration of a killed process after this time: the next one has another port. */
+/**
+ * The agent removes the registration of a killed process after this time. The next process will not
+ * replace it, because it gets a different port.
+ */
 const ABANDONED_AFTER = '10m';
 const served = new Set<Served>();
 

@@ -12,16 +12,20 @@ import { dial } from './dial.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /**
- * Servers are found by gossip and not in the catalogue, so that a datacenter without a leader can be
- * entered. Only servers with `wan_gateway` have this tag: a gateway exposes no other server.
+ * The API path that lists servers. It uses gossip instead of the catalogue, so that a datacenter
+ * without a leader can still be reached. The filter selects servers configured with `wan_gateway`;
+ * a gateway exposes no other server.
  */
 const SERVERS_PATH = `/v1/agent/members?filter=${encodeURIComponent('"wan_gateway" in Tags')}`;
-/** A list of this age is read again when it is used. */
+/** A cached list of this age is refreshed when it is used. */
 const FRESH_MS = 1000;
 const READ_MS_MAX = 2000;
-/** How long known servers stay in use after the agent has begun to list none. */
+/** How long the known servers stay in use once the agent returns an empty list. */
 const EMPTY_MS_MAX = 30_000;
-/** Callers name their datacenter without proof. Further names count as `unknown` in metrics. */
+/**
+ * Maximum number of source datacenters in metric labels; further ones are labelled `unknown`. The
+ * limit is needed because callers name their datacenter without proof.
+ */
 const SOURCE_COUNT_MAX = 100;
 const ALIVE = 1;
 const LEFT = 3;
@@ -68,7 +72,7 @@ export class ServerDoor {
       const text = "no server has wan_gateway set, or the gateway's token lacks node:read for them";
       return refusal(ACCESS_DENIED, text);
     }
-    // Gossip can be wrong, so a server that has failed is tried, too.
+    // Gossip can be wrong, so a server that it reports as failed is tried, too.
     const servers = shuffle(this.#world.rng, this.#servers.filter(isWanted)).sort(
       (a, b) => Number(b.isAlive) - Number(a.isAlive),
     );
@@ -89,7 +93,7 @@ export class ServerDoor {
     return this.#sources.has(source) ? source : 'unknown';
   }
 
-  /** Reads an old list again. If the agent does not answer, the old one stays in use. */
+  /** Refreshes the list if it is old. If the agent does not answer, the old list stays in use. */
   async #refresh(): Promise<void> {
     const { clock, logger } = this.#world;
     if (clock.nowMs() - this.#readAtMs < FRESH_MS) return;
@@ -114,7 +118,8 @@ export class ServerDoor {
       }));
     const nowMs = this.#world.clock.nowMs();
     this.#emptySinceMs = servers.length > 0 ? undefined : (this.#emptySinceMs ?? nowMs);
-    // An agent that has just started again knows no other member yet.
+    // Keep the known servers for a while if the list is empty: an agent that has just restarted
+    // knows no other member yet.
     if (this.#emptySinceMs === undefined || nowMs - this.#emptySinceMs >= EMPTY_MS_MAX)
       this.#servers = servers;
   }

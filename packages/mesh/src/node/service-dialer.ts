@@ -11,7 +11,10 @@ import { QueryPlaces } from './query-places.js';
 import { TargetLists } from './target-lists.js';
 import type { PlaceSource, TargetPlace } from './target-place.js';
 
-/** Instances of one target that are tried for a connection, before the next target has its turn. */
+/**
+ * Maximum number of instances of one target that are tried for a connection, before moving on to
+ * the next target.
+ */
 const ATTEMPT_COUNT_MAX = 5;
 const KEYS: InstanceKeys<TargetPlace> = {
   keyOf: ({ key }) => key,
@@ -19,7 +22,9 @@ const KEYS: InstanceKeys<TargetPlace> = {
 };
 
 export interface ServiceDialerOptions extends Wanted {
-  /** Whether a connection stays open for writing after the other end has ended its direction. */
+  /**
+   * Whether a connection stays open for writing after the other end has closed its sending side.
+   */
   readonly allowHalfOpen: boolean;
 }
 
@@ -44,7 +49,7 @@ export class ServiceDialer {
     });
   }
 
-  /** Resolves when the first lists of instances are there. */
+  /** Resolves once the first lists of instances have arrived. */
   start(): Promise<void> {
     return this.#source.start();
   }
@@ -69,7 +74,9 @@ export class ServiceDialer {
       if (place === undefined) break;
       try {
         const socket = await this.#dial(place);
-        // The handshake proves the instance alive. The end says nothing: a refusal by intention is one, too.
+        // Report success as soon as the handshake is done, which proves that the instance is alive.
+        // How the connection ends says nothing about its health, since a denial by an intention
+        // also closes it.
         this.#balancer.onOutcome(place, false, clock.nowMs());
         socket.once('close', () => this.#balancer.onReleased(place));
         return socket;

@@ -8,13 +8,16 @@ import { type GatewayList, GatewayLists } from './gateway-lists.js';
 import type { MeshWorld } from './mesh-world.js';
 import { ResolverEntries } from './resolver-entries.js';
 
-/** The longest time that the start waits for the roots of the authority. */
+/** Maximum time that the start waits for the root certificates. */
 const ROOTS_WAIT_MS = 500;
 
-/** Short enough for a second and a third try within the caller's time for its handshake. */
+/**
+ * Time limit for one dial. It leaves time for a second and a third attempt before the caller's
+ * handshake times out.
+ */
 const DIAL_MS_MAX = 1500;
 const ATTEMPT_COUNT_MAX = 5;
-/** Time for which an address that could not be reached is tried last. */
+/** An address that could not be reached is tried last for this long. */
 const AVOID_MS = 5000;
 
 /** A connection towards a service, with the datacenter that it leads to; or the reason why there is none. */
@@ -44,7 +47,10 @@ export class ServiceDoor {
     });
   }
 
-  /** Servers pass a gateway without the roots, so this succeeds even in a datacenter that has none or no leader. */
+  /**
+   * Starts following the root certificates. This succeeds even in a datacenter without roots or
+   * without a leader, because connections between servers do not need the roots.
+   */
   async start(): Promise<void> {
     const { clock, logger } = this.#world;
     const followLater = (error: unknown): void => {
@@ -52,7 +58,8 @@ export class ServiceDoor {
       this.#roots.followLater();
     };
     await new Promise<void>((resolve) => {
-      // A datacenter that waits for its primary gets the roots only through this gateway.
+      // Wait only briefly: a datacenter that is waiting for its primary can get the roots only once
+      // this gateway runs.
       const cancel = clock.schedule(clock.nowMs() + ROOTS_WAIT_MS, resolve);
       void this.#roots.start().catch(followLater).then(cancel).then(resolve);
     });

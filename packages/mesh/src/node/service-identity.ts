@@ -70,7 +70,10 @@ export class ServiceIdentity {
     return { ca, cert: this.#leaf?.CertPEM ?? '', key: this.#leaf?.PrivateKeyPEM ?? '' };
   }
 
-  /** Calls back after each change of the certificate or the authorities. @returns a function that ends it. */
+  /**
+   * Calls back after each change of the certificate or the authorities.
+   * @returns a function that removes the listener.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -23,10 +23,13 @@ export interface ServiceListenerOptions {
   readonly world: MeshWorld;
   readonly identity: ServiceIdentity;
   readonly listen: Place;
-  /** Whether a connection stays open for writing after the caller has ended its direction. */
+  /** Whether a connection stays open for writing after the caller has closed its sending side. */
   readonly allowHalfOpen: boolean;
   readonly onConnection: (socket: TLSSocket, caller: Caller) => void;
-  /** Takes the callers whose intention has HTTP permissions. Without it they are refused. */
+  /**
+   * Handles the callers whose intention has HTTP permissions. Without a guard, those callers are
+   * refused.
+   */
   readonly guard?: Pick<HttpGuard, 'serve' | 'revise'>;
 }
 
@@ -34,8 +37,8 @@ export interface ServiceListenerOptions {
 const REPEAT_MS = 1000;
 
 /**
- * Accepts connections for a service: from holders of a certificate of the mesh whom an intention allows. When
- * intentions change, connections that are no longer allowed end.
+ * Accepts connections for a service. The caller must have a certificate of the mesh and be allowed
+ * by an intention. When intentions change, connections that are not allowed any more are closed.
  */
 export class ServiceListener {
   readonly #options: ServiceListenerOptions;
@@ -44,7 +47,10 @@ export class ServiceListener {
   /** This server never listens. It gets the sockets of callers that have sent something. */
   readonly #handshakes: Server;
   readonly #newcomers: Newcomers<Socket>;
-  /** The sockets in a handshake by their addresses: Node does not tell which socket lies below a TLS socket. */
+  /**
+   * The raw sockets that are in a TLS handshake, by their addresses. This map is needed because
+   * Node does not expose the raw socket of a TLS socket.
+   */
   readonly #shaking = new Map<string, Socket>();
   readonly #inside = new Map<TLSSocket, string>();
   readonly #log: ReturnType<typeof limitedLog>;
@@ -67,7 +73,8 @@ export class ServiceListener {
     this.#forgetIdentity = identity.onChange(() =>
       this.#handshakes.setSecureContext(tlsOptionsOf(identity)),
     );
-    // Half-open only after the handshake: a caller that ends before it must leave no socket behind.
+    // Allow half-open connections only after the handshake, so that a caller that disconnects
+    // earlier leaves no socket behind.
     this.#port = new PortServer({ allowHalfOpen: false }, world.logger, (raw) =>
       this.#onSocket(raw),
     );
@@ -79,7 +86,10 @@ export class ServiceListener {
     return await this.#port.listen(this.#options.listen);
   }
 
-  /** Takes no new connections. Resolves when the open ones have ended; intentions count for them until then. */
+  /**
+   * Stops accepting connections. Resolves when the open ones have ended; intentions are enforced on
+   * them until then.
+   */
   drain(): Promise<void> {
     return this.#port.drain();
   }
@@ -92,7 +102,10 @@ export class ServiceListener {
     this.#port.stop();
   }
 
-  /** A health check connects and sends nothing: that is no failed handshake, and costs no TLS. */
+  /**
+   * Starts the TLS handshake only once the caller has sent something. A health check, which sends
+   * nothing, thus costs no TLS work and does not count as a failed handshake.
+   */
   #onSocket(raw: Socket): void {
     const key = addressesOf(raw);
     const from = raw.remoteAddress;
@@ -180,7 +193,10 @@ export class ServiceListener {
   }
 }
 
-/** Without tickets no session is resumed, so each caller shows a certificate that is valid at that moment. */
+/**
+ * The TLS options of the listener. Session tickets are off, so no session is resumed, and each
+ * caller must present a certificate that is currently valid.
+ */
 function tlsOptionsOf({ material }: ServiceIdentity): SecureContextOptions {
   return { ...material, minVersion: 'TLSv1.2', secureOptions: constants.SSL_OP_NO_TICKET };
 }

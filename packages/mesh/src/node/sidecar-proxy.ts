@@ -16,8 +16,8 @@ interface Port {
 const INBOUND = 'inbound ';
 
 /**
- * The proxy of one service. It accepts callers whom intentions allow and passes them on to the service, and
- * offers a port of this machine for each service that its own service calls.
+ * The proxy of one service. It accepts callers whom intentions allow, and forwards them to the
+ * service. It also opens a local port for each upstream that the service calls.
  */
 export class SidecarProxy {
   readonly #caller: CallingService;
@@ -35,7 +35,10 @@ export class SidecarProxy {
     this.#meter = new TrafficMeter(world.clock);
   }
 
-  /** The port at which other proxies connect, also if the plan left the choice to the system. */
+  /**
+   * The port to which other proxies connect. If the plan let the system choose the port, this is
+   * the chosen one.
+   */
   get inboundPort(): number | undefined {
     return this.#inboundPort;
   }
@@ -49,8 +52,8 @@ export class SidecarProxy {
   }
 
   /**
-   * Opens and closes ports so that they are those of the plan. Open connections go on, also those of a port that
-   * closes. Rejects if a port cannot be opened, after it has opened the others.
+   * Opens and closes ports to match the plan. Open connections continue, even on a port that
+   * closes. If a port cannot be opened, opens the others and then rejects.
    */
   apply(plan: ProxyPlan): Promise<void> {
     const applied = this.#applied.catch(() => undefined).then(() => this.#apply(plan));
@@ -59,8 +62,8 @@ export class SidecarProxy {
   }
 
   /**
-   * Takes no new callers, and resolves when all connections have ended. The ports to other services close after
-   * the last caller has left, since the service may need them to answer.
+   * Stops accepting callers, and resolves when all connections have ended. The ports to upstream
+   * services close after the last caller has left, since the service may need them to answer.
    */
   async drain(): Promise<void> {
     this.#isEnding = true;
@@ -115,7 +118,10 @@ export class SidecarProxy {
     }
   }
 
-  /** Closes some ports. @returns for each a promise of the end of its connections. */
+  /**
+   * Closes the selected ports.
+   * @returns one promise per port, which resolves when its connections have ended.
+   */
   #close(isMeant: (key: string) => boolean): readonly Promise<void>[] {
     const meant = [...this.#ports].filter(([key]) => isMeant(key));
     return meant.map(([key, port]) => {

@@ -6,7 +6,10 @@ export interface TracePosition {
   readonly traceFlags: number;
 }
 
-/** Later versions may append fields. Version `ff` and ids of only zeros are invalid. */
+/**
+ * Matches a W3C `traceparent` header. Later versions of the header may append fields. Version `ff`
+ * and ids of only zeros are invalid.
+ */
 const TRACEPARENT =
   /^(?!ff|00.{54})[\da-f]{2}-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(?:$|-)/;
 
