@@ -12,8 +12,8 @@ import { systemCertificates } from './own-certificate/system-certificates.js';
 /**
  * Builds an agent from its configuration and starts it.
  *
- * If a part cannot be started, stops the parts before it again, and rejects with an AgentError that
- * names the part.
+ * If a part fails to start, the parts that were already started are stopped, and the promise
+ * rejects with an AgentError that names the failed part.
  */
 export async function startAgent(config: AgentConfig, options: AgentOptions): Promise<Agent> {
   const agent = new LastingAgent(options);
@@ -22,8 +22,8 @@ export async function startAgent(config: AgentConfig, options: AgentOptions): Pr
 }
 
 /**
- * An agent that remains the same object for its users while the agent inside it is stopped and
- * started again, as a recovery does.
+ * A stable handle for an agent. It stays valid while the inner agent is stopped and restarted,
+ * which happens during a quorum recovery.
  */
 class LastingAgent implements Agent {
   readonly stopped: Promise<number>;

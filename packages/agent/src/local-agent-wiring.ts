@@ -31,7 +31,7 @@ export interface LocalAgentParts extends Pick<AgentControl, 'leave'> {
   readonly reload: (options: ReloadOptions) => Promise<void>;
 }
 
-/** The objects that only the agent itself needs, not its gossip pools. */
+/** Objects that the agent needs, but that its gossip pools do not. */
 export interface AgentInsides extends RunOptions {
   readonly live: LiveConfig;
   readonly tokens: KeptTokens;

@@ -4,9 +4,9 @@ import { aclReplication } from './acl/endpoints.js';
 import type { RouteContext } from './route-context.js';
 
 /**
- * The datacenter whose configuration a request wants to change or see. Another datacenter must have
- * access control: without it, that datacenter cannot check the caller, and anybody could change it
- * from here.
+ * Returns the datacenter whose configuration a request wants to change or see. A remote datacenter
+ * is allowed only if it has access control: otherwise it could not check the caller, and anybody
+ * could change it from here.
  *
  * @throws HttpError 403 with a text that says what to do instead.
  */

@@ -19,7 +19,10 @@ const ENTRIES_MAX = 200;
 
 const bare = { id: '', address: '10.0.0.1', datacenter: 'dc1', taggedAddresses: {}, meta: {} };
 
-/** Nodes with one instance of `web` each, and a node with that many services. */
+/**
+ * A state with `NODE_COUNT` nodes that have one instance of `web` each, and one more node with
+ * `NODE_COUNT` services.
+ */
 function filledState(): State {
   let state = emptyState();
   const vector = [1, 0, 0, 0, 0, 0, 0, 0];
@@ -109,7 +112,7 @@ test.each([
   ['Health.ServiceChecks', { ...near, name: 'web' }, NODE_COUNT],
   ['Health.ChecksInState', { ...near, name: 'any' }, 3 * NODE_COUNT],
   ['Health.ChecksInState', { ...none, name: 'passing' }, 0],
-  // The node with many services comes in three parts.
+  // The node with many services is split into three parts, so it counts three times.
   ['Internal.NodeDump', near, NODE_COUNT + 3],
   ['Coordinate.ListNodes', {}, NODE_COUNT],
 ])('%s %j looks at few entries in a turn of the event loop', (name, request, count) => {

@@ -89,7 +89,7 @@ function found(value: unknown): unknown {
 interface Answer {
   readonly index: number;
   readonly text: string;
-  /** Gets a new entry whenever data changes that the answer depends on. */
+  /** The list grows by one entry whenever the data behind the answer changes. */
   readonly fired: readonly number[];
 }
 
@@ -110,7 +110,10 @@ interface Change {
   readonly isReaping: boolean;
 }
 
-/** Errors in the second answer, or in waking the caller that waits for it. */
+/**
+ * Lists what is wrong with the answer after a change, or with how a blocking query was woken by
+ * that change.
+ */
 function faultsOf(name: string, [old, now]: readonly [Answer, Answer], change: Change): string[] {
   const { raftIndex, isStateSame, isReaping } = change;
   const isSame = old.text === now.text;
@@ -177,8 +180,8 @@ describe('reads of the replicated state', () => {
         const value = found(endpoint.read(holder.state, request, holder.createWatchSet()).value);
         const bytes = endpoint.response.encode(value);
         expect(endpoint.response.decode(bytes)).toEqual(value);
-        // The parts of a long list must equal the whole list when they are joined: so agents that
-        // only know whole lists can read the parts.
+        // The concatenated parts of a long list must equal the encoding of the whole list, so that
+        // agents that only know whole lists can read them.
         if (Array.isArray(value)) {
           const parts = value.map((item) => endpoint.response.encode([item]));
           expect(Buffer.concat(parts).equals(bytes), name).toBe(true);

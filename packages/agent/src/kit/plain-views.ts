@@ -11,8 +11,8 @@ import {
 /**
  * Converts plain fields to JSON. Empty lists and maps become null, as in Consul's answers.
  *
- * @param prefix the name of the object, in a view that shows several objects as one. Such a view
- * contains all fields, even those that are otherwise left out while they are empty.
+ * @param prefix is put before each field name, for a view that merges several objects into one.
+ * With a prefix, all fields are included, even those that are normally omitted when empty.
  */
 export function plainView(
   table: PlainTable,

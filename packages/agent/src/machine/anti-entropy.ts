@@ -15,11 +15,14 @@ const READ_STALENESS_MS_MAX = 2000;
 /** Number of services and checks that are compared in one turn of the event loop. */
 const STEPS_A_TURN = 500;
 
-/** How long a change over the API waits until the catalogue has it, too. */
+/**
+ * The longest time for which an API call that changes a service or check waits for the catalogue to
+ * be updated.
+ */
 const WAIT_MS_MAX = 2000;
 /**
- * The same time limit while the catalogue is unreachable: callers that register many services must
- * not wait long for each.
+ * Replaces `WAIT_MS_MAX` while the catalogue is unreachable, so that a caller that registers many
+ * services does not wait long for each.
  */
 const UNREACHABLE_WAIT_MS_MAX = 250;
 
@@ -83,7 +86,8 @@ export class AntiEntropy {
    */
   async synced(): Promise<void> {
     const { clock, state } = this.#options;
-    // Before the first comparison no changes are known, so a waiting caller starts one.
+    // Start a full comparison if none has run yet: until then it is unknown which changes the
+    // caller has to wait for.
     if (!state.isCompared) this.#want('everything');
     // If no pass is due, the running one (if any) already sends these changes.
     const waiters = this.#wanted === 'nothing' ? this.#served : this.#waiters;
@@ -102,8 +106,8 @@ export class AntiEntropy {
   }
 
   /**
-   * Compares everything again, because the agent's rights have changed, and with them the
-   * operations that the catalogue accepts.
+   * Compares everything again. The agent's rights have changed, so the catalogue may accept
+   * different operations.
    */
   tokensChanged(): void {
     this.#sender.tokensChanged();
@@ -170,8 +174,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Whether to compare with the catalogue before sending. A service is sent with its tags. If the
-   * catalogue may change these tags, sending would undo its changes since the last comparison.
+   * Whether a comparison with the catalogue must precede sending. It must if a service with
+   * `enableTagOverride` would be sent only for the sake of its checks: sending its old tags would
+   * undo any changes to them in the catalogue since the last comparison.
    */
   #needsComparison(): boolean {
     const { state } = this.#options;
@@ -214,15 +219,17 @@ export class AntiEntropy {
   }
 
   /**
-   * Sends the known differences. @returns whether the catalogue accepted every operation, or
-   * refused it for good.
+   * Sends the known differences.
+   * @returns whether nothing is left to retry: every operation was either accepted or denied for
+   * lack of rights.
    */
   async #push(): Promise<boolean> {
     const { state } = this.#options;
     let isLevel = true;
     for (const operation of planSync(state, state.outOfSync)) {
       const outcome = await this.#sender.send(operation);
-      // Do not repeat a denied operation: every agent would repeat it forever, with the same result.
+      // Count an operation that was denied for lack of rights as settled. Otherwise every agent
+      // would retry it forever, with the same result.
       if (outcome !== 'refused') state.settle(operation);
       else isLevel = false;
     }

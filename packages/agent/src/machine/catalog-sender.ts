@@ -49,7 +49,8 @@ export class CatalogSender {
   /**
    * Sends one operation.
    *
-   * @throws the error if it does not concern this operation alone, so that no other can be sent.
+   * @throws an error that is not specific to this operation, since further operations would fail as
+   * well.
    */
   async send(operation: SyncOperation): Promise<'done' | 'denied' | 'refused'> {
     try {
@@ -64,8 +65,8 @@ export class CatalogSender {
   }
 
   /**
-   * Logs an error of the catalogue, unless it is the same as last time: each comparison finds the
-   * same difference. The text names the missing rights.
+   * Logs an error from the catalogue, including any missing rights that it names. An error that is
+   * the same as last time is not logged, since every comparison would repeat it.
    */
   #tellRefusal(operation: SyncOperation, error: RequestError): void {
     const subject = subjectOf(operation);
@@ -100,8 +101,8 @@ export class CatalogSender {
   }
 
   /**
-   * The tokens to try, in this order. For removals, the agent's own token comes last: the service's
-   * token may have been deleted already.
+   * The tokens to try, in this order. A removal falls back to the agent's own token, because the
+   * service's token may have been deleted already.
    */
   #tokensFor(operation: SyncOperation): readonly string[] {
     const { agentToken, defaultToken } = this.#options;
@@ -121,8 +122,8 @@ export class CatalogSender {
 
 /** Whether the error concerns only this operation, so that the next ones can be sent. */
 function isRefusal({ code }: RequestError, { type }: SyncOperation): boolean {
-  // If the node is refused for another reason than missing rights, its name may belong to another
-  // machine. Do not send its services and checks then.
+  // If the node's registration fails for any reason except missing rights, its name may belong to
+  // another machine. In that case, do not send its services and checks.
   return type === 'register-node' ? code === 'DENIED' : refusals.has(code);
 }
 

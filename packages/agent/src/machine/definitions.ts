@@ -30,8 +30,8 @@ export type ConfiguredDefinitions = Pick<AgentConfig, 'services' | 'checks' | 'a
 export type ReloadedDefinitions = ConfiguredDefinitions & Pick<AgentConfig, 'nodeMeta'>;
 
 /**
- * Whether a service is `consul`, which servers register for themselves. Configuration files of
- * Consul may define it, too, and then mean the same service.
+ * Whether a service is `consul`, the service that servers register for themselves. A Consul
+ * configuration file may also define it, which refers to that same service.
  */
 export function isServersOwn({ id, name }: Pick<ConfiguredService, 'id' | 'name'>): boolean {
   return [id, name].some((text) => text?.toLowerCase() === SERVER_SERVICE);
@@ -81,8 +81,8 @@ function sidecarOf(
 }
 
 /**
- * Reads a proxy's settings. Consul's files give upstreams without a type the type `service`, while
- * its API shows them unchanged.
+ * Reads a proxy's settings. An upstream without a type gets the type `service`, as in Consul's
+ * configuration files. Consul's API does not apply this default.
  */
 function proxyOf(document: ProxyDocument): ServiceProxy | undefined {
   const { Upstreams: given } = document;

@@ -97,9 +97,9 @@ function configuredChecksOf({ services, checks }: ConfiguredRecords): readonly C
 }
 
 /**
- * The configured checks whose service is registered. The others wait until their service is
- * registered over the API. A missing service is no error, because it may have been removed over the
- * API, which must not prevent the agent's start.
+ * Selects the configured checks whose service is registered. The other checks wait until their
+ * service is registered over the API. A missing service is not an error: it may have been removed
+ * over the API, and that must not keep the agent from starting.
  */
 function checksWithService(
   configured: ConfiguredRecords,

@@ -37,18 +37,18 @@ export class LocalRegistry {
   }
 
   onChange(listener: () => void): () => void {
-    // Wrap the listener: if the same one is registered twice, each registration can be ended by
-    // itself.
+    // Wrap the listener, so that a function that is registered twice can be unregistered separately
+    // each time.
     const own = (): void => listener();
     this.#events.on('change', own);
     return () => this.#events.off('change', own);
   }
 
   /**
-   * Adds or replaces a service with its checks. An existing check keeps its status.
+   * Adds or replaces a service with its checks. An existing check keeps its status. With
+   * `replacesChecks`, existing checks of the service that this call does not list are removed.
    *
-   * @returns the ids of removed checks: with `replacesChecks`, the service's existing checks that
-   * are missing in this call.
+   * @returns the ids of the removed checks.
    */
   putService(
     record: ServiceRecord,

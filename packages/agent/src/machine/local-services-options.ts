@@ -70,8 +70,8 @@ export interface LocalServicesRuntime extends LocalServices {
    */
   reload(config: ReloadedDefinitions): Promise<void>;
   /**
-   * Stops the checks and the updates of the catalogue, which keeps its entries. Resolves once no
-   * file is being written.
+   * Stops the checks and the updates of the catalogue. This machine's entries stay in the
+   * catalogue. Resolves once no file is being written.
    */
   stop(): Promise<void>;
   /** Updates the catalogue soon, because a new server can be reached. */
@@ -80,6 +80,9 @@ export interface LocalServicesRuntime extends LocalServices {
   tokensChanged(): void;
   /** Resolves once the catalogue has the changes made so far, or after a moment if it cannot be reached. */
   synced(): Promise<void>;
-  /** The token with which a service was registered; empty: the default token; undefined: no such service. */
+  /**
+   * Returns the token with which a service was registered. An empty text means the default token,
+   * and undefined means that the service does not exist.
+   */
   tokenOf(serviceId: string): string | undefined;
 }

@@ -259,8 +259,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   /**
-   * Removes a stored registration that this release cannot read. Its owner only needs the id for
-   * this.
+   * Removes a stored registration that this release cannot read. The id is enough for this, so the
+   * file need not be decoded.
    */
   async #removeUnread(kind: DefinitionKind, id: string): Promise<void> {
     this.#state.forgetUnread(kind, id);
@@ -270,8 +270,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   /**
-   * Adds a health check to the node that lists unreadable registrations, and removes it once there
-   * are none.
+   * Adds a node health check that lists the unreadable registrations, and removes the check once
+   * there are none.
    */
   #tellUnread(): void {
     const { paths } = this.#store.unread;

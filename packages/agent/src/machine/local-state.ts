@@ -6,7 +6,10 @@ import type { Comparison, LocalCatalog, OutOfSync, SyncOperation } from './sync-
 
 export interface LocalStateOptions {
   readonly node: NodeDefinition;
-  /** How long a new output is held back if the check's status stays the same; 0: not at all. */
+  /**
+   * How long a change of a check's output is held back from the catalogue if the status is
+   * unchanged. With 0, it is sent at once.
+   */
   readonly outputDelayMs: () => number;
   readonly unread: LocalCatalog['unread'];
 }
@@ -140,7 +143,8 @@ export class LocalState implements LocalCatalog {
   }
 
   /**
-   * Marks an unreadable registration for removal from the catalogue. It is not part of this state.
+   * Marks an unreadable registration for removal from the catalogue. This state holds no record of
+   * such a registration.
    */
   forgetUnread(kind: 'service' | 'check', id: string): void {
     (kind === 'service' ? this.#goneServices : this.#goneChecks).set(id, '');
@@ -229,8 +233,8 @@ export class LocalState implements LocalCatalog {
   }
 
   /**
-   * Clears the out-of-sync flags of the records in an operation, because the catalogue has accepted
-   * it, or refused it for good.
+   * Clears the out-of-sync flags of the records in an operation. Called when the catalogue has
+   * accepted the operation or permanently refused it.
    */
   settle(operation: SyncOperation): void {
     switch (operation.type) {

@@ -7,7 +7,7 @@ import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.j
 import { isSame } from '../store/structural-equality.js';
 import type { RegistrationOrigin } from './records.js';
 
-/** The version of the file format. Files of a later version are not changed. */
+/** The version of the file format. The agent never modifies a file that has a newer version. */
 const FORMAT_VERSION = 1;
 
 /** The content of a service's file. */
@@ -94,8 +94,8 @@ const service: z.ZodType<ServiceDefinition> = z.object({
 });
 
 /**
- * Fields of a service that the first release does not know, with their empty values. That release
- * refuses a file with such fields, so they are left out while they are empty.
+ * The fields of a service that Konsul's first release does not know, with their empty values. That
+ * release refuses a file that contains them, so they are omitted when they are empty.
  */
 const laterFields: Readonly<Partial<ServiceDefinition>> = Object.fromEntries(
   fieldsOf(serviceFields)

@@ -28,9 +28,9 @@ export interface UnreadDefinitions {
 }
 
 /**
- * Stores services and checks from the API, so that they survive a restart. Promises resolve once a
- * change is on disk. Of several quick changes to the same service or check, only the last may be
- * written.
+ * Stores the services and checks that were registered over the API, so that they survive a restart.
+ * Promises resolve once a change is on disk. If the same service or check changes several times in
+ * quick succession, the intermediate versions may be skipped.
  */
 export interface DefinitionStore {
   /**
@@ -38,11 +38,14 @@ export interface DefinitionStore {
    */
   load(): Promise<PersistedDefinitions>;
   /**
-   * The unreadable registrations, known after `load`. One that is saved or removed later is no
-   * longer among them.
+   * The unreadable registrations that `load` found. A registration drops out of this set when it is
+   * saved or removed.
    */
   readonly unread: UnreadDefinitions;
-  /** Adds a registration to the unreadable ones: it could be loaded, but not be used. */
+  /**
+   * Marks a registration as unreadable because it cannot be used, even though its file could be
+   * loaded.
+   */
   setAside(kind: DefinitionKind, id: string): void;
   saveService(service: PersistedService): Promise<void>;
   saveCheck(check: PersistedCheck): Promise<void>;
@@ -73,8 +76,8 @@ export function createDiskStore(
 ): DefinitionStore {
   const directories = { service: `${path}/services`, check: `${path}/checks` };
   const writer = new FileWriter(disk);
-  // Ids of registrations with an unreadable file. The id is known even then, since the file's name
-  // is made from it.
+  // Ids of the registrations whose file is unreadable. The id is still known, because the file's
+  // name is derived from it.
   const unread = new Set<string>();
   const pathOf = (kind: DefinitionKind, id: string): string =>
     `${directories[kind]}/${fileName(id)}`;

@@ -88,7 +88,8 @@ export function checkRecordOf(
       type: checkTypeOf(registration),
       interval: durationText(registration.intervalMs),
       timeout: durationText(registration.timeoutMs),
-      // The registration names these fields as the probe does, so they can be copied.
+      // These fields have the same names in the registration and in the probe, so they can be
+      // copied.
       probe: { ...plainPart(probeFields, registration), header: registration.header ?? {} },
     }),
   };
@@ -130,7 +131,7 @@ export function unreadRecordOf(paths: readonly string[], context: RecordContext)
 }
 
 /**
- * Gives the checks of a service the ids and names that follow from their place in the list.
+ * Gives the checks of a service their default ids and names, based on their position in the list.
  *
  * Source: Consul HTTP API, service registration: `service:<id>`, numbered from 1 if there are
  * several.

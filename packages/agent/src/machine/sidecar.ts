@@ -17,8 +17,8 @@ export const SIDECAR_LISTENING = 'Connect Sidecar Listening';
 type Services = ReadonlyMap<string, ServiceDefinition>;
 
 /**
- * Returns a registration and, if it requests a sidecar proxy, that of the proxy. Missing settings
- * of the proxy are derived from the service.
+ * Returns a service's registration, plus the registration of its sidecar proxy if it requests one.
+ * Missing settings of the proxy are derived from the service.
  *
  * Source: Consul's defaults for sidecar services.
  */

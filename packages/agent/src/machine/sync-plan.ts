@@ -98,9 +98,9 @@ function* idsByKey(ids: Iterable<string>): Generator<void, ReadonlyMap<string, s
 }
 
 /**
- * The requests that remove the differences, in order. The node comes first: if its name belongs to
- * another machine, nothing else may follow. Removals come before registrations, which may use the
- * same name again.
+ * Plans the requests that bring the catalogue in sync, in the order in which to send them. The node
+ * comes first, because nothing else may be sent if its name belongs to another machine. Removals
+ * come before registrations, since a registration may reuse a removed name.
  */
 export function planSync(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
   const operations: SyncOperation[] = [];
@@ -116,9 +116,9 @@ export function planSync(local: LocalCatalog, outOfSync: OutOfSync): SyncOperati
 }
 
 /**
- * Registers a service together with those of its checks that have the same token. Checks with
- * another token are sent with the service, too: without it, the catalogue would demand rights on
- * the whole node.
+ * Groups the registrations into one request for each service and token. A request for checks with a
+ * token of their own also includes their service, because the catalogue would otherwise demand
+ * rights on the whole node.
  */
 function registrations(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
   const groups = new Map<string, Map<string, CheckRecord[]>>();

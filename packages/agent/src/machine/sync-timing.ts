@@ -23,7 +23,10 @@ export interface SyncTiming {
   outputDelayMs(): number;
 }
 
-/** @param options.outputIntervalMs - 0: outputs are not held back. */
+/**
+ * Creates the timing of anti-entropy.
+ * @param options.outputIntervalMs - with 0, changed check outputs are sent at once.
+ */
 export function createSyncTiming(options: {
   readonly rng: Rng;
   readonly clusterSize: () => number;

@@ -7,7 +7,7 @@ import type { ProxyEnvironment } from './proxy-rule.js';
 /** The time that a proxy has to connect to a host. */
 const TUNNEL_TIMEOUT_MS = 30_000;
 
-/** Settings that decide how to connect to a URL's host. */
+/** Settings that decide how to connect to a URL's host: directly or through a proxy. */
 export interface OutgoingWayOptions {
   readonly env: ProxyEnvironment;
   /** TLS options for the connection to the host. */
@@ -45,7 +45,7 @@ export interface RequestWay {
 export async function findWay(url: URL, options: OutgoingWayOptions): Promise<RequestWay> {
   const target = urlToHttpOptions(url) as RequestOptions;
   const { env } = options;
-  // Load the rules for proxies only if there is one, because they need a library.
+  // Load the proxy rules only if a proxy is configured, because they import a library.
   const hasProxy =
     env['HTTP_PROXY'] || env['http_proxy'] || env['HTTPS_PROXY'] || env['https_proxy'];
   const proxy = hasProxy ? (await import('./proxy-rule.js')).proxyFor(url, env) : undefined;
@@ -123,8 +123,8 @@ function openTunnel({ hostname, port }: URL, { proxy, send, signal }: Tunnelling
     asking.once('connect', ({ statusCode = 0, statusMessage }, socket) => {
       if (statusCode >= 200 && statusCode < 300) {
         socket.setTimeout(0);
-        // The request itself will report this error. Without a listener, it would end the process
-        // before the request begins.
+        // Ignore socket errors here; the request reports them later. Without a listener, an error
+        // before the request begins would crash the process.
         socket.on('error', () => undefined);
         resolve(socket);
         return;

@@ -20,14 +20,14 @@ const COMMON_NAME_LENGTH_MAX = 64;
 const DAY_MS = 86_400_000;
 const LOOK_INTERVAL_MS = 10_000;
 /**
- * The pause before another request if the servers refuse a certificate that was just issued: they
- * would refuse the next one, too.
+ * The pause before requesting another certificate if the servers refuse the one that they have just
+ * issued. They would refuse the next one, too.
  */
 const REFUSAL_PAUSE_MS = 5000;
 const WAITING = 'this agent has no certificate yet';
 const NOBODY_TO_ASK = `${WAITING}: no server is known to ask`;
 
-/** The objects that a client needs for its certificate. */
+/** The dependencies that a client agent needs to manage its certificate. */
 export interface ClientCertificateWorld {
   readonly clock: Clock;
   readonly rng: Rng;
@@ -75,8 +75,9 @@ export class ClientCertificate {
   }
 
   /**
-   * Sets the request path through which certificates are requested. @returns the request path for
-   * the rest of the agent, which also answers requests for the roots while no server does.
+   * Sets the gateway through which certificates are requested.
+   * @returns a gateway for the rest of the agent, which also serves the stored root certificates
+   * while no server answers.
    */
   connect(cluster: KnownCluster, gateway: RequestGateway): RequestGateway {
     this.#cluster = cluster;
@@ -127,13 +128,15 @@ export class ClientCertificate {
     const cluster = this.#cluster;
     const servers = cluster?.router.servers(LAN_AREA_ID, config.datacenter) ?? [];
     if (cluster === undefined || servers.length === 0) {
-      // Log nothing: the join already logs that no member was reached.
+      // No server is known yet. Log nothing, because the join has already logged that it reached no
+      // member.
       if (objection !== undefined) this.admission.deny(NOBODY_TO_ASK);
       return;
     }
     const ageMs = clock.nowMs() - (this.#fetchedAtMs ?? Number.NEGATIVE_INFINITY);
     if (ageMs < REFUSAL_PAUSE_MS) throw new Error('they refuse the one that they gave');
-    // Keep the reason of an earlier refusal until the servers answer again.
+    // Replace only the reason "no server to ask". The reason for an earlier refusal stays until the
+    // servers answer again.
     if (objection === NOBODY_TO_ASK) this.admission.deny(WAITING);
     const { dnsNames: dns, ips } = config.autoEncrypt;
     const privateKeyPem = await createKey();

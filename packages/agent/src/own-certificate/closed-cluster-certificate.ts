@@ -16,7 +16,7 @@ import { CertificateStore } from './certificate-store.js';
 
 const LOOK_INTERVAL_MS = 10_000;
 
-/** The objects that an agent with a security file needs for its certificate. */
+/** The dependencies that an agent with a security file needs to manage its certificate. */
 export interface CertificateWorld {
   readonly clock: Clock;
   readonly rng: Rng;
@@ -57,8 +57,8 @@ export async function prepareCertificates(
  */
 export function renewCertificates(agent: CertifiedAgent, world: CertificateWorld): () => void {
   if (agent.config.security === undefined) return () => undefined;
-  // Renew only once because of missing configured addresses: the servers may refuse an address, and
-  // then no certificate would ever contain it.
+  // Renew at most once because the certificate lacks a configured address. The servers may refuse
+  // that address, and the agent would then renew forever.
   let isNameDue = !agent.config.isServer;
   // Do not log the first failure of a client, since it sends its request before it has joined the
   // cluster.
@@ -126,13 +126,13 @@ export function isDue(current: string | undefined, file: SecurityFile, nowMs: nu
   try {
     const certificate = new X509Certificate(current);
     const signer = new X509Certificate(file.certificate);
-    // Renew a server's certificate if the signing key in its security file has changed, because
-    // servers sign their own. Also renew a certificate from an older release that gave the signing
-    // key a wrong identifier, which other programs refuse.
+    // Servers sign their own certificates, so renew a server's certificate if the signing key in
+    // its security file has changed. Also renew it if it names the signing key by a wrong
+    // identifier: an older release issued such certificates, and other programs refuse them.
     const isSigned = certificate.checkIssued(signer) && certificate.verify(signer.publicKey);
     if (file.role === 'server' && !isSigned) return true;
-    // Renew the certificate if it was issued for another role: the data directory was used by a
-    // client, and is used by a server now, or the reverse.
+    // Renew the certificate if it was issued for the other role. This happens when a client's data
+    // directory is reused for a server, or the reverse.
     const isServers = certificate.subjectAltName?.includes('DNS:server.') === true;
     if (isServers !== (file.role === 'server')) return true;
     return isHalfOver(readCertificate(current), nowMs);

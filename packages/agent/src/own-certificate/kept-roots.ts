@@ -33,8 +33,8 @@ export class KeptRoots {
   }
 
   /**
-   * A request path that answers with the stored roots if no server answers and the caller accepts
-   * an old answer.
+   * Wraps a gateway so that it falls back to the stored roots if no server answers and the caller
+   * accepts a stale answer.
    */
   behind(gateway: RequestGateway): RequestGateway {
     return {

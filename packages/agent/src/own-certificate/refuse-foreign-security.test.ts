@@ -81,7 +81,8 @@ test('each step of a change to another authority is accepted', async () => {
   await takeOver(next, both);
   shown = await issueOwnCertificate(next, configOf(next), nowMs);
   await takeOver(foreign, next);
-  // The agent's certificate comes from the new authority, so the former authority is the wrong one.
+  // The agent's certificate comes from the new authority by now, so a security file of the former
+  // authority is refused.
   await expect(takeOver(own, foreign)).rejects.toThrow('is of another cluster');
 });
 

@@ -23,9 +23,9 @@ export interface SecurityWorld {
 }
 
 /**
- * Rejects with an AgentError `INVALID_CONFIG` if the agent could not reach its cluster with the
- * next security file: the file's roots do not match any certificate in use, or the servers do not
- * know its join token. A file that is in use already is not checked again.
+ * Checks that the agent could still reach its cluster with a new security file. Rejects with an
+ * AgentError `INVALID_CONFIG` if the file's roots match no certificate in use, or if the servers do
+ * not know its join token. A file that is already in use is not checked again.
  */
 export async function refuseForeignSecurity(
   next: AgentConfig,

@@ -7,8 +7,8 @@ import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import type { ReloadedAgent } from './refuse-foreign-security.js';
 
 /**
- * The certificates that agents get and renew by themselves. The code for this is only loaded by
- * agents that do so.
+ * Manages the certificates that agents obtain and renew automatically. The code for this is loaded
+ * lazily, only by agents that use it.
  */
 export function systemCertificates(logger: Logger): {
   /**

@@ -28,38 +28,38 @@ export interface AclDemand {
   readonly access: 'read' | 'list' | 'write';
   /** The right must hold for every name that begins with `name`. */
   readonly isPrefix?: boolean;
-  /** The right on any single name is enough. */
+  /** Whether it is enough to have the right on at least one name, whichever that is. */
   readonly isAny?: boolean;
 }
 
 /** A right without the name of its object, as refusals show it: `node:read`. */
 export type AclRight = `${AclResource}:${AclDemand['access']}`;
 
-/** The caller, as far as answers and logs may name it. */
+/** The identity of the caller, without secrets, so that answers and logs may show it. */
 export interface AclBearer {
   /** The id of the caller's token, which does not reveal the secret. */
   readonly accessorId: string;
-  /** The caller showed no token, or the anonymous one. */
+  /** Whether the caller sent no token, or the anonymous token. */
   readonly isAnonymous: boolean;
-  /** Why the rights of the token could not be found out; absent: they are known. */
+  /** The reason why the token's rights could not be looked up. Absent if they are known. */
   readonly unknownBecause?: string;
 }
 
 /** Tells whether the caller has a right. */
 export interface AclVerdict {
   (demand: AclDemand): boolean;
-  /** Absent while access control is off. */
+  /** The identity of the caller. Absent while access control is off. */
   readonly bearer?: AclBearer;
   /** Whether a caller needs the right `list` on a prefix to list the keys below it. */
   readonly isListingGuarded?: boolean;
   /**
-   * The caller's rights on data that all datacenters share. They are its rights in the primary.
-   * Absent: they are the same as here, since this datacenter is the primary or belongs to no
-   * federation.
+   * Returns the caller's rights on global data, which are its rights in the primary. Absent if this
+   * datacenter is the primary or belongs to no federation; the local rights then apply.
    */
   readonly globally?: () => AclVerdict;
   /**
-   * Why a right that the caller has does not count here; undefined: the caller does not have it.
+   * Explains a denial in the case that the caller has the right, but it does not apply here.
+   * Returns undefined if the caller simply lacks the right.
    */
   reasonAgainst?(demand: AclDemand): string | undefined;
 }
@@ -77,20 +77,21 @@ export interface Visible<Response> {
 }
 
 /**
- * Protects an endpoint. The functions are pure. The server that makes the answer calls them, with
- * the state that it answers from.
+ * The access control of an endpoint. Its functions are pure. The server that answers a request
+ * calls them with the state from which it answers.
  */
 export interface AccessRule<Request, Response> {
   /** Every caller is allowed. The token is not looked up, so an invalid one leads to no error. */
   readonly isOpen?: boolean;
   /**
-   * Why a request is refused as a whole; undefined: it is allowed. The state adds facts that the
-   * request lacks, such as the service of a check or the holder of a lock.
+   * Returns why the whole request is refused, or undefined if it is allowed. `state` supplies facts
+   * that the request lacks, such as the service of a check or the holder of a lock.
    */
   authorise(request: Request, state: State, may: AclVerdict): string | undefined;
   /**
-   * For requests of many parts, each of which can be refused by itself: the answer that lists the
-   * refusals. Then nothing is done. Undefined: nothing is refused.
+   * Checks a request whose parts can be denied individually, such as a transaction. If any part is
+   * denied, returns a response that lists the denials, and no part is executed. Returns undefined
+   * if all parts are allowed.
    */
   objections?(request: Request, state: State, may: AclVerdict): Response | undefined;
   /**
@@ -118,7 +119,10 @@ export function demandAll<Request>(
   };
 }
 
-/** Like {@link demandAll}, for matters of all datacenters: the rights must hold in the primary. */
+/**
+ * Like {@link demandAll}, for requests that affect all datacenters: the caller must have the rights
+ * in the primary.
+ */
 export function demandGlobally<Request>(
   demands: (request: Request) => readonly AclDemand[],
 ): AccessRule<Request, never> {
@@ -156,15 +160,18 @@ export function listOf<Item>(
 }
 
 /**
- * The refusal for a caller whose rights are unknown. List requests get it, too: an empty list would
- * suggest that everything is gone.
+ * The error text for a caller whose rights could not be looked up. List requests also fail with it,
+ * because an empty list would wrongly suggest that everything is gone.
  */
 export function unknownRights(cause: string): string {
   const refusal = 'Permission denied: no server says what the token may do';
   return `${refusal}, and nothing is allowed until one does: ${cause}`;
 }
 
-/** Why a caller that needs all of these rights is refused; undefined: it has them. */
+/**
+ * Returns the error text if the caller lacks any of these rights, or undefined if it has all of
+ * them.
+ */
 export function refusalFor(demands: readonly AclDemand[], may: AclVerdict): string | undefined {
   const missing = demands.find((one) => !may(one));
   return missing && refusalOf(missing, may);

@@ -1,12 +1,13 @@
 /**
- * Tracks whether the servers accept calls from this agent. They do not while it lacks a certificate
- * that they require. A call then waits briefly, and fails with the cause.
+ * Tracks whether the servers accept calls from this agent. They refuse calls while the agent lacks
+ * a certificate that they require. In that state a call waits briefly, and then fails with the
+ * reason.
  */
 export class Admission {
   readonly #listeners = new Set<() => void>();
   #objection: string | undefined;
 
-  /** Why no calls are sent; undefined: they are. */
+  /** The reason why calls cannot be sent at the moment. Undefined if they can. */
   get objection(): string | undefined {
     return this.#objection;
   }

@@ -2,18 +2,18 @@ import { concatenate } from '../store/snapshot.js';
 import { RequestError } from './request-error.js';
 
 /**
- * Longer messages are cut into chunks of this size, so that they hold up nothing else on their
- * connection.
+ * Longer messages are split into chunks of this size, so that they do not block other traffic on
+ * their connection.
  */
 const CHUNK_BYTES = 131_072;
 
 /**
- * Longest message that is joined again. Lists come in many messages, so this only limits a single
- * item.
+ * The maximum size of a message that is reassembled from chunks. A list is sent as many messages,
+ * so this only limits the size of a single item.
  */
 const MESSAGE_BYTES_MAX = 67_108_864;
 
-/** The first byte of a chunk tells whether the message ends with it. */
+/** The first byte of a chunk says whether it is the last chunk of its message. */
 const ENDS = 0;
 const GOES_ON = 1;
 
@@ -34,7 +34,10 @@ export async function* cutMessages(
   }
 }
 
-/** Joins chunks to messages again. @throws RequestError INTERNAL if the last message has no end. */
+/**
+ * Reassembles messages from their chunks.
+ * @throws RequestError INTERNAL if the last message is incomplete.
+ */
 export async function* joinMessages(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let parts: Uint8Array[] = [];
   let bytes = 0;

@@ -5,8 +5,8 @@ import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { REQUEST_METHOD } from './forwarder.js';
 
 /**
- * Sends one specific server a request that every server answers, even without a leader and to
- * callers without a token. Rejects if there is no answer, or one that cannot be read.
+ * Sends a request to one specific server. The endpoint must be one that any server answers, without
+ * a leader and without a token. Rejects if no answer arrives or the answer cannot be decoded.
  */
 export async function askServer<Request, Response>(
   connections: ConnectionPool,

@@ -8,9 +8,10 @@ export interface Authorizer {
   /** The token to send to another datacenter; empty for a local token, which is only valid here. */
   tokenAbroad?(token: string): string;
   /**
-   * Records in `watch` everything that the rights of a token depend on. Absent: no answers are kept.
+   * Adds to `watch` everything that the rights of a token depend on. If this method is absent,
+   * answers are never cached.
    *
-   * @returns when the token expires, in milliseconds since 1970; Infinity: never.
+   * @returns when the token expires, in milliseconds since 1970, or Infinity if it never does.
    */
   readonly watchRights?: (token: string, watch: WatchSet) => number;
 }

@@ -14,7 +14,10 @@ const UNUSED_MS_MAX = 300_000;
 
 /** Limits for the age of an answer. */
 export interface AgeBounds {
-  /** Absent: any answer that is kept up to date will do; 0: servers must be asked again. */
+  /**
+   * The maximum age of a cached answer. With 0, the servers are always asked. If absent, any answer
+   * that is being kept up to date is accepted.
+   */
   readonly maxAgeMs?: number;
   /** Largest age of an answer if no server can be asked. */
   readonly staleIfErrorMs: number;
@@ -37,8 +40,8 @@ interface Entry {
 }
 
 /**
- * Answers reads from earlier answers, and keeps these up to date by waiting for changes. Long lists
- * are not kept. An answer for one token is never shown to another.
+ * A cache of reads, which keeps its answers up to date with blocking queries. Long lists are not
+ * cached. An answer for one token is never served to another token.
  */
 export class CachedReads {
   readonly #gateway: RequestGateway;
@@ -52,7 +55,10 @@ export class CachedReads {
     this.#clock = clock;
   }
 
-  /** Rejects like the gateway if no answer is young enough. */
+  /**
+   * Reads through the cache. If no cached answer is fresh enough, it asks the gateway and rejects
+   * with the gateway's errors.
+   */
   async read<Request, Response>(
     endpoint: ReadEndpoint<Request, Response, unknown>,
     request: Request,
@@ -97,7 +103,7 @@ export class CachedReads {
     }
   }
 
-  /** Ends all waiting for changes. */
+  /** Cancels all blocking queries that refresh the cache. */
   stop(): void {
     this.#isStopped = true;
     for (const key of [...this.#entries.keys()]) this.#drop(key);

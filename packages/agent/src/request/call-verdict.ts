@@ -12,7 +12,10 @@ const BLAMELESS: ReadonlySet<RpcErrorCode> = new Set<RpcErrorCode>([
   'UNKNOWN_METHOD',
 ]);
 
-/** Whether a server asks for another certificate than ours, or for one at all. */
+/**
+ * Whether an error means that the server requires a client certificate, and ours is missing or not
+ * accepted.
+ */
 export function isCertificateRefused(error: unknown): boolean {
   return isRpcError(error) && error.refusalCode === 'CERTIFICATE_REQUIRED';
 }
@@ -27,15 +30,14 @@ export function verdictOf(error: unknown): AttemptVerdict {
   return error.mayHaveRun ? 'may-have-run' : 'not-run';
 }
 
-/** Whether no server took the call, so that another one may. */
+/**
+ * Whether a failed call certainly did not run on any server, so that it can be sent to another one.
+ */
 export function hasNotRun(error: unknown): boolean {
   return isRouterError(error) || verdictOf(error) === 'not-run';
 }
 
-/**
- * Converts an error of the router or of a call into the type of failure of the route that the call
- * took.
- */
+/** Classifies an error of the router or of a call as a type of route failure. */
 export function wayFailureTypeOf(error: unknown): WayFailureType {
   if (isRouterError(error)) return error.code === 'DATACENTER_UNREACHABLE' ? 'silent' : 'no-link';
   if (!isRpcError(error)) return 'lost';

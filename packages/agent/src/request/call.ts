@@ -7,24 +7,26 @@ import { RequestError } from './request-error.js';
 import type { Turns } from './turns.js';
 import { PART_WEIGHT_MAX } from './weight.js';
 
-/** The options of a request that travel with it. */
+/** The options of a request that are forwarded with it to other agents. */
 export type CallOptions = Omit<RequestEnvelope, 'endpoint' | 'body' | 'takesLong'>;
 
 /** How a caller treats an answer that is too long for one message. */
 export type LongAnswerUse =
-  /** The caller takes the answer part by part. */
+  /** The caller reads the answer in parts. */
   | 'parts'
   /** As `parts`, and the caller already knows that the answer is long. */
   | 'known-long'
   /** The caller wants a notice that the answer is long, and then requests the parts. */
   | 'notice'
-  /** The caller only accepts whole answers, like the agents of the first release. */
+  /** The caller accepts only answers in one piece, as agents of Konsul's first release do. */
   | 'whole';
 
-/** Longest answer that is sent whole to a caller that could take it in parts. */
+/** The size above which an answer is sent in parts, if the caller supports that. */
 const WHOLE_BYTES_MAX = 262_144;
 
-/** Longest answer that can be sent whole at all: no frame holds more. */
+/**
+ * The maximum size of an answer that is sent in one piece, which is the most that a frame can hold.
+ */
 const MESSAGE_BYTES_MAX = 16_777_216;
 
 /**
@@ -36,7 +38,7 @@ export class Call {
   readonly options: CallOptions;
   readonly signal: AbortSignal | undefined;
   readonly longAnswerUse: LongAnswerUse;
-  /** Set if a caller in this process wants to keep the answer. */
+  /** Set if a caller in this process wants to cache the answer. */
   onBasis: KeepOptions['onBasis'];
   #request: unknown;
   #body: Uint8Array | undefined;
@@ -49,8 +51,8 @@ export class Call {
     this.endpoint = endpoint;
     this.options = options;
     this.signal = asker.signal;
-    // An answer in parts takes a second request, so a request that must not be repeated is answered
-    // whole.
+    // Fetching an answer in parts sends the request a second time. A request that must not be
+    // repeated therefore gets its answer in one piece.
     this.longAnswerUse = isRepeatable(endpoint) ? asker.longAnswerUse : 'whole';
   }
 
@@ -89,7 +91,10 @@ export class Call {
     return token === this.options.token ? this : this.with({ token });
   }
 
-  /** The same call as the child of another span; undefined changes nothing. */
+  /**
+   * Returns the same call with another parent span for tracing. With undefined, the call is
+   * unchanged.
+   */
   withTraceparent(traceparent: string | undefined): Call {
     return traceparent === undefined ? this : this.with({ traceparent });
   }
@@ -132,7 +137,10 @@ export function isRepeatable(endpoint: Endpoint): boolean {
   return endpoint.kind === 'read' || (endpoint.kind === 'server' && endpoint.isRepeatable);
 }
 
-/** Whether the answer to a read may be given again. A consistent one needs a quorum each time. */
+/**
+ * Whether the answer to a read may be cached and reused. Blocking queries do not qualify, nor do
+ * consistent reads, which need a quorum each time.
+ */
 export function isKeepable({ options }: Call): boolean {
   return options.minIndex === 0 && options.consistency !== 'consistent';
 }
@@ -175,7 +183,10 @@ export class Answer {
     return answer;
   }
 
-  /** Makes the notice that an answer is long. Its content is not known here. */
+  /**
+   * Makes a placeholder that only says that the answer is long. The content has to be fetched
+   * separately.
+   */
   static ofNotice(endpoint: Endpoint, envelope: AnswerEnvelope): Answer {
     const answer = Answer.ofEnvelope(endpoint, envelope);
     answer.#isNotice = true;
@@ -186,7 +197,7 @@ export class Answer {
     return new Answer(endpoint, metadata, long);
   }
 
-  /** The same answer, after it came through one more datacenter. */
+  /** Returns the same answer with one more datacenter added to the route that it came through. */
   through(datacenter: string): Answer {
     const route = [datacenter, ...(this.metadata.route ?? [])];
     const answer = new Answer(this.#endpoint, { ...this.metadata, route }, this.long);

@@ -5,15 +5,18 @@
 export const CROWD_PER_TURN = 16;
 
 /**
- * Spreads requests that are woken together over several turns of the event loop, in their order:
- * one change may wake thousands. A few requests pass without a delay.
+ * Spreads requests that wake up together over several turns of the event loop, keeping their order,
+ * because one change may wake thousands. A small number of requests is not delayed.
  */
 export class Crowd {
   #waiting: (() => void)[] = [];
   #placeCount = CROWD_PER_TURN;
   #isArmed = false;
 
-  /** Resolves when the caller may continue; undefined: it may at once. */
+  /**
+   * Returns a promise that resolves when the caller may continue, or undefined if it may continue
+   * at once.
+   */
   enter(): Promise<void> | undefined {
     this.#arm();
     if (this.#placeCount > 0) {

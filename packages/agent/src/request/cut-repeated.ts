@@ -3,9 +3,9 @@ const LENGTH_DELIMITED = 2;
 const VARINT_BYTES_MAX = 5;
 
 /**
- * Cuts a message into messages of about `bytesMax` that hold a part of it each. This works for
- * messages with a single repeated field, such as lists. Any other message stays whole, and so do
- * bytes that are no message.
+ * Splits a Protocol Buffers message into several messages of about `bytesMax` each. This only works
+ * for a message that consists of a single repeated field, such as a list. Any other message, or
+ * invalid bytes, is returned in one piece.
  */
 export function cutRepeated(message: Uint8Array, bytesMax: number): readonly Uint8Array[] {
   const parts: Uint8Array[] = [];

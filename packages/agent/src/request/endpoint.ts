@@ -13,9 +13,10 @@ export type EndpointFailure = CommandFailure;
  * An endpoint that is answered from the replicated state. It can wait for changes, and any server
  * may answer if the caller allows it.
  *
- * If the answer is a list that may be long, `Found` is a `Sifted` list over the state (see
- * `listValues`). Its items are then looked up while the answer is sent, some in each turn of the
- * event loop. The endpoint needs to do nothing else for that, up to the writing of the JSON.
+ * If the answer is a list that may be long, `Found` is a lazy `Sifted` list over the state (see
+ * `listValues`). Its items are then looked up while the answer is sent, a few in each turn of the
+ * event loop. The endpoint needs no further code for this: the list is streamed all the way to the
+ * JSON output.
  */
 export interface ReadEndpoint<Request, Response, Found = Response> {
   /** Name of the endpoint between agents, for example `KVS.Get`. */
@@ -48,11 +49,12 @@ export interface ServerFacts {
 /** The result of a write of global data. */
 export interface GlobalOutcome {
   /**
-   * The state of this datacenter when the write was decided, and its state once it holds the write.
+   * `before` is this datacenter's state when the write was decided. `after` is its state once it
+   * holds the write.
    */
   readonly before: State;
   readonly after: State;
-  /** False: a condition did not hold. */
+  /** Whether the write was applied. False if one of its conditions was not met. */
   readonly isDone: boolean;
 }
 
@@ -66,23 +68,27 @@ export interface WriteEndpoint<Request, Response> {
   /** The datacenter that the request is for, if the body of the request names it. */
   datacenter?(request: Request): string;
   /**
-   * For global data, the writes to ask of the federation's primary. `conflict`: the condition of
-   * the request does not hold. Undefined: this datacenter's own log takes the request.
+   * Converts a request for global data into the writes to send to the federation's primary. Returns
+   * `conflict` if the request's condition is not met, or undefined if this datacenter's own log
+   * handles the request.
    */
   global?(
     request: Request,
     state: State,
   ): readonly WriteOperation[] | EndpointFailure | 'conflict' | undefined;
   /**
-   * The global keys that a request with locks sets. The primary's own log takes such a request, so the
-   * limits on global data are checked by these operations.
+   * Returns the writes to global keys that a lock request makes. Such a request goes directly into
+   * the primary's own log, so these operations are only used to check the limits on global data.
    */
   lockedGlobal?(request: Request): readonly WriteOperation[];
-  /** The answer to a global write, if it says more than whether the condition held. */
+  /**
+   * Builds the answer to a global write. Only needed if the answer is more than whether the
+   * condition was met.
+   */
   answerGlobal?(request: Request, outcome: GlobalOutcome): Response | EndpointFailure;
   /**
-   * Checks the request and makes the command for the log. The state is the present one, and may
-   * differ when the command is applied.
+   * Validates the request and encodes the command for the log. `state` is the current state, which
+   * may have changed by the time the command is applied.
    */
   command(request: Request, facts?: ServerFacts, state?: State): EndpointFailure | Uint8Array;
   /** Translates the result of the command into an answer. */
@@ -90,8 +96,8 @@ export interface WriteEndpoint<Request, Response> {
 }
 
 /**
- * An endpoint that a server answers from its own parts: its pools, its Raft group, its statistics.
- * The function that answers is bound to the endpoint where the server is put together.
+ * An endpoint that a server answers from its own components, such as its gossip pools, its Raft
+ * group or its statistics. The handler is bound to the endpoint when the server is assembled.
  */
 export interface ServerEndpoint<Request, Response> {
   readonly name: string;
@@ -102,9 +108,9 @@ export interface ServerEndpoint<Request, Response> {
   /** Whether only the leader can answer. */
   readonly isLeaderOnly: boolean;
   /**
-   * Lets other servers answer from their own knowledge although the leader would know more.
-   * `no-leader`: only while there is no leader. `stale`: for callers that accept a stale answer.
-   * `?consistent` excludes both. Absent: never.
+   * Says when a follower may answer in the leader's place, from its own less complete knowledge.
+   * With `no-leader`, it may only while there is no leader. With `stale`, it may if the caller
+   * accepts a stale answer. It never may with `?consistent`, or if this field is absent.
    */
   readonly standsIn?: 'no-leader' | 'stale';
   /**
@@ -113,8 +119,8 @@ export interface ServerEndpoint<Request, Response> {
    */
   freshness?(request: Request): {
     /**
-     * `stale`: any server may answer. If `maxStaleMs` is not 0, the server must have heard the
-     * leader within that time.
+     * The consistency mode. With `stale`, any server may answer, provided that it has heard from
+     * the leader within `maxStaleMs`. A `maxStaleMs` of 0 means no limit.
      */
     readonly consistency: string;
     readonly maxStaleMs: number;

@@ -36,7 +36,7 @@ export const requestEnvelopeCodec: Codec<RequestEnvelope> = messageCodec<Request
   maxStaleMs: count(7),
   body: passingBytes(8),
   takesLong: maybe(flag(9)),
-  // Number 10 is taken: older agents send a filter expression there, which is ignored.
+  // Do not reuse field number 10: older agents send a filter expression in it, which is ignored.
   route: maybe(texts(11)),
   traceparent: maybe(text(12)),
   subscriber: maybe(text(16)),

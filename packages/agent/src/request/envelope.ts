@@ -14,17 +14,20 @@ export interface RequestEnvelope {
   readonly maxStaleMs: number;
   readonly body: Uint8Array;
   /**
-   * The caller can fetch a long answer in parts, so it wants only a notice instead of the whole
-   * answer.
+   * Whether the caller can fetch a long answer in parts. If so, the reply to this request only says
+   * that the answer is long.
    */
   readonly takesLong?: boolean;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */
   readonly route?: readonly string[];
   /** The W3C `traceparent` of the span that sent the request; absent: the request is not traced. */
   readonly traceparent?: string;
-  /** The caller keeps the answer, and asks under this name whether it has changed. Absent: it does not. */
+  /**
+   * Set if the caller caches the answer. The caller later uses this name to ask whether the answer
+   * has changed.
+   */
   readonly subscriber?: string;
-  /** The subscriber's number for the answer. */
+  /** The id that the subscriber has given to the cached answer. */
   readonly answerId?: number;
 }
 
@@ -41,13 +44,22 @@ export interface AnswerMetadata {
   readonly isPending?: boolean;
   /** The id of the rollout that a global write was turned into. */
   readonly rolloutId?: string;
-  /** Items that the caller may not see were left out, and the caller may be told. */
+  /**
+   * Whether items were left out because the caller may not see them. Set only if the caller is
+   * allowed to know that.
+   */
   readonly isTrimmed?: boolean;
   /** The other datacenters that the answer came through; the last one answered. Absent: none. */
   readonly route?: readonly string[];
-  /** The session in which the server tracks the answer for its subscriber. Absent: it does not. */
+  /**
+   * The id of the session in which the server tracks changes to this answer for the subscriber.
+   * Absent if the answer is not tracked.
+   */
   readonly session?: string;
-  /** For a tracked answer: the time until the caller's token expires. Absent: it never does. */
+  /**
+   * For a tracked answer, the time until the caller's token expires. Absent if the token never
+   * expires.
+   */
   readonly validMs?: number;
 }
 

@@ -8,7 +8,10 @@ const SERVICE_ENDPOINTS: ReadonlySet<string> = new Set([
   'Health.ServiceNodes',
 ]);
 
-/** The most services with a label of their own, since callers can ask for any name. */
+/**
+ * The maximum number of services that get their own metric label. A limit is needed because callers
+ * can ask for any name.
+ */
 const SERVICE_COUNT_MAX = 500;
 
 /** Counts the requests that this datacenter sends to others. */
@@ -28,7 +31,7 @@ export class FarCallMetrics {
     this.#parts = parts;
   }
 
-  /** Notes a request that is over. Those to datacenters that do not exist are not counted. */
+  /** Records a finished request. Requests to datacenters that do not exist are not counted. */
   note(call: Call, datacenter: string, startedAtMs: number, error?: unknown): void {
     const { metrics, clock, datacenter: own } = this.#parts;
     if (error instanceof RequestError && error.code === 'NO_PATH_TO_DATACENTER') return;

@@ -28,7 +28,7 @@ import { longestWaitMs } from './wait-time.js';
 /** The method by which agents pass requests on to each other. */
 export const REQUEST_METHOD = 'konsul.request';
 
-/** How long a leader has for its answer if another server could answer as well. */
+/** The timeout for the leader's answer to a request that another server could answer instead. */
 const LEADER_PATIENCE_MS = 1000;
 
 export interface ForwarderOptions {
@@ -44,30 +44,36 @@ export interface ForwarderOptions {
   readonly callTimeoutMs: () => number;
   readonly usesTls: boolean;
   readonly turns: Turns;
-  /** For a client agent that gets its certificate from the servers. */
+  /**
+   * Tracks whether the servers accept this agent's calls. Only set on a client agent that gets its
+   * certificate from the servers.
+   */
   readonly admission?: Admission | undefined;
   /**
-   * For a client agent that reaches no server of its own datacenter: gives the router the servers
-   * of another one.
+   * A fallback for a client agent that cannot reach any server of its own datacenter. It adds the
+   * servers of the target datacenter to the router.
    *
-   * @returns whether any are known.
+   * @returns whether any such servers are known.
    */
   readonly detour?: (datacenter: string) => boolean;
-  /** For a server: its knowledge of relays. Absent: calls only go to linked datacenters. */
+  /** A server's known relay routes. If absent, calls go only to directly linked datacenters. */
   readonly relays?: Relays | undefined;
   /**
    * Returns the advice that is appended to the error if no route to a datacenter can deliver a
    * request.
    */
   readonly advise?: (datacenter: string, error: unknown) => string;
-  /** Absent: requests to other datacenters are not counted. */
+  /** Counts the requests to other datacenters. If absent, they are not counted. */
   readonly metrics?: Metrics;
   readonly tracer?: Tracer | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
 }
 
-/** The answer of this server, or the address of its leader if it is known. */
+/**
+ * Either this server's own answer to a call, or the address of the leader to forward the call to
+ * (undefined if no leader is known).
+ */
 export type LeaderOrAnswer =
   | { readonly answer: Promise<Answer> }
   | { readonly leader: NetworkEndpoint | undefined };
@@ -86,8 +92,8 @@ export interface LeaderSource {
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /**
-   * Why the last attempt to reach a server of this datacenter failed. Later calls name it, as they
-   * may fail without an attempt.
+   * The reason why the last attempt to reach a server of this datacenter failed. Later errors quote
+   * it, because later calls may fail without making an attempt of their own.
    */
   #unreachableBecause: string | undefined;
   readonly #farCalls: FarCalls;
@@ -159,8 +165,8 @@ export class Forwarder {
   }
 
   /**
-   * Sends a call directly to another datacenter after no local server accepted it. Undefined: no
-   * server of the other datacenter is known.
+   * Sends a call directly to another datacenter after no local server accepted it. Returns
+   * undefined if no server of that datacenter is known.
    */
   async #byDetour(call: Call, error: unknown): Promise<Answer | undefined> {
     const { datacenter: own, detour } = this.#options;
@@ -327,8 +333,8 @@ export class Forwarder {
     if (isMalformed(envelope))
       throw new RequestError('INTERNAL', `malformed answer: ${envelope.reason}`);
     if (envelope.isLong !== true) return Answer.ofEnvelope(call.endpoint, envelope, turns);
-    // The agent that sent this request only wants a notice: it fetches a long answer in parts
-    // itself.
+    // The agent that sent this request only wants to be told that the answer is long. It then
+    // fetches the parts itself.
     if (call.longAnswerUse === 'notice') return Answer.ofNotice(call.endpoint, envelope);
     return await askForParts(call, long);
   }

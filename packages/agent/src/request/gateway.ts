@@ -3,7 +3,7 @@ import type { AnswerBasis, Freshness } from './kept/answer-basis.js';
 
 export type { Freshness };
 
-/** How sure a read must be to see the newest state. */
+/** How strongly a read is guaranteed to see the newest state. */
 export type Consistency =
   /** The leader answers from its own state, and relies on its lease. */
   | 'default'
@@ -12,7 +12,7 @@ export type Consistency =
   /** Any server answers from its own state. */
   | 'stale';
 
-/** Options of every request, whichever interface it came by. */
+/** The options that every request has, whichever interface it arrived through. */
 export interface RequestOptions {
   /** The datacenter that is to answer; absent: this one. */
   readonly datacenter?: string;
@@ -39,17 +39,20 @@ export interface ServeOptions extends RequestOptions {
    * stale answer.
    */
   readonly consistency?: Consistency;
-  /** Called with the age of such an answer. */
+  /**
+   * Called with the freshness of the answer, for endpoints that a server other than the leader may
+   * answer.
+   */
   readonly onFreshness?: (freshness: Freshness) => void;
 }
 
-/** Options of a read whose caller gives answers again. */
+/** The options of a read whose caller caches the answer. */
 export interface KeepOptions {
   /**
-   * Called with the basis of the answer if the answer may be given again. The caller must release
-   * it, even if the read then fails. Blocking queries, consistent reads and reads in other
-   * datacenters have none. The endpoint's access rule must read no more of the state than the
-   * endpoint watches.
+   * Called if the answer may be cached, with an `AnswerBasis` that tells whether the answer is
+   * still valid. The caller must release the basis, even if the read then fails. Not called for
+   * blocking queries, consistent reads or reads in other datacenters. The endpoint's access rule
+   * must read only state that the endpoint watches.
    */
   readonly onBasis?: (basis: AnswerBasis) => void;
   /** The request was already counted against this agent's rate limit. */
@@ -60,14 +63,20 @@ export interface ReadOptions extends RequestOptions, KeepOptions {
   readonly consistency?: Consistency;
   /** Wait until the index of the result is greater than this; 0 or absent: answer at once. */
   readonly minIndex?: number;
-  /** Longest wait for that; absent or 0: 5 minutes. The limit is 10 minutes. Jitter is added. */
+  /**
+   * The longest wait for `minIndex`, at most 10 minutes. If absent or 0, it is 5 minutes. Jitter is
+   * added.
+   */
   readonly waitMs?: number;
   /**
    * With `stale`: ask the leader if the answering server has not heard from it for longer than
    * this.
    */
   readonly maxStaleMs?: number;
-  /** Take a long list part by part, which holds up the event loop less and takes little memory. */
+  /**
+   * Whether to receive a long list in parts, which blocks the event loop less and needs little
+   * memory.
+   */
   readonly inParts?: boolean;
 }
 
@@ -85,10 +94,10 @@ export interface ReadAnswer<T> extends Freshness {
 }
 
 /**
- * The one path of all requests, whichever interface they came by. A request is sent to the right
- * datacenter, and there to the leader or to any server. That server checks the caller's rights,
- * asks the endpoint, and waits for a change if the caller wants it. Client agents limit the
- * requests that they send.
+ * The single entry point for all requests, whichever interface they arrived through. A request is
+ * sent to the right datacenter, and there to the leader or to any server. That server checks the
+ * caller's rights, runs the endpoint, and waits for a change if the caller asked for that. Client
+ * agents limit the requests that they send.
  *
  * Rejections are {@link RequestError}s.
  */

@@ -34,7 +34,7 @@ function read(key: string, minIndex: number): Promise<StateRead<readonly KvPair[
   return readLocally(kvGet, { key }, options);
 }
 
-/** The tests restore the state of index 5 at index 12. */
+/** Takes a backup at index 5. The tests restore it at index 12. */
 beforeEach(() => {
   holder = new StateHolder(applyCommand);
   put('old', 1, 4);

@@ -15,7 +15,7 @@ export interface WaitingRead {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The surroundings that a waiting read needs. */
+/** The dependencies of a blocking read. */
 export interface WaitingWorld {
   readonly clock: Clock;
   readonly rng: Rng;

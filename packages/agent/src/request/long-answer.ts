@@ -14,12 +14,13 @@ import { PART_WEIGHT_MAX, weightOf } from './weight.js';
  */
 export interface LongAnswer {
   /**
-   * The parts of a list, none of them empty unless the whole list is; or a single value that is no
-   * list.
+   * Yields the parts of a list. No part is empty unless the whole list is. An answer that is not a
+   * list is yielded as a single value.
    */
   values(): AsyncIterable<unknown>;
   /**
-   * The messages in which the answer travels. The endpoint's codec reads each of them by itself.
+   * Yields the encoded messages of the answer. The endpoint's codec can decode each message
+   * independently.
    */
   messages(): AsyncIterable<Uint8Array>;
 }
@@ -36,8 +37,8 @@ export function isList(value: unknown): value is Iterable<unknown> {
 }
 
 /**
- * The weight of an item that is examined and skipped: examining it takes as long as handling this
- * many bytes of an answer.
+ * The cost that is counted for an item that is examined and skipped, expressed as the number of
+ * answer bytes that take equally long to process.
  */
 const PASSED_OVER_WEIGHT = 128;
 
@@ -58,7 +59,10 @@ export class ListParts {
     return this.#next.done === true;
   }
 
-  /** The next items; none if every item in this part was passed over. */
+  /**
+   * Returns the next part of the list. It is empty if all items that were examined for it were
+   * skipped.
+   */
   take(): readonly unknown[] {
     const part: unknown[] = [];
     for (let weight = 0; weight < this.#weightMax && this.#next.done !== true; ) {
@@ -75,7 +79,7 @@ export class ListParts {
   }
 }
 
-/** The parts from which a long list of this agent's own state is made. */
+/** The inputs for streaming a long list from this agent's own state. */
 export interface LongListOptions {
   readonly codec: Codec<unknown>;
   readonly first: readonly unknown[];
@@ -172,7 +176,7 @@ export async function wholeMessage(
     if (bytes > bytesMax) return undefined;
     messages.push(message);
   }
-  // A list is one repeated field, so the messages of its parts in a row are the message of the
-  // whole list.
+  // A list is encoded as one repeated field, so concatenating the messages of its parts gives the
+  // message of the whole list.
   return concatenate(messages, bytes);
 }

@@ -47,7 +47,10 @@ afterEach(async () => {
 
 interface AgentParts {
   readonly datacenter?: string;
-  /** Changes to a role that makes this agent the leader. Undefined: it is a client agent. */
+  /**
+   * Overrides for a server role that by default makes this agent the leader. If undefined, the
+   * agent is a client.
+   */
   readonly role?: Partial<ServerRole>;
   /** The servers that the agent knows, by datacenter. */
   readonly servers?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
@@ -105,8 +108,8 @@ function createPath(parts: AgentParts): RequestPath {
 }
 
 /**
- * The server port of an agent. An agent of the first release has a single method and sends no
- * notices.
+ * Opens the server port of an agent. An agent of Konsul's first release has only one request
+ * method, and never says that an answer is long.
  */
 async function listen(
   path: RequestPath,

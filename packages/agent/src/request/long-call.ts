@@ -23,7 +23,7 @@ export interface LongCall {
   readonly peer: Peer;
   readonly request: Uint8Array;
   readonly turns: Turns;
-  /** Ends the attempt. It has no effect once the answer has begun. */
+  /** Cancels the attempt. It has no effect once the answer has begun to arrive. */
   readonly attempt: AbortSignal | undefined;
   /** Called when the request has been sent. */
   readonly onSent?: (() => void) | undefined;
@@ -31,8 +31,8 @@ export interface LongCall {
 
 /**
  * Requests an answer that is known to be long. The connection's flow-control window limits how much
- * arrives before it is read. The reader has no time limit; the keep-alive detects a reader that is
- * gone.
+ * data arrives before it is read. Reading may take any time; the connection's keep-alive detects a
+ * reader that has disappeared.
  */
 export async function askForParts(
   { endpoint, signal }: Call,
@@ -78,7 +78,7 @@ export async function* answerInParts(answer: Promise<Answer>): AsyncGenerator<Ui
 }
 
 /**
- * Passes the chunks on, and calls `end` after the last one. Otherwise listeners would pile up on a
+ * Yields the chunks, then calls `end` to clean up. Without that, abort listeners would pile up on a
  * signal that outlives many answers.
  */
 async function* endingWith(

@@ -12,8 +12,8 @@ test('a call of a neighbour passes only if its area allows it for the target', (
   expect(judge('dc3', ['dc1'])).toBeUndefined();
   expect(judge('dc4', ['dc1'])).toBe('denied');
   expect(judge('dc1', ['dc3'])).toBe('denied');
-  // Only the nearest datacenter is authenticated by its certificate. The earlier ones in the route
-  // are only what it claims.
+  // Only the last datacenter of the route is authenticated by its certificate. The earlier entries
+  // are merely claimed by that datacenter.
   expect(judge('dc3', ['dc1', 'tenant'])).toBe('denied');
   expect(judge('dc3', [])).toBeUndefined();
   expect(judge('hub', ['tenant'])).toBeUndefined();

@@ -1,6 +1,9 @@
 import type { RequestEnvelope } from './envelope.js';
 
-/** The agent at the other end of a connection, named by its hello and its certificate. */
+/**
+ * The agent at the other end of a connection, as identified by its hello message and its
+ * certificate.
+ */
 export interface Caller {
   readonly peer: { readonly datacenter: string };
   /** Aborted when the caller no longer waits. */
@@ -31,12 +34,13 @@ export function routeTo(
 }
 
 /**
- * Why a server does not pass a call on to another datacenter; undefined: it does.
+ * Returns why a server refuses to relay a call to another datacenter, or undefined if it relays the
+ * call.
  *
- * Calls from its own datacenter are always passed on. A call from a neighbour is only passed on if
- * `mayRelay` allows that neighbour to reach the target. Without this rule, two datacenters that have
- * a link with this one, but none with each other, would reach each other through it. The neighbour
- * is known by its certificate. All earlier datacenters in the list are only its claim.
+ * Calls from the server's own datacenter are always relayed. A call from a neighbour is relayed
+ * only if `mayRelay` allows that neighbour to reach the target. Otherwise any two datacenters that
+ * are linked with this one could reach each other through it. The neighbour is authenticated by its
+ * certificate; the earlier datacenters in the route are merely claimed by the neighbour.
  */
 export function relayObjection(
   own: string,

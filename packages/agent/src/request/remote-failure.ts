@@ -4,7 +4,10 @@ import { RequestError, type RequestErrorCode } from './request-error.js';
 
 const HOP_PREFIX = 'rpc error making call: ';
 
-/** Codes of failures before anything was begun. Even a write may be repeated after them. */
+/**
+ * The error codes which guarantee that the request was not started. Even a write can be retried
+ * after them.
+ */
 const NOT_BEGUN: ReadonlySet<RequestErrorCode> = new Set<RequestErrorCode>([
   'NO_LEADER',
   'NOT_READY',

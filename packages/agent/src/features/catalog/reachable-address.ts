@@ -5,8 +5,8 @@ export interface AddressView {
   /** Whether the client is in another datacenter and needs WAN addresses. */
   readonly isTranslated: boolean;
   /**
-   * The only address family that the client can use; absent: it can use any, and gets the
-   * registered address.
+   * The only address family that the client can use. If absent, the client can use any family, and
+   * no address is preferred for its family.
    */
   readonly family?: 'ipv4' | 'ipv6';
 }
@@ -37,7 +37,10 @@ export function serviceAddress(
   };
 }
 
-/** The best address that the client can use; the registered one if it cannot use any. */
+/**
+ * Picks the best address that the client can use. Falls back to the registered address if the
+ * client can use none.
+ */
 function reached(
   registered: string,
   tagged: (tag: string) => string | undefined,

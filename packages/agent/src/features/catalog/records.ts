@@ -32,8 +32,8 @@ import {
 } from './model.js';
 
 /**
- * Settings as JSON, or an empty text. Refuse a record with invalid JSON, because every answer with
- * the settings parses them.
+ * A field that holds settings as JSON text, or an empty text. Decoding refuses invalid JSON,
+ * because every response that includes the settings has to parse them.
  */
 function settings(number: number): Field<string> {
   const { wireType, absent, write, read } = text(number);

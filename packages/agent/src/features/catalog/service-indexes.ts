@@ -7,8 +7,8 @@ import { checkTable, serviceIndexOf, serviceIndexTable, serviceTable } from './t
  * Raises the index of a service.
  *
  * Each service has its own index, so that changes to one service do not wake blocking queries for
- * another. The index must rise with every change that the health of the service shows: to its
- * instances, their checks, their nodes and the checks of those nodes.
+ * another. The index must rise with every change that is visible in the service's health endpoint:
+ * changes to its instances, their checks, their nodes and the checks of those nodes.
  */
 export function bumpService(transaction: StateTransaction, service: string): void {
   transaction.table(serviceIndexTable).put(serviceIndexOf(service, transaction.index));
@@ -22,7 +22,7 @@ export function bumpServicesOfNode(transaction: StateTransaction, node: string):
   transaction.later(bumping(transaction, node));
 }
 
-/** How many instances one step looks at. */
+/** The number of instances that `bumping` visits before it yields. */
 const STEP_COUNT = 16;
 
 function* bumping(transaction: StateTransaction, node: string): Generator<undefined> {
@@ -37,9 +37,9 @@ function* bumping(transaction: StateTransaction, node: string): Generator<undefi
 }
 
 /**
- * Updates the index of a service after one of its instances was removed: raises it, or deletes it
- * with the last instance. Queries for a service without an index use the newer index of the
- * catalogue.
+ * Updates the index of a service after one of its instances was removed. The index is raised, or
+ * deleted if that was the last instance. Queries for a service without an index fall back to the
+ * index of the whole catalogue, which is newer.
  */
 export function settleService(transaction: StateTransaction, service: string): void {
   const key = tableKey(service);

@@ -74,8 +74,8 @@ export function instancesOfService(
   watch: WatchSet,
 ): QueryAnswer<Sifted<ServiceInstance>> {
   const key = tableKey(query.service);
-  // Watching one key is enough for all instances: this index rises with every change that the
-  // answer shows.
+  // Watching the service's index covers all its instances, because that index rises with every
+  // change that affects this answer.
   const index = treeOf(state, serviceIndexTable).getWatched(key, watch)?.index;
   const entries = treeOf(state, serviceTable, 'service').entries(key);
   return {

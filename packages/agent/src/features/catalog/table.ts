@@ -19,8 +19,8 @@ export const nodeTable: Table<CatalogNode, 'id' | 'address'> = defineTable({
 });
 
 /**
- * Service instances by node and id, and by service, node and id. Instances in the mesh are also
- * indexed by the service that they serve, and those with a kind by their kind.
+ * The table of service instances, keyed by node and id. Secondary indexes find instances by service
+ * name, mesh instances by the service that they serve, and instances that have a kind by that kind.
  */
 export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = defineTable({
   name: 'services',
@@ -41,8 +41,8 @@ export const serviceTable: Table<NodeService, 'service' | 'connect' | 'kind'> = 
 });
 
 /**
- * The index of a service that has instances. It rises with every change that the health of the
- * service shows.
+ * The modify index of a service that has instances. It rises with every change that is visible in
+ * the service's health endpoint.
  */
 export interface ServiceIndex {
   readonly service: string;

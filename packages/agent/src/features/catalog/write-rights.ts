@@ -22,8 +22,9 @@ function write(resource: 'node' | 'service', names: Iterable<string | undefined>
 }
 
 /**
- * The rights that writing a node needs: on its new name, on that name as the catalogue spells it,
- * and on the present name of the node with the same id, which is replaced.
+ * The rights needed to write a node. The caller needs the write right on three names: the new name,
+ * that name as the catalogue spells it, and the current name of the node with the same id, which
+ * the write replaces.
  */
 export function nodeWriteDemands(state: State, { node, id }: NodeIdentity): readonly AclDemand[] {
   const nodes = treeOf(state, nodeTable);
@@ -33,8 +34,8 @@ export function nodeWriteDemands(state: State, { node, id }: NodeIdentity): read
 }
 
 /**
- * The rights that writing a service needs: on its name, on a service that already has its id, and
- * on the service that it is a proxy for.
+ * The rights needed to write a service. The caller needs the write right on the service's name, on
+ * any existing service with the same id, and, for a proxy, on the service behind the proxy.
  */
 export function serviceWriteDemands(
   state: State,
@@ -47,9 +48,9 @@ export function serviceWriteDemands(
 }
 
 /**
- * The rights that writing a check needs: on its service, or on the node if it has none. The same
- * applies to a check that already has its id, because a service that loses a check changes its
- * health.
+ * The rights needed to write a check: the write right on its service, or on the node for a check
+ * without a service. The caller needs the same right for any existing check with the same id,
+ * because replacing that check changes the health of its service.
  */
 export function checkWriteDemands(
   state: State,
@@ -95,8 +96,8 @@ export function registrationDemands(
 }
 
 /**
- * The rights of which a deregistration needs one. The right on a node covers everything on that
- * node.
+ * The rights that allow a deregistration; any one of them is enough. The write right on a node
+ * covers everything on that node.
  */
 export function deregistrationDemands(
   state: State,

@@ -7,7 +7,10 @@ const NO_EFFECT = 'kept and shown; nothing here acts on it';
 const FOREIGN_SOURCES =
   'sources with a Peer, a SamenessGroup, or another Partition or Namespace match no caller';
 
-/** For the kinds that Konsul acts on: the fields, at any depth, that it only stores. */
+/**
+ * Lists, for each kind of config entry that Konsul acts on, the fields that are stored but have no
+ * effect. They may be nested at any depth.
+ */
 const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
   ['service-intentions', ['JWT']],
   [
@@ -16,10 +19,16 @@ const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
   ],
 ]);
 
-/** The kinds of which proxies read `MeshGateway`, and nothing else. */
+/**
+ * The kinds of config entries in which only the field `MeshGateway` has an effect. Proxies read
+ * that field.
+ */
 const DEFAULTS = ['proxy-defaults', 'service-defaults'];
 
-/** Tells the writer of an entry which of its parts have no effect; undefined: all of them act. */
+/**
+ * Returns a notice that tells the writer of an entry which of its parts have no effect, or
+ * undefined if all parts have an effect.
+ */
 export function noEffectNotice({ kind, content }: EntryDefinition): string | undefined {
   const used = fieldsIn(content);
   if (DEFAULTS.includes(kind) && used.includes('MeshGateway')) {

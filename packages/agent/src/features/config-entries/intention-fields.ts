@@ -1,7 +1,7 @@
 /**
- * The plain fields of an intention. To add one, add a line here: the config entries that hold
- * intentions, the API of intentions, its views and filters, and the log follow from it. Numbers up
- * to 15 are taken.
+ * The plain fields of an intention. A new field needs only one more line here: the config entries
+ * that hold intentions, the intentions API, its views and filters, and the log encoding are all
+ * derived from this table. Field numbers up to 15 are already in use.
  */
 export const intentionFields = {
   description: ['text', 'For people.', { number: 5 }],

@@ -76,7 +76,10 @@ export function permissionsProblem(
   return undefined;
 }
 
-/** The path of a request begins with a slash, so a rule without one would never match. */
+/**
+ * Checks that the paths in a rule begin with a slash. The path of a request always does, so a rule
+ * without the slash would never match.
+ */
 function pathsProblem({ HTTP: http }: JsonObject, where: string): string | undefined {
   for (const field of ['PathExact', 'PathPrefix']) {
     const path = ((http ?? {}) as JsonObject)[field] ?? '';

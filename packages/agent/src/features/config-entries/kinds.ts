@@ -24,9 +24,9 @@ const service =
   (name: string): readonly AclDemand[] => [{ resource: 'service', name, access }];
 
 /**
- * The right on the intentions of a destination service. Intentions for `*` concern every service: a
- * right to read the intentions of any one service is enough to see them, but changing them takes
- * the right on all services.
+ * The right needed to read or write the intentions of a destination service. Intentions for `*`
+ * concern every service: reading them needs the read right on the intentions of any one service,
+ * but changing them needs the write right for all services.
  */
 export function intentionDemand(name: string, access: 'read' | 'write'): AclDemand {
   if (name !== '*') return { resource: 'intention', name, access };

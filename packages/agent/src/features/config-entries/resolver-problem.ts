@@ -7,8 +7,9 @@ import type { JsonObject } from './table.js';
 const SUBSET_NAME = /^[a-z0-9_-]{1,63}$/;
 
 /**
- * Why a `service-resolver` entry would keep its service from being found; undefined: it would not.
- * Subsets of other services are not checked, since their entries can be written later.
+ * Validates a `service-resolver` entry. Returns why the entry would make its service unresolvable,
+ * or undefined if it is fine. Subsets of other services are not checked, since their entries can be
+ * written later.
  */
 export function resolverProblem(name: string, content: JsonObject): string | undefined {
   const { DefaultSubset, Subsets, Redirect, Failover } = content as ResolverEntry;

@@ -44,7 +44,7 @@ export const coordinatesCodec: Codec<readonly Coordinate[]> = listCodec(coordina
 /** The positions of a datacenter's servers, as seen through one area. */
 export interface DatacenterMap {
   readonly datacenter: string;
-  /** The area's id: `wan`, or the id of a network area. */
+  /** The id of the gossip pool: `wan`, or the id of a network area. */
   readonly areaId: string;
   readonly coordinates: readonly Coordinate[];
 }
@@ -106,7 +106,10 @@ export const coordinateUpdate: WriteEndpoint<CoordinateCommand, boolean> = {
   answer: outcomeOf,
 };
 
-/** The positions of the servers in every known datacenter, with one map for each area that reaches it. */
+/**
+ * Lists the network coordinates of the servers in every known datacenter. A datacenter appears once
+ * for each area (gossip pool) through which it is reachable.
+ */
 export const coordinateDatacenters: ServerEndpoint<NoRequest, readonly DatacenterMap[]> = {
   name: 'Coordinate.Datacenters',
   kind: 'server',

@@ -11,8 +11,8 @@ import { eventFire } from './endpoints.js';
 import { EVENT_VERSION, eventIndex, eventObjection, type UserEvent } from './user-event.js';
 
 /**
- * The maximum size of an event's body in HTTP. It is far above the limit of gossip, so that users
- * get the error of gossip, which names its limit.
+ * The maximum size of an event's payload in an HTTP request. It is far above gossip's size limit,
+ * so that an oversized event normally fails with gossip's error, which states the real limit.
  */
 const PAYLOAD_LIMIT = {
   bytesMax: 65_536,

@@ -28,7 +28,10 @@ export interface EventListener {
   readonly services: Iterable<Pick<ServiceDefinition, 'id' | 'tags'>>;
 }
 
-/** Why an event cannot be sent, in Consul's words; undefined: it can. */
+/**
+ * Validates an event before it is sent. Returns Consul's error text, or undefined if the event is
+ * valid.
+ */
 export function eventObjection(event: UserEvent): string | undefined {
   if (event.tagFilter !== '' && event.serviceFilter === '') {
     return 'Cannot provide tag filter without service filter';
@@ -52,7 +55,10 @@ export function isFor(event: UserEvent, { nodeName, services }: EventListener): 
   return false;
 }
 
-/** An invalid expression matches nothing. The sender got an error for it. */
+/**
+ * Compiles a regular expression into a test. An invalid expression matches nothing; the event's
+ * sender has already received an error for it.
+ */
 function testOf(expression: string): (text: string) => boolean {
   if (expression === '') return () => true;
   const pattern = compilePattern(expression);

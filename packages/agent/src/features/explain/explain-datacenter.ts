@@ -9,8 +9,8 @@ import type { DatacenterFindings, ServerFinding } from './findings.js';
 const APART_MS_MIN = 3000;
 
 /**
- * Translates a failure that a remote server saw when it dialled back to this one into the cause
- * from this server's point of view.
+ * Maps the cause that a remote server reports after failing to dial this server to the same cause
+ * as seen from this server.
  */
 const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
   'certificate-expired': 'own-certificate-expired',

@@ -2,7 +2,7 @@ import { GATEWAY_PORT } from '../../config/gateway-addresses.js';
 import type { Cause, CauseName } from './causes.js';
 import type { DatacenterFindings, GatewayFinding, LinkFailure, ServerFinding } from './findings.js';
 
-/** Whether a cause lies in a gateway, and not in the server behind it. */
+/** Whether a cause blames the gateway itself, rather than the server behind it. */
 export function isOfGateway(cause: string | undefined): cause is 'gateway-down' | 'gateway-wrong' {
   return cause === 'gateway-down' || cause === 'gateway-wrong';
 }
@@ -13,10 +13,11 @@ export function isOfAddress(failure: LinkFailure | undefined): boolean {
 }
 
 /**
- * Decides for failures on the way through gateways whether a gateway or a server is to blame. A
- * gateway is to blame if it passes connections on to none of the servers. A pure function.
+ * Decides whether a gateway or a server is to blame for each failed connection through a gateway. A
+ * gateway is to blame if no server can be reached through it. A pure function.
  *
- * @returns the causes of the gateways, and the findings without the failures that they explain.
+ * @returns the causes that concern gateways, and the findings without the failures that those
+ * causes explain.
  */
 export function blameGateways(findings: DatacenterFindings): {
   readonly causes: readonly Cause[];

@@ -11,7 +11,10 @@ export interface NodeFindings {
   readonly status: string | undefined;
   /** Whether its agent has announced that its disk is full. */
   readonly isDiskFull: boolean;
-  /** Why its agent cannot be reached; absent: it can, or was not tried. */
+  /**
+   * The reason why the node's agent cannot be reached. Absent if the agent is reachable or was not
+   * probed.
+   */
   readonly failure?: LinkFailure | undefined;
   /** The checks of the node itself. */
   readonly checks: readonly HealthCheck[];

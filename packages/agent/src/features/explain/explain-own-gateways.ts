@@ -4,8 +4,8 @@ import type { Cause } from './causes.js';
 import { explainService } from './explain-service.js';
 
 /**
- * The faults of the gateways in front of this datacenter, by the catalogue. Their outside addresses
- * are not tried, since these often do not work from the inside.
+ * Finds the faults of this datacenter's own gateways from their health in the catalogue. Their
+ * public addresses are not probed, since those are often unreachable from inside the datacenter.
  */
 export function ownGatewayCauses(state: State, datacenter: string): readonly Cause[] {
   const verdict = explainService(state, MESH_GATEWAY);

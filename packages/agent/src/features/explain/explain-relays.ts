@@ -3,14 +3,18 @@ import type { Cause } from './causes.js';
 /** The result of asking or probing one neighbour that could relay calls to a datacenter. */
 export interface RelayFinding {
   readonly neighbour: string;
-  /** `answered`: the causes are its own findings. `down`: they say why it cannot be reached. */
+  /**
+   * `answered`: the neighbour replied, and `causes` holds its findings. `down`: the neighbour is
+   * unreachable, and `causes` says why.
+   */
   readonly state: 'answered' | 'down';
   readonly causes: readonly Cause[];
 }
 
 /**
- * The causes why no neighbour relays calls to a datacenter. If a neighbour would relay them but
- * cannot reach the datacenter, only its causes count: the other neighbours may have no part in it.
+ * Explains why no neighbour relays calls to a datacenter. If a neighbour is willing to relay but
+ * cannot reach the datacenter, only that neighbour's causes are reported, since the other
+ * neighbours may have nothing to do with the problem.
  */
 export function relayCauses(datacenter: string, found: readonly RelayFinding[]): readonly Cause[] {
   const beyond = found.filter(

@@ -18,7 +18,10 @@ export interface ServerCondition {
   readonly leader: string;
   readonly voterCount: number;
   readonly isDiskFull: boolean;
-  /** Why the server cannot connect to the server that asked; empty: it can, or was not asked to. */
+  /**
+   * The reason why this server could not dial back to the server that asked. Empty if the dial-back
+   * worked or was not requested.
+   */
   readonly backCause: string;
   readonly backDetail: string;
 }
@@ -27,7 +30,7 @@ export interface ServerCondition {
 export interface ServerFinding {
   readonly name: string;
   readonly address: string;
-  /** Absent: a connection was opened. */
+  /** The reason why connecting to the server failed. Absent if a connection was opened. */
   readonly failure?: LinkFailure;
   /** The status that the server reported; absent: it did not answer the request. */
   readonly condition?: ServerCondition;
@@ -35,7 +38,7 @@ export interface ServerFinding {
    * Whether the server has announced by gossip that its disk is full, perhaps before it stopped.
    */
   readonly hasToldFullDisk?: boolean;
-  /** How far its clock is ahead of ours; absent: unknown. */
+  /** How far the server's clock is ahead of ours. Absent if unknown. */
   readonly aheadMs?: number;
 }
 

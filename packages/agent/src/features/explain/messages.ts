@@ -45,7 +45,10 @@ export const explainRequestCodec: Codec<ExplainRequest> = messageCodec<ExplainRe
 /** Asks a neighbour why it relays no calls to a datacenter. */
 export interface RelayRequest {
   readonly datacenter: string;
-  /** The datacenters that have this question already. The receiver does not pass it on to them. */
+  /**
+   * The datacenters that have already been asked. The receiver does not forward the request to
+   * them.
+   */
   readonly asked: readonly string[];
 }
 
@@ -69,7 +72,10 @@ export interface SentCause {
 /** Everything that is wrong with the named thing. */
 export interface Explanation {
   readonly name: string;
-  /** The kinds of things that have this name: datacenter, service, node; empty: none. */
+  /**
+   * The kinds of object that have the requested name: `datacenter`, `service` or `node`. Empty if
+   * nothing has that name.
+   */
   readonly kinds: readonly string[];
   readonly isWorking: boolean;
   readonly causes: readonly SentCause[];

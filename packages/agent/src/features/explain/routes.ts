@@ -88,7 +88,10 @@ function isRefusal(error: unknown): boolean {
   return error instanceof RequestError && (error.code === 'DENIED' || error.code === 'INVALID');
 }
 
-/** A service of this agent can be missing in the catalogue, so that the servers do not know it. */
+/**
+ * Handles a service that is registered on this agent but missing from the catalogue. The servers
+ * know nothing of it, so their explanation is replaced with the cause `not-registered`.
+ */
 function withOwnService(
   { config, local }: RouteContext,
   name: string,

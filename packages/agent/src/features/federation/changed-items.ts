@@ -15,7 +15,10 @@ function isBelow(prefixes: readonly string[], key: string): boolean {
   return prefixes.some((prefix) => key.startsWith(prefix));
 }
 
-/** Keys of the global items that a commit changed one by one. */
+/**
+ * Returns the keys of the global items that a commit changed individually, rather than by deleting
+ * a prefix.
+ */
 export function changedItems(touched: readonly TouchedKeys[]): readonly string[] {
   const found = new Set<string>();
   for (const { table, keys } of touched) {
@@ -27,8 +30,8 @@ export function changedItems(touched: readonly TouchedKeys[]): readonly string[]
 }
 
 /**
- * Keys of the global items that a deletion of a whole prefix removed. They are only collected if
- * the caller reads them.
+ * Returns the keys of the global items that a commit removed by deleting a whole prefix. The keys
+ * are collected lazily, as the caller iterates.
  */
 export function droppedItems(touched: readonly TouchedKeys[]): Iterable<string> | undefined {
   const parts = touched.flatMap(({ table, dropped = [] }) => {

@@ -13,22 +13,22 @@ import { knownWriteTable, setAsidePrefix, setAsideTable, setAsideUpTo } from './
 const FORMAT = 2;
 
 /**
- * The first log format that records when items were set aside: removed by replication, but kept for
- * operators to look at.
+ * The first log format that records when items were set aside. An item is set aside when
+ * replication removes it but keeps a copy for operators to review.
  */
 const TIMES_FORMAT = 3;
 
 /** A command that changes the role of a datacenter in its federation, and its global data. */
 export interface FederationInput {
-  /** The datacenter whose log this is. */
+  /** The datacenter whose log contains this command. */
   readonly datacenter: string;
   readonly command: RoleCommand;
   /**
-   * Ids of old forwarded writes to forget. Each id is kept so that a repeated write changes
-   * nothing, and nobody repeats writes that are this old.
+   * Ids of old forwarded writes to forget. The ids are stored to detect retries of a write, and
+   * these writes are too old to be retried.
    */
   readonly forgottenWrites?: readonly string[];
-  /** Keys of items that this datacenter has kept as raw bytes and can decode from this entry on. */
+  /** Keys of items that this datacenter has stored undecoded, and that this log entry decodes. */
   readonly readKeys?: readonly string[];
 }
 

@@ -44,8 +44,8 @@ const bytesCodec: Codec<Uint8Array> = ownBytesCodec;
 const aclWrite: AclDemand = { resource: 'acl', name: '', access: 'write' };
 
 /**
- * Whether the message comes from a datacenter that is not a member of the federation yet: it wants
- * to join, or to see what joining would do.
+ * Whether the message comes from a datacenter that is not a member of the federation yet, and that
+ * wants to join or to preview a join.
  */
 export function isGuest(message: Uint8Array): boolean {
   const sealed = sealedCodec.decode(message);
@@ -57,8 +57,9 @@ export function isGuest(message: Uint8Array): boolean {
 export const federationCall: ServerEndpoint<FederationCall, Uint8Array> = {
   name: 'Federation.Call',
   kind: 'server',
-  // Members prove that they know the federation's secret. A joining datacenter does not know it
-  // yet, but receives the secret and all tokens, so it needs `acl:write`.
+  // Members need no rights, because they prove that they know the federation's secret. A joining
+  // datacenter needs `acl:write`, because it has no such proof and will receive the secret and all
+  // tokens.
   rule: demandAll(({ message }) => (isGuest(message) ? [aclWrite] : [])),
   request: federationCallCodec,
   response: bytesCodec,
@@ -73,7 +74,7 @@ export const federationCall: ServerEndpoint<FederationCall, Uint8Array> = {
 export const federationWrite: ServerEndpoint<FederationWriteCall, GlobalWriteResult> = {
   name: 'Federation.Write',
   kind: 'server',
-  // The seals in the call prove that it comes from a member of the federation.
+  // The call's `seals` (proofs made with the federation's secret) show that it comes from a member.
   rule: globalWriteRule,
   request: federationWriteCallCodec,
   response: globalWriteResultCodec,
@@ -112,13 +113,13 @@ export const federationPreview: ServerEndpoint<string, JoinForecast> = {
   isRepeatable: true,
 };
 
-// Requires rights that are valid in all datacenters: an operator with rights in a single one must
-// not make that one the primary.
+// Requires rights that are valid in all datacenters. Otherwise an operator with rights in only one
+// datacenter could make that datacenter the primary.
 const deciding: AccessRule<FederationWish, never> = demandGlobally(() => [operatorWrite]);
 
 /**
- * Executes an operator's request about the federation: found, join, promote, switch, remove or
- * compare.
+ * Executes an operator's command on the federation: `found` (create it), `join`, `promote`,
+ * `switch`, `remove` or `compare`.
  */
 export const federationAct: ServerEndpoint<FederationWish, FederationReport> = {
   name: 'Federation.Act',
@@ -133,8 +134,8 @@ export const federationAct: ServerEndpoint<FederationWish, FederationReport> = {
 };
 
 /**
- * Why {@link federationAct} would refuse a request; empty: it would not. The caller needs the same
- * rights.
+ * A dry run of {@link federationAct}. Answers with the reason why the request would be refused, or
+ * with an empty text if it would be accepted. The caller needs the same rights.
  */
 export const federationTrial: ServerEndpoint<FederationWish, string> = {
   name: 'Federation.Trial',
@@ -147,8 +148,8 @@ export const federationTrial: ServerEndpoint<FederationWish, string> = {
 };
 
 /**
- * Set-aside items: replication removed them from this datacenter, although no record shows that
- * anybody deleted them.
+ * Lists the set-aside items: those that replication removed from this datacenter without any record
+ * that somebody deleted them.
  */
 export const federationSetAside: ReadEndpoint<NoRequest, readonly SetAsideItem[]> = {
   name: 'Federation.SetAside',
@@ -162,7 +163,7 @@ export const federationSetAside: ReadEndpoint<NoRequest, readonly SetAsideItem[]
 
 const fatesCodec: Codec<readonly WriteBackFate[]> = textsCodec as Codec<readonly WriteBackFate[]>;
 
-/** Lets the primary write set-aside items of this datacenter again. */
+/** Restores items that this datacenter has set aside, by writing them again through the primary. */
 export const federationWriteBack: ServerEndpoint<WriteBackRequest, readonly WriteBackFate[]> = {
   name: 'Federation.WriteBack',
   kind: 'server',
@@ -171,7 +172,7 @@ export const federationWriteBack: ServerEndpoint<WriteBackRequest, readonly Writ
   request: writeBackRequestCodec,
   response: fatesCodec,
   isLeaderOnly: true,
-  // Repeating the write is harmless: the items already have these values.
+  // A retry is harmless: after the first attempt, the items already have these values.
   isRepeatable: true,
 };
 

@@ -57,9 +57,9 @@ export function transactionReader(transaction: StateTransaction): TableReader {
 }
 
 /**
- * The global data of a datacenter as replication reads it: each item with its version, deleted
- * items included. Items that are older than the federation have the version of its founding, or the
- * empty run if there is no federation.
+ * A datacenter's global data as replication reads it: each item with its version, deleted items
+ * included. An item that predates the federation has the version at which the federation was
+ * created. Without a federation, versions have an empty `run`.
  */
 export class GlobalItems implements ItemReader {
   readonly #kinds: readonly GlobalKind[];
@@ -108,7 +108,10 @@ export class GlobalItems implements ItemReader {
     return new FoundRecord(version ?? this.#unversioned(key, kind.number, record), kind, record);
   }
 
-  /** The federation's value of a staged item; undefined: it has none that this release reads. */
+  /**
+   * Returns the federation's value of an item that a rollout currently overrides with a staged
+   * value. Returns undefined if the federation has no value that this release can read.
+   */
   #behind(staged: StagedItem): FoundRecord | undefined {
     if (staged.isAbsent) return undefined;
     const { key, kind, value } = staged;

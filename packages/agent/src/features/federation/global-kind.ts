@@ -17,7 +17,7 @@ import type { AnyTable, Table } from '../../store/table.js';
  */
 export interface GlobalKind<Value = unknown> {
   /**
-   * The number of the kind in messages between datacenters. Never use a number again. See
+   * The number that identifies the kind in messages between datacenters. Never reuse a number. See
    * `itemKinds` of the replicator.
    */
   readonly number: number;
@@ -28,34 +28,36 @@ export interface GlobalKind<Value = unknown> {
   readonly format: number;
   /** Prefix of the keys of all items of this kind. No other kind uses it. */
   readonly prefix: ByteString;
-  /** The table that holds its items under their own keys. */
+  /** The table that holds the items of this kind. An item's key is also its key in the table. */
   readonly table: Table<Value, string> | AnyTable;
   /**
-   * Keys of items that every datacenter creates by itself. A datacenter that joins a federation
-   * therefore loses none of them.
+   * Keys of the built-in items that every datacenter creates for itself. They do not count as data
+   * that a datacenter would lose by joining a federation.
    */
   readonly commonKeys?: readonly ByteString[];
   /**
-   * Whether the items only describe other items. They are not counted as users' data, and replication
-   * drops them where it would set others aside.
+   * Whether the items are only metadata about other items. They do not count as user data, and
+   * replication discards them instead of setting them aside for operators to review.
    */
   readonly isIncidental?: boolean;
   /** Encodes a value. The same value must always give the same bytes. */
   encode(value: Value): Uint8Array;
   /**
-   * Why this datacenter cannot store an item; undefined: it can. The bytes come from another
-   * datacenter and may be invalid.
+   * Validates an item from another datacenter, whose bytes may be invalid. Returns why this
+   * datacenter cannot store the item, or undefined if it can.
    */
   objectionTo(key: string, bytes: Uint8Array): string | undefined;
   /**
    * The rights needed to write an item with the value `bytes`, or to delete an item that has this
-   * value; undefined: the item to delete does not exist. Only called for valid bytes. If the method
-   * is absent or returns undefined, only managers may write and delete.
+   * value. `bytes` is valid, or undefined if the item to delete does not exist. If the method is
+   * absent or returns undefined, writing and deleting need `acl:write`.
    */
   writeDemands?(key: string, bytes: Uint8Array | undefined): readonly AclDemand[] | undefined;
   /** The rights needed to delete everything below a prefix. */
   treeDemands?(prefix: string): readonly AclDemand[];
-  /** The part of the bytes that people are shown. Only called for valid bytes. */
+  /**
+   * Extracts the content that is shown to users from an item's bytes. Only called for valid bytes.
+   */
   contentOf(bytes: Uint8Array): { readonly flags?: bigint; readonly value: Uint8Array };
   /** Writes an item. Only called for valid bytes. */
   put(transaction: StateTransaction, key: ByteString, bytes: Uint8Array): void;
@@ -66,21 +68,23 @@ export interface GlobalKind<Value = unknown> {
    */
   follow?(transaction: StateTransaction): void;
   /**
-   * Deletes everything below a prefix. The prefix begins with that of this kind. This costs as much
-   * as one deletion.
+   * Deletes all items below a prefix, at the cost of a single deletion. `prefix` always begins with
+   * this kind's prefix.
    */
   deletePrefix(transaction: StateTransaction, prefix: ByteString): void;
   /**
-   * Why the items of this kind forbid a write, which may concern items of any kind; undefined: they
-   * do not. Called in the primary's log before anything is changed. The writer gets the text.
+   * Lets this kind veto a write, even a write to items of other kinds. Returns the error text for
+   * the writer, or undefined to allow the write. Called while the primary applies the log entry,
+   * before anything is changed.
    */
   objectionToWrite?(
     transaction: StateTransaction,
     operations: readonly WriteOperation[],
   ): string | undefined;
   /**
-   * Items of this kind to store together with an accepted write, with the same version. Called in the
-   * primary's log before anything is changed, and only if the log has the kind's format.
+   * Returns extra items of this kind to store together with an accepted write, under the same
+   * version. Called while the primary applies the log entry, before anything is changed, and only
+   * if the log already uses the kind's format.
    */
   companionsOf?(transaction: StateTransaction, write: AcceptedWrite): readonly Companion[];
   /** Called in every datacenter at the end of each log entry about the federation. */
@@ -91,7 +95,7 @@ export interface GlobalKind<Value = unknown> {
 export interface AcceptedWrite {
   /** The new items and tombstones by their keys. */
   readonly changes: ReadonlyMap<string, Item | undefined>;
-  /** Prefixes with too many deleted items to name in `changes`. */
+  /** Deleted prefixes that had too many items to list individually in `changes`. */
   readonly cleared: readonly string[];
   /** The items before the write. */
   readonly before: ItemReader;
@@ -107,7 +111,9 @@ export interface AppliedChange {
   readonly action: RoleAction;
   /** The datacenter's role before the entry. */
   readonly before: RoleState;
-  /** Keys of the items that were written, deleted or decoded one by one. */
+  /**
+   * Keys of the items that were written, deleted or decoded individually, rather than by prefix.
+   */
   readonly keys: readonly ByteString[];
   /** Prefixes below which all items were deleted. */
   readonly cleared: readonly ByteString[];

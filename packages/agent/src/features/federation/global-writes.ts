@@ -13,10 +13,12 @@ import { withoutStaged } from './staged-items.js';
 import { federationRoleTable, isFederated } from './table.js';
 
 /**
- * The writes to send to the primary for a change to global data. The change is tried on this
- * datacenter's copy, which gives the changed items. The primary writes them if its items still have
- * the versions of this copy. Undefined: this datacenter belongs to no federation, so its own log
- * stores the change.
+ * Computes the writes to send to the primary for a change to global data. The change is first run
+ * on this datacenter's copy, to find the items that it changes. The primary accepts the writes only
+ * if its items still have the same versions as this copy.
+ *
+ * Returns undefined if this datacenter belongs to no federation; its own log then stores the
+ * change.
  */
 export function globalWritesOf(
   shown: State,
@@ -45,16 +47,16 @@ export function globalWritesOf(
 
 /**
  * Adds global writes to a write endpoint. In a federation, the endpoint's change is sent to the
- * primary (see {@link globalWritesOf}); otherwise the datacenter's own log stores it. The caller's
- * answer comes from a trial on this datacenter's copy.
+ * primary (see {@link globalWritesOf}); otherwise the datacenter's own log stores it. The answer
+ * for the caller is computed by a dry run on this datacenter's copy of the data.
  */
 export function writtenEverywhere<Input, Value>(
   { reduce }: Pick<Command<string, Input, Value>, 'reduce'>,
   isGlobal: (input: Input, state: State) => boolean = () => true,
 ): Required<Pick<WriteEndpoint<Input, Value>, 'global' | 'answerGlobal'>> {
   const attempt = (transaction: StateTransaction, input: Input): Value | CommandFailure => {
-    // The trial must not fail only because the datacenter belongs to a federation, so remove its
-    // membership from the transaction first.
+    // Commands refuse to change global data locally in a federated datacenter. Remove the
+    // membership from this throwaway transaction, so that the dry run is not refused.
     transaction.table(federationRoleTable).delete('');
     return reduce(transaction, input);
   };

@@ -1,7 +1,10 @@
 import { type Digest, digestOf, isSameVersion, type Version } from '@konsul/replicator/core';
 import type { ByteString } from '../../store/byte-string.js';
 
-/** Smaller values are digested again, which is faster than looking up a stored digest. */
+/**
+ * The minimum size of a value whose digest is cached. For smaller values, hashing again is faster
+ * than a cache lookup.
+ */
 const KEPT_BYTES_MIN = 4_096;
 
 export interface KeptDigest {
@@ -12,12 +15,15 @@ export interface KeptDigest {
 }
 
 /**
- * Digests of large values, kept as long as their records. Each server computes them while it
- * applies a write, so that a new leader need not read all the data before it can compare.
+ * A cache of the digests of large values; an entry lives as long as its record. Each server fills
+ * it while applying writes, so that a new leader need not hash all the data before comparing it
+ * with other datacenters.
  */
 const kept = new WeakMap<object, KeptDigest>();
 
-/** A record with its key and version as a global item; see `GlobalKind`. */
+/**
+ * A table record, together with the key and version that it has as a global item; see `GlobalKind`.
+ */
 export interface DigestedRecord {
   readonly key: ByteString;
   readonly version: Version;

@@ -3,9 +3,9 @@ import type { StateTransaction } from '../../store/state-transaction.js';
 import { currentRole } from './table.js';
 
 /**
- * Refuses a change to global data through a datacenter's own log if the datacenter belongs to a
- * federation: it joined after the command was sent. Undefined: it belongs to none, so the change is
- * allowed.
+ * Refuses a local change to global data if the datacenter belongs to a federation. This happens
+ * when the datacenter joined after the command was sent. Returns undefined if it belongs to no
+ * federation, so that the change is allowed.
  */
 export function refuseMember(transaction: StateTransaction): CommandFailure | undefined {
   return currentRole(transaction).record === undefined

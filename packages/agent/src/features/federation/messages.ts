@@ -56,8 +56,8 @@ export interface FederationWish {
    */
   readonly epoch: number;
   /**
-   * For `promote`: the members that the promotion need not wait for: `nobody`, `silent` or
-   * `unmerged`.
+   * For `promote`: which members the promotion may go on without. `nobody` waits for all, `silent`
+   * skips those that do not answer, and `unmerged` also skips those that cannot send their data.
    */
   readonly without: string;
 }
@@ -71,8 +71,8 @@ export const federationWishCodec: Codec<FederationWish> = messageCodec({
 });
 
 /**
- * The reported state of a datacenter without a leader. Its other servers then report what they
- * know.
+ * The `state` in the report of a datacenter that has no leader. A server that is not the leader
+ * then reports the last state that it knows.
  */
 export const LEADERLESS = 'leaderless';
 
@@ -84,11 +84,14 @@ export interface FederationReport {
   readonly epoch: number;
   readonly members: readonly string[];
   /**
-   * The state: `open`, `closed`, `frozen`, `level`, `catching-up` or `none`; {@link LEADERLESS}
-   * without a leader.
+   * One of `open`, `closed`, `frozen`, `level` (in sync with the primary), `catching-up` or `none`;
+   * or {@link LEADERLESS} if there is no leader.
    */
   readonly state: string;
-  /** For a closed datacenter: the reason, and the datacenters that have answered. */
+  /**
+   * If `state` is `closed`, `reason` says why, and `heard` lists the datacenters that have
+   * answered.
+   */
   readonly reason: string;
   readonly heard: readonly string[];
   /** How far this datacenter is behind the primary, in seconds; undefined if unknown. */
@@ -102,8 +105,8 @@ export interface FederationReport {
   /** The number of this datacenter's global items that joining a federation would remove. */
   readonly ownItemCount: number;
   /**
-   * The number of removed members. If two datacenters claim to be the primary, the higher number
-   * wins, whatever their epochs are.
+   * The number of datacenters removed from the federation so far. If two datacenters claim to be
+   * the primary, the claim with the higher number wins, whatever their epochs are.
    */
   readonly cuts: number;
   /**
@@ -146,7 +149,8 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
 });
 
 /**
- * The number of keys that joining would change in the same way, and the keys. Long lists are cut.
+ * The keys that a join would affect in one way (add, replace or remove). `count` is their total
+ * number; `keys` is truncated if there are many.
  */
 interface KeyList {
   readonly count: number;
@@ -176,7 +180,10 @@ export const joinForecastCodec: Codec<JoinForecast> = messageCodec({
 
 /** The result of a global write. */
 export interface GlobalWriteResult {
-  /** Empty: the write was applied, with the version below. */
+  /**
+   * The reason why the write was refused. Empty if it was applied; `run` and `index` then give its
+   * version.
+   */
   readonly refusal: string;
   readonly run: string;
   readonly index: number;

@@ -16,10 +16,11 @@ export interface RecordKindOptions<Content, Further extends string>
   /** Why a row is invalid in itself, whatever else the table holds; undefined: it is valid. */
   objectionTo?(content: Content): string | undefined;
   /**
-   * The rights needed to write or delete a row. If absent or undefined, only managers may do it.
+   * The rights needed to write or delete a row. If the method is absent or returns undefined, the
+   * caller needs `acl:write`.
    */
   demands?(content: Content): readonly AclDemand[] | undefined;
-  /** The JSON that people are shown. */
+  /** Converts a row to the JSON that is shown to users. */
   view(content: Content): unknown;
 }
 

@@ -27,8 +27,8 @@ import {
 } from './table.js';
 
 /**
- * The maximum number of items that a log entry may name, since all servers are busy while they
- * apply it.
+ * The maximum number of items that one log entry may list individually, since all servers are
+ * blocked while they apply the entry.
  */
 export const NAMED_MAX = 500;
 
@@ -46,7 +46,7 @@ export interface FederationChange {
   readonly format?: number;
   /** Default {@link SET_ASIDE_MAX}. */
   readonly setAsideMax?: number;
-  /** Keys of items that this datacenter has kept as raw bytes and can decode from this entry on. */
+  /** Keys of items that this datacenter has stored undecoded, and that this log entry decodes. */
   readonly readKeys?: readonly string[];
 }
 
@@ -66,8 +66,8 @@ export function reduceFederation(
   const items = new GlobalItems(kinds, transactionReader(transaction));
   for (const key of readKeys) replaceItem(transaction, rules, { key, item: items.get(key) });
   const before = currentRole(transaction);
-  // Refuse the write: if it were accepted, the caller would get a success although no datacenter
-  // stores the data.
+  // Refuse a write with an invalid value. If it were accepted, the caller would be told of success
+  // although no datacenter stores the data.
   if (!isWritable(kinds, command)) {
     return refused('unfit');
   }
@@ -114,9 +114,9 @@ function refused(refusal: RoleRefusal): FederationResult {
 }
 
 /**
- * Why one of the kinds forbids a write. An objection takes the place of a conflict, because the
- * writer would otherwise read again and repeat the write in vain. All other refusals come first: a
- * repeated write, for example, was already applied.
+ * Asks each kind whether it vetoes a write, and returns the first reason. A veto is reported in
+ * preference to a version conflict, because a conflict would make the writer retry in vain. Any
+ * other refusal takes precedence over a veto: a repeated write, for example, was already applied.
  */
 function objectionOf(
   transaction: StateTransaction,
@@ -138,7 +138,8 @@ function companionsOf(
   { version, changes, cleared }: RoleOutcome,
 ): readonly Item[] {
   if (version === undefined) return [];
-  // Read the state before the entry: a lock command has already put its value into the table.
+  // Read the state from before this log entry, because a lock command has already put its new value
+  // into the table.
   const write = { changes, cleared, before: new GlobalItems(kinds, stateReader(transaction.base)) };
   return kinds
     .filter((kind) => kind.format <= format)

@@ -15,17 +15,23 @@ export interface ItemRules {
   readonly format: number;
 }
 
-/** The kind that a key belongs to; undefined: a kind of a later release. */
+/**
+ * Finds the kind that a key belongs to. Returns undefined for a kind that only a newer release
+ * knows.
+ */
 export function kindOf(kinds: readonly GlobalKind[], key: string): GlobalKind | undefined {
   return kinds.find(({ prefix }) => key.startsWith(prefix));
 }
 
-/** Whether an item is users' data, as opposed to `GlobalKind.isIncidental`. */
+/**
+ * Whether an item is user data, rather than metadata about other items (see
+ * `GlobalKind.isIncidental`).
+ */
 export function isUsersItem(kinds: readonly GlobalKind[], key: string): boolean {
   return kindOf(kinds, key)?.isIncidental !== true;
 }
 
-/** Why this release cannot use an item; undefined: it can. */
+/** Returns why this release cannot use an item, or undefined if it can. */
 export function objectionTo(
   kinds: readonly GlobalKind[],
   key: string,
@@ -38,11 +44,11 @@ export function objectionTo(
 }
 
 /**
- * Stores an item; `undefined` removes it with its version.
+ * Stores an item. If `item` is undefined, removes the item and its version.
  *
- * An item that this release cannot decode is kept as raw bytes: it must not stop replication, the
- * digests of two datacenters agree only with it, and other datacenters may get it only from this
- * one.
+ * An item that this release cannot decode is kept as raw bytes, for three reasons: it must not stop
+ * replication, the digests of two datacenters would differ without it, and this datacenter may be
+ * the only source of it for others.
  */
 export function replaceItem(
   transaction: StateTransaction,
@@ -57,7 +63,8 @@ export function replaceItem(
     kind !== undefined &&
     kind.format <= format &&
     kind.objectionTo(key, value) === undefined;
-  // A staged value only stands in for the version that is being replaced.
+  // Drop any value that a rollout has staged for the item: it applies only to the version that is
+  // being replaced.
   transaction.table(stagedTable).delete(key);
   if (isRead) {
     kind.put(transaction, key, value);

@@ -5,7 +5,10 @@ import type { GlobalKind } from './global-kind.js';
 import { kindOf } from './replace-items.js';
 import { type StagedItem, stagedTable } from './table.js';
 
-/** A value that this datacenter shows in place of the federation's. */
+/**
+ * A value that this datacenter temporarily serves in place of the federation's value, during a
+ * rollout.
+ */
 export interface Staging {
   readonly key: ByteString;
   /** The value to show, which must be valid for its kind; undefined: the item appears deleted. */
@@ -39,7 +42,7 @@ export function stageItem(
   else kind.put(transaction, key, value);
 }
 
-/** Shows the federation's value of a staged item again. */
+/** Removes a staged value, so that readers see the federation's value again. */
 export function unstageItem(
   transaction: StateTransaction,
   kinds: readonly GlobalKind[],

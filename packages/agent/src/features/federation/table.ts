@@ -20,8 +20,9 @@ export const federationRoleTable: Table<RoleState> = defineTable({
 });
 
 /**
- * The version of a global item: the write that it comes from, named by the run of its primary and
- * the index in that primary's log. Deleted items have a version, too.
+ * The version of a global item. It identifies the write that produced the item, by the primary's
+ * run (its series of versions) and the index in that primary's log. Deleted items have a version,
+ * too.
  */
 export interface ItemVersion extends Version {
   readonly key: ByteString;
@@ -73,8 +74,8 @@ export const unreadTable: Table<UnreadItem> = defineTable({
 });
 
 /**
- * The federation's value of an item, while the item's table shows the value of a rollout.
- * Replication and digests read this row in place of the table's.
+ * The federation's value of an item, saved while a rollout's value replaces it in the item's table.
+ * Replication and digests read this saved value instead of the one in the table.
  */
 export interface StagedItem {
   readonly key: ByteString;
@@ -109,7 +110,10 @@ export const stagedTable: Table<StagedItem> = defineTable({
  * anybody deleted it.
  */
 export interface SetAsideItem extends Version {
-  /** The log index at which the item was set aside, and its place among the items of that entry. */
+  /**
+   * The log index at which the item was set aside. `place` is its position among the items that
+   * this log entry set aside.
+   */
   readonly atIndex: number;
   readonly place: number;
   readonly key: ByteString;
@@ -151,8 +155,8 @@ export const setAsideTable: Table<SetAsideItem> = defineTable({
     value: nested(9, ownBytesCodec),
     setAsideMs: count(10),
   }),
-  // A backup of another datacenter's log may bring items with the same index and place. They must
-  // not overwrite each other.
+  // A backup from another datacenter may contain items with the same `atIndex` and `place`. The key
+  // has further parts, so that such items do not overwrite each other.
   key: ({ atIndex, place, run, index, key }) =>
     `${indexKey(atIndex)}/${String(place).padStart(8, '0')}/${run}@${index}/${key}`,
   keys: {},
@@ -168,7 +172,7 @@ export function* setAsideAt(state: State, index: number): Generator<SetAsideItem
   for (const { value } of treeOf(state, setAsideTable).entries(setAsidePrefix(index))) yield value;
 }
 
-/** The id of a forwarded write, kept so that a repeated one changes nothing. */
+/** The id of a forwarded write, stored so that a retry of the write is not applied twice. */
 export interface KnownWrite {
   readonly id: string;
   readonly atIndex: number;
@@ -186,8 +190,8 @@ export const knownWriteTable: Table<KnownWrite> = defineTable({
 });
 
 /**
- * The version of a global item without one of its own: that of the federation's founding, or the
- * empty run where there is no federation.
+ * The default version for a global item that has no stored version: the version at which the
+ * federation was created. Without a federation, it has an empty `run` and the item's modify index.
  */
 export function versionWithout({ origin }: RoleState, modifyIndex: number): Version {
   return origin ?? { run: '', index: modifyIndex };

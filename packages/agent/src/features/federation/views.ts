@@ -62,7 +62,7 @@ export function setAsideView(item: SetAsideItem): View {
   };
 }
 
-/** Shows a value that this release cannot read as raw bytes. */
+/** Returns the value as raw bytes if this release cannot decode it. */
 function contentView({ key, kind: kindNumber, value }: SetAsideItem): View {
   const kind = globalKinds.find(({ number }) => number === kindNumber);
   if (kind === undefined || kind.objectionTo(key, value) !== undefined) {

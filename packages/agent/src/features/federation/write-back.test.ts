@@ -8,7 +8,7 @@ import { planWriteBack } from './write-back.js';
 
 let log: StateLog;
 
-/** Writes a key as the primary, which this datacenter is. */
+/** Writes a key; this datacenter is the primary. */
 function write(key: string, text: string): void {
   const value = globalValue(0n, Buffer.from(text));
   const operation = { type: 'set', key, kind: itemKinds.kv, value } as const;
@@ -60,7 +60,7 @@ test('an item that was set aside is written back unless the key was written sinc
   const names = [{ key: 'global/a', atIndex }];
   const plan = (isForced: boolean) => planWriteBack(log.state, { names, isForced, isPlan: true });
   expect(plan(false)).toEqual([{ fate: 'changed' }]);
-  // Even a forced write expects the version that the plan has seen.
+  // Even a forced write is conditional on the version that was read during planning.
   expect(plan(true)).toMatchObject([
     { fate: 'written', operation: { expected: { index: log.index } } },
   ]);

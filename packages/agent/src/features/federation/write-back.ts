@@ -16,16 +16,18 @@ export interface SetAsideName {
 /** The request to write set-aside items again, with the values that they had. */
 export interface WriteBackRequest {
   readonly names: readonly SetAsideName[];
-  /** Also overwrite items that somebody has written since. */
+  /** Whether to also overwrite items that somebody has written since they were set aside. */
   readonly isForced: boolean;
   /** Only report what would happen to each item, and write nothing. */
   readonly isPlan: boolean;
 }
 
 /**
- * - `written`: the item has its old value again; in a plan, it would have.
+ * The outcome of restoring one set-aside item.
+ *
+ * - `written`: the item has its old value again, or would have it if this were not a dry run.
  * - `same`: the item had that value already.
- * - `changed`: somebody has written the item since, so it was left alone.
+ * - `changed`: somebody has written the item since, so it was not restored.
  * - `unknown`: no such item was set aside.
  */
 export type WriteBackFate = 'written' | 'same' | 'changed' | 'unknown';

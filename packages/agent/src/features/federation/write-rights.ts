@@ -17,9 +17,9 @@ import { kindOf } from './replace-items.js';
 const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
 
 /**
- * The rights that a write of global data needs in this datacenter, also if it was sent by another
- * one. They follow from the written items alone: the other datacenter may claim anything, and may
- * have no access control.
+ * The rights that a global write needs in this datacenter, even if another datacenter forwarded it.
+ * They depend only on the written items, because the forwarding datacenter could claim anything and
+ * may have no access control.
  */
 export const globalWriteRule: AccessRule<FederationWriteCall, never> = demandAll(
   ({ command }, state, may) => {
@@ -57,7 +57,7 @@ export function demandsOf(
 
 /**
  * The rights needed to write one item. An item that this release cannot decode may contain
- * anything, so only managers may write it.
+ * anything, so writing it needs `acl:write`.
  */
 function itemDemands(key: string, value: Uint8Array | undefined): readonly AclDemand[] {
   const kind = kindOf(globalKinds, key);

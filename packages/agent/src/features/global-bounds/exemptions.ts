@@ -9,19 +9,20 @@ import { kindOf } from '../federation/replace-items.js';
 import { rolloutIn } from '../rollouts/claims.js';
 
 /**
- * Whether a write passes both the quota and the rate limit. Operators must always be able to delete,
- * to take rights away, to stop a rollout, and to regain control of the federation.
+ * Whether a write is exempt from both the quota and the rate limit. Operators must always be able
+ * to delete data, revoke rights, stop a rollout, and regain control of the federation.
  */
 export function isExempt(operations: readonly WriteOperation[], items: GlobalItems): boolean {
   const sets = operations.filter((operation) => operation.type === 'set');
-  // The abort of a finished rollout writes the old values together with the rollout's record.
+  // Aborting a finished rollout writes the old values together with the rollout's record, so one
+  // operation that stops a rollout exempts the whole write.
   return (
     sets.some((set) => stopsRollout(set, items)) ||
     sets.every(({ key, value }) => isExemptValue(key, value, items))
   );
 }
 
-/** Whether an operation aborts a rollout, or pauses one that is open. */
+/** Whether an operation aborts a rollout, or pauses a running one. */
 function stopsRollout(
   operation: Extract<WriteOperation, { type: 'set' }>,
   items: GlobalItems,
@@ -35,7 +36,8 @@ function stopsRollout(
 function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): boolean {
   const exists = (): boolean => items.head(key)?.isDeleted === false;
   switch (kindOf(globalKinds, key)?.number) {
-    // Any change may be a revocation, even one that adds text, such as a rule that denies.
+    // Every change to an existing policy or role is exempt, because it may revoke rights. Even
+    // added text can, such as a deny rule.
     case itemKinds.aclPolicy:
     case itemKinds.aclRole:
       return exists();
@@ -57,7 +59,10 @@ function isManagementToken(value: Uint8Array): boolean {
   return token.policies.some(({ id }) => id === managementPolicy.id);
 }
 
-/** Whether an entry holds intentions, and each of its sources is a denial or is unchanged. */
+/**
+ * Whether a config entry holds intentions, and every source in it either denies access or is
+ * unchanged.
+ */
 function onlyDenies(value: Uint8Array, before: Uint8Array | undefined): boolean {
   const known = new Set((before && sourcesOf(before))?.map((source) => JSON.stringify(source)));
   const isHarmless = (source: JsonObject | null): boolean =>

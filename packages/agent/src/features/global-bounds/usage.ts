@@ -17,10 +17,10 @@ export interface Usage {
 /** No data. */
 export const NO_USAGE: Usage = { bytes: 0, items: 0 };
 
-/** The amounts that warnings refer to where no quota is set. */
+/** The recommended maximum amounts of global data. Warnings use them if no quota is set. */
 const ADVISED: Usage = { bytes: 1_073_741_824, items: 1_000_000 };
 
-/** The part of a quota from which on the operator is warned. */
+/** The operator is warned once this fraction of a quota is used. */
 export const WARNING_RATIO = 0.8;
 
 /** The quotas of the configuration; 0: none. */
@@ -34,7 +34,10 @@ export function addUsage(one: Usage, other: Usage, sign: 1 | -1 = 1): Usage {
   return { bytes: one.bytes + sign * other.bytes, items: one.items + sign * other.items };
 }
 
-/** The amount of one item. Tombstones, the history and the records of rollouts count for nothing. */
+/**
+ * The amount that one item counts towards the quota. Tombstones, history entries and rollout
+ * records count as zero.
+ */
 export function usageOf(head: Pick<ItemHead, 'key' | 'isDeleted' | 'bytes'> | undefined): Usage {
   if (head === undefined || head.isDeleted || !isUsersItem(globalKinds, head.key)) return NO_USAGE;
   if (head.key.startsWith(ROLLOUT_KEYS)) return NO_USAGE;
@@ -72,7 +75,10 @@ export function rolloutGrowth({ changes }: RolloutRecord): Usage {
   }, NO_USAGE);
 }
 
-/** The room that active rollouts will need. Room that they would free does not count yet. */
+/**
+ * The space that active rollouts will need when they finish. Space that they would free is not
+ * subtracted.
+ */
 export function pendingGrowth(state: State): Usage {
   return activeRollouts(stateReader(state))
     .map(rolloutGrowth)
@@ -83,14 +89,18 @@ export function pendingGrowth(state: State): Usage {
     );
 }
 
-/** The used part of each quota, or of the advised amount where no quota is set. */
+/**
+ * The fraction of each quota that is in use. If no quota is set, the recommended maximum takes its
+ * place.
+ */
 export function usedRatios({ bytes, items }: Usage, { maxBytes, maxItems }: Quotas): Usage {
   return { bytes: bytes / (maxBytes || ADVISED.bytes), items: items / (maxItems || ADVISED.items) };
 }
 
 /**
- * Why the quotas forbid a write; undefined: they allow it. A write that does not grow the data passes
- * even above a quota, so that data from before the quota can still be changed.
+ * Returns why the quotas forbid a write, or undefined if they allow it. A write that does not grow
+ * the data is allowed even above a quota, so that data written before the quota was set can still
+ * be changed.
  */
 export function quotaRefusal(used: Usage, growth: Usage, quotas: Quotas): string | undefined {
   const limits = { bytes: quotas.maxBytes, items: quotas.maxItems };

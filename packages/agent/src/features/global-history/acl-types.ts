@@ -44,7 +44,10 @@ interface NamedParts<Definition> {
   readonly remove: Command<string, IdInput, unknown>;
 }
 
-/** Policies and roles. They are found by id, by name, or by a name that they once had. */
+/**
+ * Makes the history rules for policies or for roles. A user can refer to either by id, by name, or
+ * by a former name.
+ */
 function namedType<Definition extends IdInput>(parts: NamedParts<Definition>): EntryType {
   const { prefix, codec, lookup } = parts;
   return {
@@ -87,7 +90,7 @@ export const roleType: EntryType = namedType({
   remove: deleteRole,
 });
 
-/** The history of global tokens, which are named by their accessor. */
+/** The history rules for global tokens. A user refers to a token by its accessor id. */
 export const tokenType: EntryType = {
   prefix: GLOBAL_TOKENS,
   keyOf: (name) => globalTokenKey(fromByteString(name)),

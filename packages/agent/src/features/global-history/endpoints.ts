@@ -29,7 +29,8 @@ export const historyGet: ReadEndpoint<HistoryRequest, readonly ShownRevision[]> 
   read(state, { entry }, watch) {
     const history = new EntryHistory(state, entry);
     const value = history.shown;
-    // The key of a policy or role that does not exist yet is not known, so watch all changes then.
+    // Watch all changes if there are no revisions: the key of a policy or role is unknown until it
+    // has been created.
     watch.addPrefix(changeTable.name, value.length === 0 ? '' : changesPrefix(history.key));
     return { index: tablesIndex(state, changeTable), value };
   },
@@ -41,7 +42,8 @@ export const historyUndo: ServerEndpoint<UndoRequest, UndoOutcome> = {
   kind: 'server',
   rule: {
     ...reader,
-    // Demand the read right, too: a refusal of the undo tells something about the history.
+    // Demand the read right, too, because the error of a refused undo reveals something about the
+    // history.
     authorise(request, state, may) {
       const history = new EntryHistory(state, request.entry);
       const plan = history.planUndo(request, 0);
@@ -54,6 +56,6 @@ export const historyUndo: ServerEndpoint<UndoRequest, UndoOutcome> = {
   request: undoRequestCodec,
   response: undoOutcomeCodec,
   isLeaderOnly: true,
-  // A second undo would take back the first.
+  // A retry is unsafe: a second undo would revert the first.
   isRepeatable: false,
 };

@@ -24,7 +24,10 @@ export type UndoPlan =
   | { readonly type: 'conflict' }
   | { readonly type: 'refused'; readonly reason: string };
 
-/** The history of one entry in one state. A value that only a rollout shows here is no part of it. */
+/**
+ * The history of one global entry, read from one state. It ignores values that a rollout has only
+ * staged in this datacenter.
+ */
 export class EntryHistory {
   readonly key: ByteString;
   readonly #state: State;
@@ -63,7 +66,7 @@ export class EntryHistory {
     );
   }
 
-  /** A write to the entry that stands for all others when rights are checked. */
+  /** A sample write to the entry. It is used only to work out which rights a write needs. */
   get someWrite(): WriteOperation {
     const { key } = this;
     const value = this.#revisions.find(({ state }) => state === 'present')?.value;
@@ -122,8 +125,9 @@ export class EntryHistory {
   }
 
   /**
-   * A further condition for a deleted entry. "It is absent" also holds if somebody has created and
-   * deleted the entry since, but that would have filled the entry's next slot.
+   * Returns an extra condition for restoring a deleted entry. Checking that the entry is absent is
+   * not enough, since somebody may have created and deleted it again. That would have written the
+   * entry's next history slot, so check that this slot is unchanged.
    */
   #stillDeleted(): readonly WriteOperation[] {
     if (this.#present !== undefined) return [];

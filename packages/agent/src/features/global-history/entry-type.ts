@@ -20,8 +20,8 @@ export interface Restoration {
 export type RestoringWrites = readonly WriteOperation[] | CommandFailure | undefined;
 
 /**
- * The rules for the history of one kind of global entry. A name is the part of the user's text behind
- * the prefix, as a byte string. All values are valid for their kind.
+ * The rules for the history of one kind of global entry. In all methods, `name` is the user's text
+ * without the kind's prefix, as a byte string, and all values are valid for the kind.
  */
 export interface EntryType {
   readonly prefix: ByteString;
@@ -29,7 +29,7 @@ export interface EntryType {
   keyOf(name: ByteString, state: State): ByteString;
   /** The rights needed to read an entry that has had these values. */
   readDemands(name: ByteString, values: readonly Uint8Array[]): readonly AclDemand[];
-  /** The value without its secrets. Absent: the kind has none. */
+  /** Returns the value without its secrets. Kinds without secrets omit this method. */
   redact?(value: Uint8Array): Uint8Array;
   /** Plans the writes, under the same rules as any other change of such an entry. */
   restore(restoration: Restoration): RestoringWrites;

@@ -81,7 +81,7 @@ const queryType: EntryType = {
       (one) => one && demand(queryDefinitionCodec.decode(one)),
     );
     return globalWritesOf(state, (transaction) => {
-      // The present query may be another one that took the name later.
+      // A different query may have taken the name since. Delete that query first.
       if (old !== undefined && old.id !== query?.id) deleteQuery(transaction, old);
       return query && setQuery(transaction, { query, isNew: true, isCalledLocal: false });
     });
@@ -110,7 +110,10 @@ const entryTypes: readonly EntryType[] = [
   keyType,
 ];
 
-/** The type and name of the entry that a user's text stands for. Any other text names a key. */
+/**
+ * Splits a user's text, such as `acl-policy/web`, into entry type and name. A text without a known
+ * prefix names a KV key.
+ */
 export function typeAndName(text: ByteString): {
   readonly type: EntryType;
   readonly name: ByteString;

@@ -4,7 +4,7 @@ import { historyRoutes } from './routes.js';
 import { historyServer } from './server/history-server.js';
 import { changeTable, headTable, historySizeTable } from './table.js';
 
-/** The last values of each global entry, and the way back to them. */
+/** Keeps the recent values of each global entry, and lets users restore them. */
 export const globalHistory: Feature = defineFeature({
   tables: [changeTable, headTable, historySizeTable],
   endpoints: [historyGet, historyUndo],

@@ -28,8 +28,8 @@ const changes: GlobalKind<Change & Indexed> = recordKind<Change, 'age' | 'name'>
 });
 
 /**
- * Recorded changes. As global data they reach every datacenter together with the write that they
- * describe, and outlive the primary.
+ * The recorded changes of the history. They are global data themselves, so they reach every
+ * datacenter together with the write that they describe, and survive the loss of the primary.
  */
 export const globalChanges: GlobalKind<Change & Indexed> = {
   ...changes,
@@ -46,7 +46,7 @@ export const globalChanges: GlobalKind<Change & Indexed> = {
   },
 };
 
-/** The stamp of the latest write. */
+/** The global item that holds the time and the author of the latest write. */
 export const globalHistoryHead: GlobalKind<HistoryHead & Indexed> = {
   ...recordKind<HistoryHead, never>({
     number: 71,

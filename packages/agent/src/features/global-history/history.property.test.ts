@@ -20,7 +20,7 @@ import {
 const A = 'global/a';
 const PREVIOUS = { to: undefined, expected: undefined };
 
-/** A primary that stamps its writes. */
+/** The log of a primary that records the time and the author of each write. */
 class StampingLog extends PrimaryLog {
   bytesMax = 33_554_432;
 
@@ -56,7 +56,8 @@ class StampingLog extends PrimaryLog {
   }
 }
 
-// One key extends another by NUL, which also separates an entry's key from its slot.
+// One key is another key followed by NUL and a digit. This tests for collisions, since NUL also
+// separates an entry's key from its history slot.
 const KEYS = [A, `${A}\x001`, 'global/b'];
 const values = fc.option(fc.constantFrom('x', 'y', 'z'.repeat(900)), { nil: undefined });
 const writes = fc.array(

@@ -32,20 +32,23 @@ export interface ShownRevision extends Revision {
 
 /** The request to restore an earlier revision. */
 export interface UndoRequest extends HistoryRequest {
-  /** The revision to restore; undefined: the one before the present one. */
+  /** The revision to restore. If undefined, the revision before the current one is restored. */
   readonly to: number | undefined;
-  /** The revision that must be the present one; undefined: the one that this datacenter holds. */
+  /**
+   * The undo happens only if this is the entry's current revision. If undefined, the revision in
+   * this datacenter's copy is expected.
+   */
   readonly expected: number | undefined;
 }
 
 /** The result of an undo. */
 export interface UndoOutcome {
-  /** False: the entry was written meanwhile, and nothing was changed. */
+  /** False if somebody else wrote the entry meanwhile, so that the undo changed nothing. */
   readonly isDone: boolean;
   readonly restored: number;
-  /** False: the entry had this value already. */
+  /** False if the entry already had the restored value. */
   readonly isChanged: boolean;
-  /** Whether the caller's datacenter does not hold the write yet. */
+  /** Whether the write has not been replicated to the caller's datacenter yet. */
   readonly isPending: boolean;
   /** The rollout that the write was turned into; empty: none. */
   readonly rolloutId: string;
@@ -67,7 +70,10 @@ export const revisionsCodec: Codec<readonly ShownRevision[]> = listCodec(
   }),
 );
 
-/** A revision number is nested, because 0 is a valid one and must differ from none. */
+/**
+ * A revision number is encoded as a nested message, so that the valid number 0 can be told from a
+ * missing one.
+ */
 const revisionCodec: Codec<number> = fieldCodec(count(1));
 
 /** Codec of an {@link UndoRequest}. */

@@ -26,7 +26,10 @@ import {
   sizeOf,
 } from './table.js';
 
-/** Limits on the work for one write, since every server is busy while it applies the write. */
+/**
+ * Limits on the history work for one write, since every server is blocked while it applies the
+ * write.
+ */
 const KEPT_BYTES_MAX = 4_194_304;
 const DROPPED_COUNT_MAX = 1000;
 
@@ -81,7 +84,10 @@ export function recordChanges(
   return room.companions;
 }
 
-/** The head that a write sets; undefined if the write deletes it, which turns the history off. */
+/**
+ * Returns the history head that a write sets. Returns undefined if the write deletes the head,
+ * which turns the history off.
+ */
 function headIn({ changes }: AcceptedWrite): HistoryHead | undefined {
   const bytes = changes.get(HEAD_KEY)?.value;
   const head = bytes && headCodec.decode(bytes);
@@ -115,7 +121,9 @@ class Room {
     return Array.from(this.#items, ([key, value]) => ({ key, value }));
   }
 
-  /** Adds a change. If there is no room, the change loses its value, or is left out. */
+  /**
+   * Adds a change. If it does not fit, it is recorded without the replaced value, or not at all.
+   */
   add(change: Change): void {
     const key = changeKey(change);
     this.#drop(this.#transaction.table(changeTable).get(key));

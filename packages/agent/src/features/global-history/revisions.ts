@@ -11,17 +11,26 @@ export const VALUE_BYTES_MAX = 1_048_576;
 /** One state of an entry. */
 export interface Revision {
   readonly number: number;
-  /** `unknown`: the value was too large, or a change that was not recorded has replaced it. */
+  /**
+   * Whether the entry existed in this revision. `unknown` means that the value is not available: it
+   * was too large, or an unrecorded change replaced it.
+   */
   readonly state: 'present' | 'absent' | 'unknown';
   /** Empty unless the state is `present`. */
   readonly value: Uint8Array;
-  /** Undefined: the write that made the revision was not recorded with its origin. */
+  /**
+   * The time and the author of the write that made this revision. Undefined if they were not
+   * recorded.
+   */
   readonly stamp: Stamp | undefined;
 }
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Tells the values of an entry apart. A large value is judged by its beginning and its length. */
+/**
+ * Computes a fingerprint that distinguishes the values of an entry. For a large value, only its
+ * beginning and its length are hashed.
+ */
 export function fingerprintOf(value: Uint8Array | undefined): string {
   if (value === undefined) return '';
   const version = { run: '', index: value.length };
@@ -30,8 +39,9 @@ export function fingerprintOf(value: Uint8Array | undefined): string {
 }
 
 /**
- * The changes of one entry, oldest first. Looks up each slot: a scan of the entry's prefix would also
- * visit all longer keys that continue with NUL, and a writer can create any number of them.
+ * Returns the changes of one entry, oldest first. It looks up each slot instead of scanning the
+ * entry's prefix. A scan would also visit other entries whose keys are this key followed by NUL,
+ * and a writer can create any number of those.
  */
 export function changesOfEntry(
   rows: { get(key: ByteString): Change | undefined },
@@ -43,8 +53,9 @@ export function changesOfEntry(
 }
 
 /**
- * The number of an entry's present revision. A value that no recorded change has written gets a
- * number of its own: it is older than the history, or an older release was the primary meanwhile.
+ * Returns the number of an entry's current revision. If the current value does not match the last
+ * recorded change, it counts as one more revision. This happens if the value predates the history,
+ * or was written while the primary ran an older release.
  */
 export function presentNumber(changes: readonly Change[], value: Uint8Array | undefined): number {
   const { revision = 0, fingerprint = '' } = changes.at(-1) ?? {};
@@ -90,7 +101,7 @@ function replacedBy(change: Change | undefined): Content {
   return contentOf(change.wasAbsent ? undefined : change.replaced);
 }
 
-/** The stamp alone, without the other fields of its record. */
+/** Copies only the fields of a {@link Stamp} from a larger record. */
 export function stampOf({ timeMs, accessorId, datacenter, rolloutId }: Stamp): Stamp {
   return { timeMs, accessorId, datacenter, rolloutId };
 }

@@ -27,8 +27,9 @@ export interface Stamp {
 }
 
 /**
- * The stamp of the latest write. The primary's leader adds it to each write, because the reducer knows
- * neither time nor caller. The history is on while this item exists, also under a later primary.
+ * The time and the author of the latest write. The primary's leader adds this item to each write,
+ * because the state machine knows neither the time nor the caller. The history is on as long as the
+ * item exists, even after the primary changes.
  */
 export interface HistoryHead extends Stamp {
   /** The size limit of all recorded changes together. */
@@ -41,13 +42,19 @@ export interface HistoryHead extends Stamp {
  */
 export interface Change extends Stamp {
   readonly key: ByteString;
-  /** The changes of an entry reuse a few slots, so that a busy entry leaves no tombstones. */
+  /**
+   * The slot that stores this change. Each entry reuses a few slots for its changes, so that a
+   * frequently written entry leaves no tombstones.
+   */
   readonly slot: number;
   /** The number of the revision that the change made. The replaced one has the number before it. */
   readonly revision: number;
   /** The name of a policy or role, by which it is found after its deletion; otherwise empty. */
   readonly name: string;
-  /** False: a lock made the change, and the stamp is that of an earlier write. */
+  /**
+   * Whether the time and the author belong to this change. False for a change made by a lock
+   * operation, which carries those of an earlier write.
+   */
   readonly isStamped: boolean;
   /** The fingerprint of the new value. It shows whether an unrecorded change has followed. */
   readonly fingerprint: string;
@@ -89,7 +96,10 @@ export const headCodec: Codec<HistoryHead> = messageCodec(headFields);
 /** Codec of a {@link Change}. */
 export const changeCodec: Codec<Change> = messageCodec(changeFields);
 
-/** The prefix of the changes of an entry. Longer keys with a NUL character have it, too. */
+/**
+ * The key prefix of an entry's changes. It also matches the changes of other entries whose keys are
+ * `key` followed by NUL.
+ */
 export function changesPrefix(key: ByteString): ByteString {
   return `${CHANGE_PREFIX}${key}\0`;
 }
@@ -126,7 +136,7 @@ export const headTable: Table<HistoryHead & Indexed> = defineTable({
   keys: {},
 });
 
-/** The sum of {@link sizeOf} over all changes. Each datacenter computes it itself. */
+/** The sum of {@link sizeOf} over all changes. Each datacenter computes the sum locally. */
 export const historySizeTable: Table<{ readonly bytes: number }> = defineTable({
   name: 'globalHistorySize',
   number: 72,
@@ -136,7 +146,7 @@ export const historySizeTable: Table<{ readonly bytes: number }> = defineTable({
   keys: {},
 });
 
-/** A flat charge for the stamp, the version and the index entries of a change. */
+/** The fixed overhead that each change counts for its stamp, its version and its index entries. */
 const OVERHEAD_BYTES = 512;
 
 /** The bytes that a change counts towards the size of the history. */

@@ -62,8 +62,8 @@ export const intentionBody: JsonReader<IntentionDefinition> = converted(body, (g
 /**
  * Reads the intention in the body of a request.
  *
- * @param endsOf chooses the source and destination, given those that the body names; a missing name
- * is empty.
+ * @param endsOf receives the source and destination from the body (empty if missing), and returns
+ * the ones to use.
  */
 export async function readDefinition(
   request: ApiRequest,

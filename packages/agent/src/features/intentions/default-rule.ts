@@ -6,7 +6,10 @@ export interface DefaultDecision {
   readonly reason: string;
 }
 
-/** Follows `default_intention_policy`, or else the default policy of access control. */
+/**
+ * Decides whether services may connect when no intention applies. Uses `default_intention_policy`
+ * if it is set, or else the default policy of access control.
+ */
 export function defaultDecision({
   acl,
   connect,

@@ -67,7 +67,7 @@ const sourceRead = (name: string): AclDemand => ({
  * intentions.
  */
 export interface MatchRequest {
-  /** The end whose name is compared: `source` or `destination`. */
+  /** Which side of an intention the names are compared with: `source` or `destination`. */
   readonly by: string;
   readonly names: readonly string[];
 }
@@ -125,7 +125,7 @@ export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = 
 export interface CheckRequest {
   readonly source: string;
   readonly destination: string;
-  /** Whether the destination itself asks, because another service wants to connect to it. */
+  /** Whether the caller is the destination service, which is authorising an incoming connection. */
   readonly isAuthorization: boolean;
 }
 
@@ -149,8 +149,8 @@ export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = 
   }),
   response: intentionsCodec,
   read(state, { source, destination }, watch) {
-    // Only the entries for the destination and for all services can decide. Watching more would
-    // wake blocked callers at every change.
+    // Watch only the two config entries that can affect the result: the destination's and the
+    // wildcard's. Watching more would wake blocking queries at every change.
     const entries = [destination, WILDCARD].map((name) =>
       treeOf(state, configTable).getWatched(entryKey(INTENTIONS_KIND, name), watch),
     );

@@ -127,9 +127,9 @@ async function changeEntry(
 }
 
 /**
- * Reads an entry in order to change it. If the read is denied, the error should name the missing
- * write permission. To get that error, this function sends a conditional delete that could change
- * nothing (it requires that the entry does not exist).
+ * Reads an entry in order to change it. If the read is denied, the user should be told of the
+ * missing write permission. To obtain that error, this function sends a conditional delete. The
+ * delete is harmless, because its condition is that the entry does not exist.
  */
 async function readToChange(
   gateway: RouteContext['gateway'],
@@ -174,8 +174,8 @@ async function findById(
 }
 
 /**
- * Finds the intention to change. Refuses a caller without any right to read intentions: without a
- * right, every intention seems to be missing, and deleting a missing one counts as a success.
+ * Finds the intention to change. Refuses a caller who may not read any intentions. To such a caller
+ * every intention looks missing, so a deletion would wrongly report success.
  */
 async function findToChange(
   context: RouteContext,

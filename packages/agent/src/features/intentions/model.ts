@@ -90,9 +90,9 @@ function strictnessOf({ action, permissions }: Intention): number {
 
 /**
  * Whether an intention applies to a service as its source or destination, by name or by the
- * wildcard. Letter case does not count, except in the source of an intention that can allow
- * something: ACL rules do tell `WEB` from `web`, so a token that may not act as `web` can still get
- * a certificate for `WEB`.
+ * wildcard. Names are compared case-insensitively, except for the source of an intention that can
+ * allow something. The reason is that ACL rules are case-sensitive: a token that may not act as
+ * `web` can still get a certificate for `WEB`.
  */
 export function concerns(
   intention: Intention,
@@ -115,7 +115,7 @@ export interface IntentionDefinition extends PlainPart<typeof intentionFields> {
 }
 
 /**
- * Adds an intention to the config entry of its destination, in the place of the one from the same
+ * Adds an intention to the config entry of its destination, replacing any intention with the same
  * source.
  *
  * @param formerSource the source of the intention before a change; its old version is removed.
@@ -147,8 +147,8 @@ export function withIntention(
 }
 
 /**
- * Removes the intention from one source from the config entry of a destination; undefined: no
- * intention is left in it.
+ * Removes the intention with the given source from a destination's config entry. Returns undefined
+ * if the entry has no intentions left.
  */
 export function withoutIntention(
   entry: EntryDefinition,

@@ -189,7 +189,8 @@ async function authorize(context: RouteContext, request: ApiRequest): Promise<Ap
   const { isAllowed, reason } = defaultDecision(context.config);
   if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });
   const { action, permissions } = first;
-  // A proxy that reads HTTP can judge each request. For every other caller, `Authorized` denies the connection.
+  // Include the per-request rules, which an HTTP-aware proxy can apply. Other callers read only
+  // `Authorized`, which is false for such an intention.
   const rules = permissions.length > 0 && { Permissions: permissions, DefaultAllow: isAllowed };
   return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
 }

@@ -85,6 +85,7 @@ export const keyringOperate: ServerEndpoint<KeyringRequest, readonly KeyringResu
   request: keyringRequestCodec,
   response: keyringResultsCodec,
   isLeaderOnly: false,
-  // Repeating an operation is harmless: if the keys are already as it demands, it changes nothing.
+  // A retry is harmless: an operation changes nothing if the keys are already in the requested
+  // state.
   isRepeatable: true,
 };

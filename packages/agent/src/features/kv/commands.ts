@@ -63,8 +63,8 @@ function isMember(transaction: StateTransaction): boolean {
 }
 
 /**
- * Refuses a change to a global key through the datacenter's own log. This happens if the datacenter
- * joined a federation after the command was sent.
+ * Refuses a change to a global key in the datacenter's own log if the datacenter is federated. Such
+ * a change only gets here if the datacenter joined the federation after the command was sent.
  */
 function refuseGlobal(transaction: StateTransaction, key: ByteString): CommandFailure | undefined {
   if (!key.startsWith(GLOBAL_PREFIX) || !isMember(transaction)) return undefined;

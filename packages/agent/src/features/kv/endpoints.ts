@@ -29,8 +29,8 @@ export interface KeyRequest {
 export interface KeysRequest {
   readonly prefix: string;
   /**
-   * For lists of keys: each key is cut off after the first separator behind the prefix; empty: no
-   * key is cut off.
+   * For lists of keys: each key is cut off after the first separator that follows the prefix. If
+   * empty, keys are returned whole.
    */
   readonly separator: string;
 }
@@ -78,8 +78,8 @@ export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
 };
 
 /**
- * Removes from a list the keys that the caller may not read. If listing is guarded, the caller also
- * needs the right to list the prefix.
+ * The access rule for listings: it removes the keys that the caller may not read. If
+ * `isListingGuarded` is set, the caller also needs the `list` right on the prefix.
  */
 function listedKeys<Item>(
   keyOf: (item: Item) => ByteString,
@@ -103,8 +103,8 @@ export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Sifted<KvPair>
 };
 
 /**
- * The keys under a prefix. With a separator, each key is cut off after the first separator behind
- * the prefix.
+ * The keys under a prefix. With a separator, each key is cut off after the first separator that
+ * follows the prefix.
  */
 export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Sifted<ByteString>> = {
   name: 'KVS.ListKeys',

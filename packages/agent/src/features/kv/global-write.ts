@@ -9,12 +9,12 @@ import type { KvWrite } from './pairs.js';
 import { kvTable } from './table.js';
 
 /**
- * The writes to send to the primary for a command; undefined: the command changes keys of this
- * datacenter alone.
+ * Converts a KV command into the writes to send to the primary. Returns undefined if the command
+ * changes only local keys.
  *
- * A client states the index that it has seen in its own datacenter. Other datacenters do not know
- * this index, so the writes contain the key's version instead. `conflict`: the key was changed
- * after the client read it.
+ * A check-and-set names an index of the client's own datacenter. That index means nothing in other
+ * datacenters, so the writes carry the key's global version instead. Returns `conflict` if the key
+ * has changed since the client read it.
  */
 export function globalWriteOf(
   command: KvCommand | LockCommand,
@@ -46,7 +46,10 @@ export function globalWriteOf(
   }
 }
 
-/** The write that a lock makes to global data; none for a key of this datacenter alone. */
+/**
+ * Returns the global write for the value that a lock operation sets. The list is empty for a local
+ * key.
+ */
 export function lockedWriteOf(write: KvWrite): readonly WriteOperation[] {
   return write.key.startsWith(GLOBAL_PREFIX) ? [setOperation(write, undefined)] : [];
 }
@@ -59,8 +62,8 @@ function setOperation(
 }
 
 /**
- * The version of a global key that was last changed at this index; undefined: the key was last
- * changed at another index.
+ * Translates the check-and-set index of a global key into the version that the primary must check.
+ * Returns undefined if the key's modify index is not `expectedIndex`.
  */
 export function expectationOf(
   state: State,

@@ -162,8 +162,8 @@ export const acquireKvCommand: Command<'kv-acquire', LockRequest, boolean> = def
   format: () => 2,
   body: sharedBody(1, lockWriteCodec),
   reduce(transaction, request) {
-    // Check this before looking up the session: only the primary knows the sessions that lock
-    // global keys.
+    // Check that this is the primary before looking up the session, because only the primary has
+    // the sessions that lock global keys.
     const refusal = isGlobal(transaction, request.key)
       ? refuseElsewhere(transaction, request.datacenter)
       : undefined;

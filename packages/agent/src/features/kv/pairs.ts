@@ -144,7 +144,7 @@ export function listKv(
 
 /**
  * The keys that begin with a prefix, in byte order. With a separator, each key is cut off after the
- * first separator behind the prefix, and each shortened key appears once.
+ * first separator that follows the prefix, and each shortened key appears once.
  */
 export function listKvKeys(
   state: State,

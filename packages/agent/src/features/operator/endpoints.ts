@@ -18,7 +18,7 @@ const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'writ
 const operatorReadRule = demandAll(() => [operatorRead]);
 const operatorWriteRule = demandAll(() => [operatorWrite]);
 
-/** Shows that the server answers calls, and the time on its clock. */
+/** Checks that the server answers calls, and returns the time on its clock. */
 export const statusPing: ServerEndpoint<NoRequest, PingAnswer> = {
   name: 'Status.Ping',
   kind: 'server',

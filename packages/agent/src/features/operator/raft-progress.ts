@@ -2,9 +2,9 @@ import type { AutopilotReport } from '../autopilot/endpoints.js';
 import type { RaftServer } from './messages.js';
 
 /**
- * Adds the log index of each server to a list of the Raft group. Only the leader knows these
- * indexes, so ask it if the answering server is another one. Without a leader the list stays as it
- * is: this is when operators need it most.
+ * Adds each server's log index to the list of Raft members. Only the leader knows these indexes, so
+ * it is asked if the list came from another server. Without a leader, the list is returned without
+ * indexes instead of failing, because operators need it most then.
  */
 export async function withProgress(
   servers: readonly RaftServer[],

@@ -8,7 +8,10 @@ export interface RecoveryServer {
   readonly isAlive: boolean;
 }
 
-/** The consequences if one server goes on alone, as the only voter of a new group. */
+/**
+ * Describes what would happen if this server continued alone, as the only voter of a new Raft
+ * group.
+ */
 export interface RecoveryPlan {
   readonly lastIndex: number;
   /**

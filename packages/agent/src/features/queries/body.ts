@@ -83,7 +83,7 @@ const queryBody = record({
 
 /** A prepared query as read from the body of a request. */
 export interface QueryOfBody {
-  /** The query, with the id in the body. */
+  /** The query. Its id is the one given in the request body. */
   readonly query: QueryDefinition;
   /**
    * Whether the body contains `Global: false`. Most clients do not know this field and leave it

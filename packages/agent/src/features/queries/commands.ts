@@ -21,7 +21,10 @@ import {
 /** The request to create or replace a query. */
 export interface SetQuery {
   readonly query: QueryDefinition;
-  /** Whether the query must be new. Otherwise it must exist, and remains global or local. */
+  /**
+   * True to create the query. False to replace an existing one, which cannot switch between global
+   * and local.
+   */
   readonly isNew: boolean;
   /** Whether the client explicitly says that the query is not global. */
   readonly isCalledLocal: boolean;
@@ -57,8 +60,8 @@ export const deleteQueryCommand: Command<'query-delete', { readonly id: string }
 });
 
 /**
- * Refuses a change to a global query through the datacenter's own log. This happens if the
- * datacenter joined a federation after the command was sent.
+ * Refuses a change to a global query in the datacenter's own log if the datacenter is federated.
+ * Such a change only gets here if the datacenter joined the federation after the command was sent.
  */
 function refuseGlobal(
   transaction: StateTransaction,
@@ -80,8 +83,8 @@ export function setQuery(
   const existing = findById(transaction, wanted.id);
   if (!isNew && existing === undefined) return missing(wanted.id);
   const isGlobal = existing?.isGlobal ?? wanted.isGlobal;
-  // Only an explicit `Global: false` contradicts a global query: clients of Consul do not know this
-  // field and leave it out.
+  // Refuse to switch a query between global and local. A missing `Global` field is not such a
+  // switch, because Consul's clients do not know the field and leave it out.
   if (isGlobal ? isCalledLocal : wanted.isGlobal) return commandFailure('INVALID', FIXED);
   const query = { ...wanted, isGlobal };
   const objection = findConflict(transaction, query);
@@ -121,7 +124,8 @@ function findById(transaction: StateTransaction, id: string): PreparedQuery | un
 }
 
 /**
- * Why a query conflicts with the session or the other queries in the state; undefined: it does not.
+ * Returns why a query conflicts with its session or with other stored queries, or undefined if
+ * there is no conflict.
  */
 function findConflict(transaction: StateTransaction, query: QueryDefinition): string | undefined {
   const { id, name, session, template, isGlobal } = query;

@@ -52,8 +52,8 @@ const queryCommandCodec: Codec<QueryCommand> = entryCodec(setQueryCommand, delet
 const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
 
 /**
- * Whether a list shows a query to the caller. Queries without a name only appear to managers:
- * others need to know the id.
+ * Whether the caller may see a query in a listing. Queries without a name are listed only for
+ * callers with `acl:write`; other callers must know the id.
  */
 function maySee(query: PreparedQuery, may: AclVerdict): boolean {
   return may(
@@ -62,8 +62,8 @@ function maySee(query: PreparedQuery, may: AclVerdict): boolean {
 }
 
 /**
- * Hides the token of a query from everybody but managers. The token of a global query is only
- * visible to managers of all datacenters.
+ * Hides a query's token from callers without `acl:write`. For a global query, that right must be
+ * valid in all datacenters.
  */
 function shown(query: PreparedQuery, may: AclVerdict): PreparedQuery {
   const isManager = query.isGlobal ? globalVerdict(may) : may;

@@ -17,11 +17,11 @@ export const globalQueries: GlobalKind<PreparedQuery> = recordKind({
   prefix: GLOBAL_QUERIES,
   table: queryTable,
   content: queryDefinitionCodec,
-  // Refuse only what every release refuses, so that all datacenters store the same items. Other
-  // errors appear when the query runs.
+  // Validate only what every release validates, so that datacenters on different releases store the
+  // same items. Other errors are reported when the query runs.
   objectionTo: ({ session }) =>
     session === '' ? undefined : 'a session belongs to one datacenter',
-  // Everybody who knows the id of a query without a name may write it.
+  // A query without a name needs no right: knowing its id is enough to write it.
   demands: (query) =>
     isNameless(query) ? [] : [{ resource: 'query', name: query.name, access: 'write' }],
   view: definitionView,

@@ -19,7 +19,10 @@ export interface InstancesRequest {
   readonly near: string;
   /** Sort by distance from the node with this address. */
   readonly nearAddress: string;
-  /** The agent's own node. An instance on it comes first, if it is among the nearest. */
+  /**
+   * The node of the agent that received the request. An instance on this node is moved to the front
+   * if it is among the nearest.
+   */
   readonly ownNode: string;
   /** Seed of the random order, so that the same request gets the same answer. */
   readonly seed: number;

@@ -5,8 +5,8 @@ import { objectionToTemplate } from './template.js';
 export const HIDDEN_TOKEN = '<hidden>';
 
 /**
- * Why a query is invalid, whatever else exists; undefined: it is valid. The texts are those of
- * Consul's API.
+ * Validates a query on its own, without looking at the state. Returns the error text of Consul's
+ * API, or undefined if the query is valid.
  */
 export function objectionToQuery(query: QueryDefinition): string | undefined {
   const { name, session, token, template, service, isGlobal } = query;

@@ -123,7 +123,8 @@ async function executeQuery(context: RouteContext, request: ApiRequest): Promise
     'X-Consul-Knownleader': String(outcome?.isLeaderKnown ?? false),
     'X-Consul-Lastcontact': String(outcome?.lastContactMs ?? 0),
     'X-Consul-Effective-Consistency': outcome?.consistency ?? 'leader',
-    // The answer never comes from a cache: failover and the random order make each run a new one.
+    // Always report a cache miss. Results are not cached, because failover and the random order can
+    // make every run different.
     ...(request.isOn('cached') ? { 'X-Cache': 'MISS' } : {}),
   });
 }

@@ -60,7 +60,10 @@ export const queryTemplateFields = {
   removesEmptyTags: ['flag', 'Drop empty tags.', { number: 3, json: 'RemoveEmptyTags' }],
 } as const;
 
-/** Makes one query answer for all names that begin with the query's own name. */
+/**
+ * The template settings of a query. A template answers for every name that begins with the query's
+ * own name.
+ */
 export type QueryTemplate = PlainPart<typeof queryTemplateFields>;
 
 /** The plain fields of a query itself. */
@@ -131,8 +134,8 @@ export function globalQueryKey(name: string): ByteString {
 }
 
 /**
- * Local queries by id, name and session, and templates by the prefix of the names that they match.
- * Global queries by name, and by id.
+ * The table of prepared queries. Local queries are indexed by id, name and session, and local
+ * templates also by the name prefix that they match. Global queries are indexed by name and by id.
  */
 export const queryTable: Table<PreparedQuery, 'name' | 'template' | 'session' | 'globalId'> =
   defineTable({
@@ -150,8 +153,8 @@ export const queryTable: Table<PreparedQuery, 'name' | 'template' | 'session' | 
   });
 
 /**
- * Whether a query can only be found by its id, which is then a secret. A template for all names has
- * an empty name, too, but can be found by any name.
+ * Whether a query can be found only by its id, which then acts as a secret. A catch-all template
+ * also has an empty name, but does not count, because every name finds it.
  */
 export function isNameless({ name, template }: QueryDefinition): boolean {
   return name === '' && template.type === '';

@@ -103,12 +103,12 @@ function keyOfMap(key: string): string {
   return `[${key}]`;
 }
 
-/** A field as clients write it. */
+/** Returns a field's name as clients write it. */
 function fieldOf(name: string): string {
   return `.${FIELD_NAMES[name] ?? name.charAt(0).toUpperCase() + name.slice(1)}`;
 }
 
-/** Why a template is invalid for every name; undefined: it is valid. */
+/** Returns why a template is invalid, whichever name it is run for, or undefined if it is valid. */
 export function objectionToTemplate(query: QueryDefinition): string | undefined {
   const rendered = renderTemplate(query, { name: query.name, segment: '' });
   return typeof rendered === 'string' ? rendered : undefined;

@@ -3,8 +3,8 @@ import { type Codec, isMalformed } from '../../store/codec.js';
 import { decimal, listCodec, messageCodec, texts } from '../../store/message.js';
 
 /**
- * A route advertisement: a datacenter that a neighbour reaches, and to which it relays the
- * receiver's calls.
+ * A route advertisement. By sending it, a neighbour says that it can reach a datacenter and will
+ * relay the receiver's calls to it.
  */
 export interface Advert {
   /**
@@ -15,7 +15,7 @@ export interface Advert {
   readonly costMs: number;
 }
 
-/** Most datacenters that one message advertises. */
+/** The maximum number of datacenters that one message advertises. */
 export const ADVERT_COUNT_MAX = 256;
 /**
  * The size limit of a message: enough for the maximum number of adverts, each with the longest path
@@ -27,7 +27,9 @@ const plainCodec: Codec<readonly Advert[]> = listCodec(
   messageCodec<Advert>({ path: texts(1), costMs: decimal(2) }),
 );
 
-/** Codec of adverts. It refuses everything that no server would send. */
+/**
+ * Codec of route advertisements. Decoding refuses anything that a correct server would not send.
+ */
 export const advertsCodec: Codec<readonly Advert[]> = {
   encode: (adverts) => plainCodec.encode(adverts.slice(0, ADVERT_COUNT_MAX)),
   decode(bytes) {

@@ -15,11 +15,17 @@ import {
 /** A datacenter and the route to it, as a server of another datacenter sees them. */
 export interface ReachedDatacenter {
   readonly datacenter: string;
-  /** The datacenters that calls go through, with the reached one last. Empty: it is not reached now. */
+  /**
+   * The datacenters that calls pass through, ending with the target. Empty if the target is
+   * currently unreachable.
+   */
   readonly route: readonly string[];
   /** Estimated round trip in milliseconds; 0 if the datacenter is not reached. */
   readonly rttMs: number;
-  /** The time since the first datacenter of the route last answered; without a route, this one. */
+  /**
+   * The time since the first hop of the route last answered. Without a route, the time since the
+   * target datacenter itself last answered.
+   */
   readonly silenceMs?: number | undefined;
   /** Why servers of the datacenter cannot be called directly. */
   readonly failures: readonly WayFailure[];
@@ -45,7 +51,8 @@ const failureCodec: Codec<WayFailure> = mappedCodec<WayFailure, WrittenFailure>(
     toInner: ({ server = '', sinceMs = 0, ...failure }) => ({ ...failure, server, sinceMs }),
     toOuter: ({ type, server, sinceMs, ...failure }) => ({
       ...failure,
-      // A later release may send further types.
+      // The type is not validated, because a newer release may send types that this one does not
+      // know.
       type: type as WayFailureType,
       ...(server === '' ? {} : { server }),
       ...(sinceMs === 0 ? {} : { sinceMs }),

@@ -2,7 +2,7 @@ import type { RouterServer } from '@konsul/federation-router/core';
 import type { WayFailure } from '../../request/way-failure.js';
 import type { Advert } from './adverts.js';
 
-/** A server of a neighbouring datacenter, as one area knows it. */
+/** A server of a neighbouring datacenter, as a member of one area (gossip pool). */
 export interface Neighbour {
   readonly areaId: string;
   readonly server: RouterServer;
@@ -25,9 +25,11 @@ const RTT_GROWTH = 1.05;
 /** The state of one server in a neighbouring datacenter, as learned from the heartbeats to it. */
 export class Peer {
   readonly neighbour: Neighbour;
-  /** When the last answer arrived; at first, when the server became known. */
+  /**
+   * When the server last answered. Before its first answer, this is when the server became known.
+   */
   heardAtMs: number;
-  /** Undefined until the first answer. */
+  /** The estimated round-trip time. Undefined until the first answer. */
   rttMs: number | undefined;
   /** Datacenters behind the server. */
   adverts: readonly Advert[] = [];
@@ -37,7 +39,7 @@ export class Peer {
    */
   toldAtMs: number = Number.NEGATIVE_INFINITY;
   isSilent = false;
-  /** For a silent server: when to renew its connections next. */
+  /** When to replace the connections next, if the server is not answering. */
   renewAtMs = 0;
   failure: LastingFailure | undefined;
 

@@ -6,7 +6,10 @@ import { WayBook, type WayChange } from './way-book.js';
 import { haveSamePaths, type Way } from './ways.js';
 
 export type ReachInput =
-  /** A server answered a heartbeat. With `refusal`, it is alive but refuses this server's calls. */
+  /**
+   * A server answered a heartbeat. If `refusal` is set, the server is alive but refuses this
+   * server's calls.
+   */
   | {
       readonly type: 'answered';
       readonly beatId: number;
@@ -27,8 +30,8 @@ export type ReachInput =
 
 export type ReachEffect =
   /**
-   * Send a heartbeat, which asks a server for its adverts, and report the result. `news` has our
-   * own adverts if they have changed.
+   * Send a heartbeat, which asks a server for its route adverts, and report the result. `news`
+   * carries our own adverts if they have changed.
    */
   | {
       readonly type: 'beat';
@@ -40,7 +43,8 @@ export type ReachEffect =
   | { readonly type: 'silent'; readonly neighbour: Neighbour; readonly failure: BeatFailure }
   | { readonly type: 'heard'; readonly neighbour: Neighbour }
   /**
-   * The server may be alive and only its connections dead: replace them if it answers on new ones.
+   * Try new connections to a silent server, and replace the old ones if it answers. The server may
+   * be alive even though its connections are dead.
    */
   | { readonly type: 'renew'; readonly neighbour: Neighbour }
   | ({ readonly type: 'way' } & WayChange);
@@ -57,8 +61,8 @@ export interface ReachOptions {
 /** Time between two heartbeats to each server. */
 export const BEAT_INTERVAL_MS = 500;
 /**
- * The maximum number of heartbeats per second. With more servers, the interval grows, and with it
- * all limits below.
+ * The maximum number of heartbeats per second. If there are too many servers for this rate, the
+ * interval grows, and so do the timeouts below, which are counted in intervals.
  */
 const BEATS_PER_SECOND_MAX = 200;
 /** The number of heartbeat intervals without an answer after which calls prefer other routes. */
@@ -68,7 +72,8 @@ const RENEW_BEATS = 4;
 /** The number of heartbeat intervals without an answer after which calls fail at once. */
 const OUT_BEATS = 8;
 /**
- * A tick that is this late shows that this process was paused, and could not receive any answers.
+ * If a timer tick is this late, the process must have been paused, and could not receive any
+ * answers meanwhile.
  */
 const LATE_TICK_MS = 250;
 
@@ -119,17 +124,22 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return earliestMs;
   }
 
-  /** The routes to a datacenter that avoid the datacenters already passed, the best first. */
+  /**
+   * The routes to a datacenter, best first, without those that go through a datacenter in `passed`.
+   */
   waysTo(datacenter: string, passed: readonly string[] = []): readonly Way[] {
     return this.#book.waysTo(datacenter, passed);
   }
 
-  /** All datacenters that are reached now. */
+  /** All datacenters that are currently reachable. */
   get datacenters(): readonly string[] {
     return this.#book.datacenters;
   }
 
-  /** Whether a datacenter is reached, or was so recently that it may be reached again in a moment. */
+  /**
+   * Whether a datacenter is reachable, or lost its last route so recently that it may be back in a
+   * moment.
+   */
   isExpected(datacenter: string, nowMs: number): boolean {
     if (this.#book.waysTo(datacenter, []).length > 0) return true;
     const lostAtMs = this.#book.lostAtMs(datacenter) ?? Number.NEGATIVE_INFINITY;

@@ -42,7 +42,9 @@ export class WayBook {
     return [...this.#ways.keys()];
   }
 
-  /** The routes to a datacenter that avoid the datacenters already passed, the best first. */
+  /**
+   * The routes to a datacenter, best first, without those that go through a datacenter in `passed`.
+   */
   waysTo(datacenter: string, passed: readonly string[]): readonly Way[] {
     return (this.#ways.get(datacenter) ?? []).filter((way) => avoids(way, passed));
   }
@@ -53,7 +55,8 @@ export class WayBook {
   }
 
   /**
-   * The routes that a neighbour's calls would take from here, sorted by the name of the datacenter.
+   * The route adverts for a neighbour: the routes that its calls would take from here, sorted by
+   * target datacenter.
    */
   advertsFor(neighbour: string, mayReach: (datacenter: string) => boolean): readonly Advert[] {
     const adverts: Advert[] = [];

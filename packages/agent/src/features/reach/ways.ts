@@ -2,7 +2,7 @@ import type { Advert } from './adverts.js';
 
 /** One route to a datacenter. Its first hop is a server of a neighbouring datacenter. */
 export interface Way extends Advert {
-  /** The name of that server in its gossip pool. */
+  /** The name of the first hop's server in its gossip pool. */
   readonly serverName: string;
 }
 

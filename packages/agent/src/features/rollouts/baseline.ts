@@ -5,15 +5,15 @@ import { BASELINE_CHECKS_MAX } from './limits.js';
 import type { RolloutName } from './model.js';
 import { standingTable } from './table.js';
 
-/** How many service instances one step of a log entry looks at. */
+/** The number of service instances that `noteServices` visits before it yields. */
 const STEP_COUNT = 64;
 
 /**
- * Creates the standing of a rollout, with the datacenter's health in the same log entry that stages
- * the new values. Measured any later, for example by a new leader, the health could already contain
- * the damage.
+ * Creates this datacenter's status record (`Standing`) for a rollout, with the current health as
+ * the baseline. This happens in the same log entry that stages the new values. A later baseline,
+ * for example one taken by a new leader, could already include damage from the rollout.
  *
- * @returns why the datacenter cannot judge the rollout; undefined: it can.
+ * @returns why the datacenter cannot judge the rollout, or undefined if it can.
  */
 export function noteBaseline(
   transaction: StateTransaction,
@@ -38,7 +38,10 @@ export function noteBaseline(
   return undefined;
 }
 
-/** @param failing Keys of the failing instances; a failing node has the empty service id. */
+/**
+ * Adds the services that have a healthy instance to a rollout's baseline.
+ * @param failing Keys of the failing instances. A failing node has a key with an empty service id.
+ */
 function* noteServices(
   transaction: StateTransaction,
   id: string,

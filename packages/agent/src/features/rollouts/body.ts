@@ -55,7 +55,7 @@ export interface ChangeBody {
   readonly Key: string | undefined;
   readonly Value: Uint8Array | undefined;
   readonly Flags: bigint;
-  /** The key's `ModifyIndex` that the caller has seen; 0: the key must not exist. */
+  /** The key's `ModifyIndex` as the caller last read it. 0 means that the key must not exist. */
   readonly Index: number | undefined;
   readonly Recurse: boolean;
   readonly ConfigEntry: (typeof entryBody)['zero'] | undefined;

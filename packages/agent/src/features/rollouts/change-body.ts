@@ -21,7 +21,7 @@ import { kvApply } from '../kv/endpoints.js';
 import type { ChangeBody } from './body.js';
 import { type RequestedWrite, requestedWrite } from './requested-writes.js';
 
-/** The caller's request, and the limit that a plain write of a key has. */
+/** The caller's request, and the size limit of an ordinary KV write. */
 export interface ChangeContext {
   readonly gateway: RequestGateway;
   readonly options: RequestOptions;
@@ -106,7 +106,10 @@ function keyWrite(name: string, change: ChangeBody, context: ChangeContext): Req
     : requestedWrite(kvApply, { type: 'kv-cas', key, value, flags, expectedIndex });
 }
 
-/** A policy or role without an id is found by its name, and created if there is none. */
+/**
+ * Builds the write of a policy or role. One without an id is looked up by name, and created if that
+ * name does not exist.
+ */
 async function namedWrite<Definition extends Named, Value extends Definition>(
   { get, create, update, remove }: NamedEndpoints<Definition, Value>,
   definition: Definition,

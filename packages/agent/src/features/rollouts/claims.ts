@@ -9,7 +9,10 @@ import { ROLLOUT_KEYS, rolloutRecordCodec, rolloutTable } from './table.js';
 /** The item or items that an operation writes. */
 export type Target = { readonly key: ByteString } | { readonly prefix: ByteString };
 
-/** A change of an active rollout. Nobody else may write its item until the rollout ends. */
+/**
+ * An active rollout's exclusive hold on an item that it changes. Nobody else may write the item
+ * until the rollout ends.
+ */
 export interface Claim {
   readonly rollout: Rollout;
   readonly change: RolloutChange;
@@ -23,7 +26,7 @@ export function activeRollouts(reader: TableReader): readonly Rollout[] {
   return Array.from(reader.entries(rolloutTable, ''), ({ value }) => value).filter(isActive);
 }
 
-/** The first claim of these rollouts on an item that a write would change. */
+/** Finds the first of these rollouts that changes an item which the write would also change. */
 export function claimOn(rollouts: readonly Rollout[], target: Target): Claim | undefined {
   for (const rollout of rollouts) {
     const change =
@@ -41,7 +44,7 @@ function changeOf(rollout: Rollout, key: ByteString): RolloutChange | undefined 
   return known.get(key);
 }
 
-/** The refusal of a write to a claimed item. */
+/** The error text for a write to an item that an active rollout is changing. */
 export function claimText({ rollout: { id }, change }: Claim): string {
   return `rollout "${id}" is changing ${describeItem(change)}: wait for its end, or run "konsul rollout abort ${id}"`;
 }

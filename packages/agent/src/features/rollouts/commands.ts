@@ -5,14 +5,17 @@ import { isSameRollout, type RolloutName } from './model.js';
 import { stageRollouts, takeBack } from './staging.js';
 import { ROLLOUT_FORMAT, standingTable } from './table.js';
 
-/** A datacenter's decision to take a rollout back. */
+/** A datacenter's decision to revert a rollout locally. */
 export interface TakeBack extends RolloutName {
-  /** The datacenter whose log this is. */
+  /** The datacenter whose log contains this command. */
   readonly datacenter: string;
   readonly reason: string;
 }
 
-/** Shows the old values again in this datacenter. This needs no contact with any other one. */
+/**
+ * Reverts a rollout in this datacenter, so that readers see the old values again. It needs no
+ * contact with other datacenters.
+ */
 export const takeBackCommand: Command<'rollout-take-back', TakeBack> = defineCommand({
   type: 'rollout-take-back',
   number: 60,

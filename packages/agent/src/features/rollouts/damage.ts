@@ -8,18 +8,21 @@ import { shorten } from './shorten.js';
 
 const OUTPUT_LENGTH_MAX = 120;
 
-/** The differences between a datacenter's health and its baseline. */
+/** How a datacenter's health has worsened since a rollout reached it. */
 export interface Damage {
-  /** A reason to take the rollout back at once; undefined: there is none. */
+  /** A reason to revert the rollout at once. Undefined if there is none. */
   readonly certain: string | undefined;
   /**
-   * Critical checks that are new or have reported nothing yet, each with a description. Checks begin
-   * as critical, so these only count if they stay so.
+   * Critical checks that are new or have not reported a result yet, each with a description. Every
+   * check starts as critical, so these count as damage only if they stay critical.
    */
   readonly suspects: ReadonlyMap<ByteString, string>;
 }
 
-/** The last result for a standing, with the tables that it came from. */
+/**
+ * The cached result of {@link damageOf} for one rollout, with the tables from which it was
+ * computed.
+ */
 interface Look {
   readonly known: ReadonlySet<ByteString>;
   readonly checks: object;
@@ -29,10 +32,16 @@ interface Look {
 
 const looks = new WeakMap<Standing, Look>();
 
-/** The critical checks of each version of the table, so that all rollouts share one list. */
+/**
+ * Caches the list of critical checks for each version of the check table, so that all rollouts
+ * share one list.
+ */
 const criticalLists = new WeakMap<object, readonly (readonly [ByteString, HealthCheck])[]>();
 
-/** Compares the health of this datacenter with the moment when a rollout reached it. */
+/**
+ * Compares this datacenter's current health with its health at the moment when a rollout reached
+ * it.
+ */
 export function damageOf(state: State, standing: Standing): Damage {
   const [checks, services] = [treeOf(state, checkTable), treeOf(state, serviceTable)];
   const last = looks.get(standing);
@@ -76,8 +85,8 @@ function isInMaintenance(state: State, { node, serviceId }: HealthCheck): boolea
 }
 
 /**
- * Whether all instances of a service are gone, except those that were failing before. Instances
- * that have begun to fail since do not count here: the rules for checks decide about them.
+ * Whether a service has lost all instances that were healthy before the rollout. An instance that
+ * still exists but has begun to fail since is not lost; the rules for failing checks cover it.
  */
 function isLost(
   state: State,

@@ -140,11 +140,15 @@ export const rolloutPrefixApply: ServerEndpoint<PrefixRequest, boolean> = {
   isRepeatable: true,
 };
 
-/** The primary's question to a datacenter: can it be watched, and is it healthy? */
+/**
+ * Returns a datacenter's report to the primary: whether it can be monitored during a rollout, and
+ * whether it is healthy.
+ */
 export const rolloutReport: ServerEndpoint<MemberQuestion, DatacenterReport> = {
   name: 'Rollout.Report',
   kind: 'server',
-  // The primary has no token that counts elsewhere. Its seals prove that it is a member.
+  // The primary has no token that is valid in other datacenters. Instead, the request's `seals`
+  // prove that it belongs to the federation.
   rule: openRule,
   request: memberQuestionCodec,
   response: reportCodec,
@@ -152,11 +156,14 @@ export const rolloutReport: ServerEndpoint<MemberQuestion, DatacenterReport> = {
   isRepeatable: true,
 };
 
-/** Lets the primary ask all datacenters: secondaries may have no way to each other. */
+/**
+ * Asks the primary to collect the reports of all datacenters, since secondaries may have no route
+ * to each other.
+ */
 export const rolloutSurvey: ServerEndpoint<MemberQuestion, readonly DatacenterReport[]> = {
   name: 'Rollout.Survey',
   kind: 'server',
-  // The seals in the question prove that it comes from a member.
+  // No token is needed: the request's `seals` prove that it comes from a member of the federation.
   rule: openRule,
   request: memberQuestionCodec,
   response: reportsCodec,

@@ -16,7 +16,10 @@ import {
   rolloutTable,
 } from './table.js';
 
-/** Rollouts. All datacenters know them, but only those in an open wave show their values. */
+/**
+ * Rollouts as global data. Every datacenter stores them, but serves a rollout's values only once
+ * its own wave has opened.
+ */
 export const globalRollouts: GlobalKind<Rollout> = {
   ...recordKind({
     number: itemKinds.rollout,
@@ -36,7 +39,7 @@ export const globalRollouts: GlobalKind<Rollout> = {
   afterChange,
 };
 
-/** The prefixes of keys that only change in waves. */
+/** Rollout prefixes as global data. Keys below such a prefix can be changed only by a rollout. */
 export const globalRolloutPrefixes: GlobalKind<RolloutPrefix> = recordKind({
   number: itemKinds.rolloutPrefix,
   format: ROLLOUT_FORMAT,

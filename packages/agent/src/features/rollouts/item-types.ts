@@ -7,7 +7,8 @@ import type { RolloutChange } from './model.js';
 /** The kinds of global data that a rollout can change. Intentions are parts of config entries. */
 export type ItemType = 'key' | 'config-entry' | 'policy' | 'role';
 
-// Tokens are left out on purpose: a revocation must never wait for a rollout.
+// The key prefixes of the items that a rollout can change. Tokens are left out on purpose: a
+// revocation must never wait for a rollout.
 const types: readonly (readonly [ByteString, ItemType])[] = [
   [GLOBAL_PREFIX, 'key'],
   [ENTRY_PREFIX, 'config-entry'],

@@ -7,10 +7,13 @@ export const ROLLOUT_BYTES_MAX = 4_194_304;
 /** Maximum number of rollouts that are open or paused at the same time. */
 export const ACTIVE_MAX = 64;
 
-/** The same maximum for one token, so that no token can use up the federation's. */
+/**
+ * Maximum number of active rollouts that one token has started, so that no single token can use up
+ * {@link ACTIVE_MAX}.
+ */
 export const ACTIVE_PER_TOKEN_MAX = 16;
 
-/** Maximum size of the values that a rollout keeps for `show` after it was taken back. */
+/** Maximum size of the values that a halted or aborted rollout keeps for the `show` command. */
 export const SHOWN_BYTES_MAX = 65_536;
 
 /** Maximum number of ended rollouts that the federation keeps. */
@@ -29,11 +32,17 @@ export const HOLD_MS_DEFAULT = 60_000;
 /** Seven days. */
 export const HOLD_MS_MAX = 604_800_000;
 
-/** Maximum number of critical checks that a datacenter notes when a wave reaches it. */
+/**
+ * Maximum number of already critical checks that a datacenter records as its baseline when a wave
+ * reaches it.
+ */
 export const BASELINE_CHECKS_MAX = 10_000;
 
-/** Time without contact after which a datacenter, or the primary, takes a rollout back. */
+/** A datacenter, or the primary, reverts a rollout after this long without contact. */
 export const SILENCE_MS = 10_000;
 
-/** Time for which a check may be critical while it is new or has reported nothing. */
+/**
+ * How long a check that is new or has not reported a result may be critical before it counts as
+ * damage.
+ */
 export const NEW_CHECK_MS = 10_000;

@@ -17,15 +17,23 @@ import type { DatacenterReport, Readiness, StandingReport } from './reports.js';
 import type { RequestedWrite } from './requested-writes.js';
 import { rolloutRecordCodec, rolloutTable, scheduleFields } from './table.js';
 
-/** The request to start a rollout. Without waves, those of the keys' rollout prefix apply. */
+/**
+ * The request to start a rollout. If it lists no waves, the waves configured for the keys' rollout
+ * prefix are used.
+ */
 export interface StartRequest extends Schedule {
-  /** False: use the hold time of the keys' rollout prefix, or else the default. */
+  /**
+   * Whether the request sets `holdMs`. If not, the hold time of the keys' rollout prefix is used,
+   * or else the default.
+   */
   readonly hasHold: boolean;
-  /** Empty: the server draws one. */
+  /** The id of the new rollout. If empty, the server generates a random one. */
   readonly id: string;
   readonly description: string;
   readonly writes: readonly RequestedWrite[];
-  /** Start although some datacenters have servers of a release without rollouts. */
+  /**
+   * Whether to start even if some datacenters have servers whose release does not support rollouts.
+   */
   readonly allowsOlder: boolean;
   /** Check everything and answer, but record nothing. */
   readonly isDryRun: boolean;
@@ -52,7 +60,10 @@ export type SteerAction = 'pause' | 'continue' | 'abort';
 export interface SteerRequest {
   readonly id: string;
   readonly action: SteerAction;
-  /** How often the request has failed already because the record had just changed. */
+  /**
+   * The number of earlier attempts that failed because the rollout's record had changed
+   * concurrently.
+   */
   readonly conflictCount: number;
 }
 

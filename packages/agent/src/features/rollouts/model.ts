@@ -6,18 +6,18 @@ import type { Indexed } from '../../store/indexed.js';
 export interface RolloutChange {
   /** The key of the item in the federation's data. */
   readonly key: ByteString;
-  /** The name that people know the item by. */
+  /** The item's name as it is shown to users. */
   readonly name: string;
-  /** The item's name before the change, if it was another one; otherwise empty. */
+  /** The item's previous name if the change renames it; otherwise empty. */
   readonly formerName: string;
   readonly isDeletion: boolean;
   readonly value: Uint8Array;
   /**
-   * The version that the change replaces; undefined: the item did not exist. The change has no
-   * effect over any other version.
+   * The version of the item that the change replaces, or undefined if the item did not exist. The
+   * change is not applied if the item has any other version.
    */
   readonly base: Version | undefined;
-  /** The value of that version, which `abort` writes back after the last wave. */
+  /** The item's value in the `base` version. Aborting a finished rollout writes this value back. */
   readonly before: Uint8Array;
 }
 
@@ -31,7 +31,7 @@ export interface Unwatched {
 export interface Wave {
   /** Names of datacenters, in which `*` stands for any text. */
   readonly patterns: readonly string[];
-  /** When the wave opened, in milliseconds since 1970; 0: it has not. */
+  /** When the wave opened, in milliseconds since 1970; 0 if it has not opened yet. */
   readonly openedAtMs: number;
   /** The datacenters that must stay healthy before the next wave opens. Set when the wave opens. */
   readonly watched: readonly string[];
@@ -63,21 +63,27 @@ export interface RolloutRecord {
   readonly id: string;
   readonly description: string;
   readonly changes: readonly RolloutChange[];
-  /** The last wave matches every datacenter. */
+  /** The waves in the order in which they open. The last one matches every datacenter. */
   readonly waves: readonly Wave[];
   readonly openWaveCount: number;
   /** How long the watched datacenters must be healthy before the next wave opens. */
   readonly holdMs: number;
   readonly state: RolloutState;
-  /** Why the rollout was taken back; empty: it was not. */
+  /** The reason why the rollout was reverted. Empty if it was not reverted. */
   readonly reason: string;
-  /** The rollout prefix that turned a plain write into this rollout; empty: none did. */
+  /**
+   * The rollout prefix that turned a plain write into this rollout. Empty if the rollout was
+   * started explicitly.
+   */
   readonly prefix: ByteString;
   /** The accessor id of the token that started the rollout; empty: unknown. */
   readonly startedBy: string;
-  /** Milliseconds since 1970. This also tells apart two rollouts that got the same id. */
+  /**
+   * When the rollout started, in milliseconds since 1970. This also distinguishes two rollouts that
+   * have the same id.
+   */
   readonly startedAtMs: number;
-  /** Milliseconds since 1970; 0: the rollout has not ended. */
+  /** When the rollout ended, in milliseconds since 1970; 0 if it has not ended. */
   readonly endedAtMs: number;
 }
 
@@ -99,7 +105,10 @@ export interface PrefixSetting extends Schedule {
 /** A rollout prefix in this datacenter's table. */
 export interface RolloutPrefix extends PrefixSetting, Indexed {}
 
-/** The health of a datacenter in the log entry in which a wave reached it. */
+/**
+ * A datacenter's health at the moment when a rollout's wave reached it. Later health is compared
+ * with this.
+ */
 export interface Baseline {
   /** Table keys of the checks that were critical. */
   readonly criticalChecks: readonly ByteString[];
@@ -107,14 +116,14 @@ export interface Baseline {
   readonly healthyServices: readonly string[];
 }
 
-/** The state of a rollout in a datacenter that one of its waves has reached. */
+/** A datacenter's local status record for a rollout that has reached it. */
 export interface Standing extends Baseline {
   readonly id: string;
   /** The `startedAtMs` of the rollout. */
   readonly startedAtMs: number;
   /** The index of this datacenter's log at which the wave arrived. */
   readonly atIndex: number;
-  /** Why this datacenter took the rollout back; empty: it shows the new values. */
+  /** The reason why this datacenter reverted the rollout. Empty while it serves the new values. */
   readonly reason: string;
 }
 
@@ -126,14 +135,17 @@ export function isActive({ state }: Pick<RolloutRecord, 'state'>): boolean {
 /** Identifies a rollout, even if an earlier one had the same id. */
 export type RolloutName = Pick<RolloutRecord, 'id' | 'startedAtMs'>;
 
-/** Whether two records, standings or reports are about the same rollout. */
+/** Whether two objects (rollout records, status records or reports) refer to the same rollout. */
 export function isSameRollout(one: RolloutName, other: RolloutName): boolean {
   return one.id === other.id && one.startedAtMs === other.startedAtMs;
 }
 
 const NO_BYTES = new Uint8Array(0);
 
-/** A rollout without its old and new values. No real value is empty: even a key has its flags. */
+/**
+ * Returns a rollout with its old and new values emptied. This cannot be confused with real values,
+ * which are never empty: even a KV value includes its flags.
+ */
 export function withoutValues<Record extends RolloutRecord>(rollout: Record): Record {
   const changes = rollout.changes.map((one) => ({ ...one, value: NO_BYTES, before: NO_BYTES }));
   return { ...rollout, changes };

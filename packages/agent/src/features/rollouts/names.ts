@@ -13,13 +13,16 @@ import type { Claim } from './claims.js';
 import { itemTypeOf } from './item-types.js';
 import type { Rollout } from './model.js';
 
-/** A policy or role that a write gives a name. These names are unique, but the keys hold ids. */
+/**
+ * The name that a write gives to a policy or role. Names must be unique, but the items' keys
+ * contain ids, so names need a separate check.
+ */
 export interface Naming {
   readonly key: ByteString;
   readonly name: string;
 }
 
-/** The name that people know an item by. */
+/** Returns an item's name as it is shown to users. */
 export function nameOf(key: ByteString, bytes: Uint8Array): string {
   const type = itemTypeOf(key);
   if (type === 'config-entry') {
@@ -47,7 +50,10 @@ export function namingsOf(operations: readonly WriteOperation[]): readonly Namin
   );
 }
 
-/** The claim of a rollout that gives a name to another item, or would give it back if aborted. */
+/**
+ * Finds a rollout that reserves a policy or role name. A rollout reserves both the new and the
+ * former names of its items, since an abort would restore the former ones.
+ */
 export function claimOnName(
   rollouts: readonly Rollout[],
   { key, name }: Naming,
@@ -64,7 +70,7 @@ export function claimOnName(
   return undefined;
 }
 
-/** Whether an item has a name already, apart from those with these keys. */
+/** Whether a name is already in use by an item other than those with the given keys. */
 export function isNameTaken(
   transaction: StateTransaction,
   { key, name }: Naming,

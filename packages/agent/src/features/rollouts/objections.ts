@@ -53,8 +53,9 @@ export function objectionToWrite(
     const claim = claimOn(active, target);
     if (claim !== undefined) return claimText(claim);
     if ('key' in target && reverted.has(target.key)) continue;
-    // The primary's leader turns plain writes into rollouts before they get here. Writes with locks
-    // come directly, as do writes that were already on their way when the prefix was set.
+    // Refuse direct writes below a rollout prefix. The primary's leader turns ordinary writes into
+    // rollouts before they get here. Only lock operations, and writes that were in flight when the
+    // prefix was set, arrive unconverted.
     const prefix = prefixesOf(prefixes, target).find((one) => one !== undefined);
     if (prefix !== undefined) {
       return `${inWavesText(prefix)}, so they cannot be locked or written at once`;
@@ -73,7 +74,8 @@ function objectionToStart(
     const claim = claimOn(active, change) ?? (isNaming ? claimOnName(active, change) : undefined);
     if (claim !== undefined) return claimText(claim);
     if (isNaming && isNameTaken(transaction, change, changes)) return takenText(change);
-    // Releasing a lock writes its key, which the rollout would refuse.
+    // Refuse a locked key: releasing the lock writes the key, and the rollout would block that
+    // write.
     if (transaction.table(lockTable).get(change.key) !== undefined) {
       return `${describeItem(change)} is locked by a session, and cannot change in waves`;
     }

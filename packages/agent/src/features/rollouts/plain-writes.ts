@@ -20,7 +20,7 @@ export const NOT_BEGUN: Pick<RolloutRecord, 'openWaveCount' | 'state' | 'reason'
   endedAtMs: 0,
 };
 
-/** The replacement of a plain write below a rollout prefix. */
+/** The operations that replace a plain write below a rollout prefix. */
 export interface Conversion {
   readonly operations: readonly WriteOperation[];
   /** The id of the new rollout; absent: the write changes no value, so it needs none. */
@@ -49,10 +49,12 @@ export function convertWrite(
     return `${inWavesText(setting)}: write or delete them without other keys in the same request`;
   }
   const origin = originOf();
-  // The log recognises a repeated write by its id, and answers it without applying it.
+  // If the rollout exists, this write is a retry. Pass it on unchanged: the log recognises its id
+  // and answers without applying it again.
   if (findRollout(state, origin.id) !== undefined) return { operations, rolloutId: origin.id };
   const active = activeRollouts(reader);
-  // The log refuses a write to claimed keys, and names the rollout.
+  // If an active rollout is changing one of the keys, do not convert the write. The log then
+  // refuses it with an error that names that rollout.
   if (targets.some((target) => claimOn(active, target) !== undefined)) return undefined;
   const changes = changesOf(state, operations);
   if (typeof changes === 'string') return `${inWavesText(setting)}, and ${changes}`;
@@ -68,9 +70,10 @@ export function convertWrite(
 }
 
 /**
- * Why this datacenter does not send a write to the primary: it shows a staged value of one of the
- * items. The writer may have read that value. The primary would accept the write if it runs an
- * older release, or if the rollout has just ended.
+ * Refuses to send a write to the primary while this datacenter serves a rollout's staged value for
+ * one of its items, since the writer may have read that value. Returns the reason. The primary
+ * cannot be relied on to refuse the write: it may run an older release, or the rollout may have
+ * just ended.
  */
 export function stagedObjection(
   state: State,

@@ -26,8 +26,9 @@ export function prefixOver(
 }
 
 /**
- * The rollout prefixes that govern the keys of a write. `undefined` in the list stands for keys
- * that are written at once. A deletion of a whole tree can concern several prefixes.
+ * Returns the rollout prefixes that cover the keys of a write. An `undefined` in the list stands
+ * for keys outside every rollout prefix, which are written immediately. Deleting a whole tree can
+ * involve several prefixes.
  */
 export function prefixesOf(
   prefixes: readonly RolloutPrefix[],
@@ -38,12 +39,15 @@ export function prefixesOf(
   return [prefixOver(prefixes, target.prefix), ...below];
 }
 
-/** The beginning of every refusal that a rollout prefix causes. */
+/** The opening words of every error about a write that a rollout prefix forbids. */
 export function inWavesText({ prefix }: PrefixSetting): string {
   return `keys below ${quoteKey(prefix)} change in waves`;
 }
 
-/** Why a rollout prefix is invalid in any federation; undefined: it is valid. */
+/**
+ * Validates a rollout prefix, regardless of the federation's members. Returns the problem, or
+ * undefined if the prefix is valid.
+ */
 export function settingProblem(setting: PrefixSetting): string | undefined {
   const { prefix } = setting;
   if (!prefix.startsWith(GLOBAL_PREFIX) || !isByteString(prefix)) {

@@ -24,7 +24,9 @@ export function progressOf(items: GlobalItems, change: RolloutChange): Progress 
   return !isDeletion && isSameValue(items.get(key)?.value, value) ? 'written' : 'other';
 }
 
-/** The reason to take a rollout back after somebody else wrote one of its items. */
+/**
+ * The reason that is given for reverting a rollout when somebody else has written one of its items.
+ */
 export function rivalText(change: RolloutChange): string {
   return `${describeItem(change)} was written by somebody else`;
 }

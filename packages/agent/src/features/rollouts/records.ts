@@ -27,7 +27,10 @@ export function itemsOf(state: State): GlobalItems {
   return new GlobalItems(globalKinds, stateReader(state));
 }
 
-/** Finds a rollout, also while a server of an older release makes this datacenter keep it raw. */
+/**
+ * Finds a rollout by id. This also works while the record is stored undecoded because a server in
+ * this datacenter runs an older release.
+ */
 export function findRollout(state: State, id: string): RolloutRecord | undefined {
   const key = rolloutKey(id);
   const row = treeOf(state, rolloutTable).get(key);
@@ -44,7 +47,10 @@ export function bytesOfChanges(changes: readonly RolloutChange[]): number {
   );
 }
 
-/** The write that records a new rollout, if its items still have their base versions. */
+/**
+ * The write that records a new rollout. It succeeds only if the rollout's items still have their
+ * `base` versions.
+ */
 export function startOperations(record: RolloutRecord): readonly WriteOperation[] {
   return [
     ...record.changes.map(
@@ -54,7 +60,10 @@ export function startOperations(record: RolloutRecord): readonly WriteOperation[
   ];
 }
 
-/** The write that replaces a rollout's record, unless it has changed since this state. */
+/**
+ * The write that replaces a rollout's record. It succeeds only if the record still has the version
+ * that it has in `state`.
+ */
 export function updateOperation(state: State, record: RolloutRecord): WriteOperation {
   return setRecord(record, itemsOf(state).head(rolloutKey(record.id))?.version ?? 'absent');
 }
@@ -64,7 +73,10 @@ function setRecord(record: RolloutRecord, expected: Expectation): WriteOperation
   return { type: 'set', key: rolloutKey(record.id), kind: itemKinds.rollout, value, expected };
 }
 
-/** A rollout that was taken back. Large values are dropped, so that its end spreads quickly. */
+/**
+ * Returns a rollout's record, marked as reverted. Large values are dropped, so that the record
+ * replicates quickly.
+ */
 export function takenBack(
   record: RolloutRecord,
   end: { readonly state: RolloutState; readonly reason: string; readonly endedAtMs: number },
@@ -74,9 +86,9 @@ export function takenBack(
 }
 
 /**
- * Names an item of a rollout that somebody else has written; undefined: there is none. In the last
- * wave, an item that has its new value does not count: a promoted primary may hold only a part of
- * its predecessor's final write, and must complete it.
+ * Returns a text that names an item of the rollout that somebody else has written, or undefined if
+ * there is none. In the last wave, an item that already has its new value is ignored: a newly
+ * promoted primary may hold only part of its predecessor's final write, and must complete it.
  */
 export function rivalOf(state: State, rollout: RolloutRecord): string | undefined {
   const items = itemsOf(state);
@@ -134,7 +146,10 @@ export function revertOperations(
   return changes.map(({ key, base, before }) => replaceOperation(state, key, base && before));
 }
 
-/** Writes or deletes an item, unless it has changed since this state. */
+/**
+ * The operation that writes or deletes an item. It succeeds only if the item still has the version
+ * that it has in `state`.
+ */
 function replaceOperation(
   state: State,
   key: string,
@@ -150,7 +165,7 @@ function replaceOperation(
     : { type: 'delete', key, expected };
 }
 
-/** The deletions of the ended rollouts that exceed the number or the size that is kept. */
+/** The operations that delete ended rollouts beyond the limits on their number and total size. */
 export function pruneOperations(state: State): readonly WriteOperation[] {
   const all = Array.from(treeOf(state, rolloutTable).entries(), ({ value }) => value);
   const ended = all.filter((one) => !isActive(one)).sort((a, b) => b.modifyIndex - a.modifyIndex);

@@ -3,13 +3,16 @@ import type { RolloutName } from './model.js';
 
 /** A datacenter's report about a rollout that has reached it. */
 export interface StandingReport extends RolloutName {
-  /** Why the datacenter took the rollout back; empty: it shows the new values. */
+  /** The reason why the datacenter reverted the rollout. Empty while it serves the new values. */
   readonly reason: string;
   /** For how long the datacenter's present leader has watched the new values. */
   readonly watchedForMs: number;
-  /** A critical check that does not count yet, because it is new or silent; empty: there is none. */
+  /**
+   * Describes a critical check that does not count as damage yet, because it is new or has not
+   * reported a result. Empty if there is none.
+   */
   readonly suspect: string;
-  /** For how long the oldest such check has been critical. */
+  /** For how long the oldest check that qualifies as `suspect` has been critical. */
   readonly suspectForMs: number;
 }
 
@@ -23,7 +26,10 @@ export interface StandingReport extends RolloutName {
  */
 export type Readiness = 'ready' | 'older' | 'behind' | 'silent';
 
-/** The answer of a datacenter to the primary's question about rollouts, or the lack of one. */
+/**
+ * A datacenter's report to the primary about rollouts. If the datacenter did not answer, the report
+ * says so.
+ */
 export interface DatacenterReport {
   readonly datacenter: string;
   readonly readiness: Readiness;

@@ -24,8 +24,8 @@ import { kvTable } from '../kv/table.js';
 import { quoteKey } from './item-types.js';
 
 /**
- * One write of a rollout, as a request to the endpoint that would carry it out at once. A rollout
- * thereby gets the same validation, and needs the same rights, as the plain writes.
+ * One write of a rollout, encoded as a request to the ordinary write endpoint. This gives a rollout
+ * the same validation and the same access rules as plain writes.
  */
 export interface RequestedWrite {
   readonly endpoint: string;
@@ -61,7 +61,10 @@ function decode(write: RequestedWrite): { endpoint: AnyWrite; request: unknown }
   return endpoint === undefined || isMalformed(request) ? undefined : { endpoint, request };
 }
 
-/** Why a caller may not make one of the writes; undefined: it may make all of them. */
+/**
+ * Checks the caller's rights for all writes. Returns the reason for a denial, or undefined if all
+ * writes are allowed.
+ */
 export function deniedWrite(
   writes: readonly RequestedWrite[],
   state: State,
@@ -76,8 +79,9 @@ export function deniedWrite(
 }
 
 /**
- * The operations of all writes. Each write is tried on the result of those before it: two
- * intentions with the same destination are parts of one entry, and a role may use a new policy.
+ * Converts the requested writes into operations. Each write is dry-run on the result of the earlier
+ * ones, because writes can depend on each other: two intentions with the same destination share one
+ * entry, and a role may use a new policy.
  *
  * @returns a reason instead if one of the writes is invalid.
  */
@@ -108,7 +112,10 @@ function tryWrite(write: RequestedWrite, state: State): readonly WriteOperation[
   return missingItem(read.endpoint, read.request, { operations, state }) ?? operations;
 }
 
-/** Names the item that a deletion does not find. It is most likely misspelt. */
+/**
+ * Returns an error text if a deletion targets an item that does not exist, since its name is most
+ * likely misspelt.
+ */
 function missingItem(
   endpoint: AnyWrite,
   request: unknown,

@@ -13,7 +13,10 @@ export const operatorRead: AclDemand = { resource: 'operator', name: '', access:
 export const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'write' };
 const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
 
-/** The rights needed to read or write the item of a change. They follow from its names. */
+/**
+ * The rights needed to read or write the item that a change concerns. They depend on the item's new
+ * and former names.
+ */
 export function changeDemands(
   { key, name, formerName }: RolloutChange,
   access: 'read' | 'write',
@@ -34,8 +37,9 @@ export function mayRead({ changes }: RolloutRecord, may: AclVerdict): boolean {
 }
 
 /**
- * The rights needed to pause, continue or abort a rollout: those to write its items. While it is
- * active, `operator:write` is enough, too. After its end, `abort` writes the items.
+ * The rights needed to pause, continue or abort a rollout: the rights to write its items. For an
+ * active rollout, `operator:write` is an alternative. For an ended one it is not, because `abort`
+ * then writes the items.
  */
 export function steerDemands(rollout: RolloutRecord, may: AclVerdict): readonly AclDemand[] {
   if (isActive(rollout) && may(operatorWrite)) return [];
@@ -43,10 +47,11 @@ export function steerDemands(rollout: RolloutRecord, may: AclVerdict): readonly 
 }
 
 /**
- * The rights that the primary demands when another datacenter sends it the record of a rollout;
- * undefined: the operation writes something else.
+ * The rights that the primary demands when another datacenter sends it a rollout's record. Returns
+ * undefined if the operation writes something else.
  *
- * The primary writes the values later in its own name, so a start needs the rights to write them.
+ * Starting a rollout needs the rights to write its items, because the primary later writes them on
+ * its own authority.
  *
  * @param demandsOf The rights needed for an operation on any other item.
  */
@@ -69,11 +74,15 @@ export function recordDemands(
   if (held !== undefined && version !== undefined && isSameVersion(version, expected)) {
     return isSteered(held, record) ? steerDemands(held, may) : [managing];
   }
-  // The sender's copy is outdated. Its write will be refused as a conflict, so it needs no right.
+  // If the expected version is in this primary's history, the sender's copy is merely outdated. The
+  // write will then be refused as a conflict, so it needs no right.
   return covers(roleOf(state).line, expected) ? [] : [managing];
 }
 
-/** Whether an operator's pause, continue or abort leads from one record to the other. */
+/**
+ * Whether the change from `held` to `next` is one that an operator's pause, continue or abort would
+ * make.
+ */
 function isSteered(held: RolloutRecord, next: RolloutRecord): boolean {
   if (next.state === 'reverted') return held.state === 'done';
   if (!isActive(held)) return false;

@@ -14,7 +14,7 @@ import { progressOf, rivalText } from './progress.js';
 import { PREFIX_KEYS, prefixTable, ROLLOUT_KEYS, rolloutTable, standingTable } from './table.js';
 import { hasReached } from './waves.js';
 
-/** The datacenter whose log is applied, and the kinds of global data. */
+/** The datacenter that applies the log entry, and the kinds of global data. */
 export type Place = Pick<AppliedChange, 'datacenter' | 'kinds'>;
 
 /** Updates the staged values after a log entry has changed the federation's data. */
@@ -40,7 +40,7 @@ export function afterChange(transaction: StateTransaction, change: AppliedChange
   }
 }
 
-/** Notes that this datacenter takes a rollout back. Call {@link stageRollouts} afterwards. */
+/** Records that this datacenter reverts a rollout. Call {@link stageRollouts} afterwards. */
 export function takeBack(
   transaction: StateTransaction,
   { id, startedAtMs }: RolloutName,
@@ -54,15 +54,17 @@ export function takeBack(
 }
 
 /**
- * Makes this datacenter's tables show the values of exactly those rollouts that have reached it and
- * that it has not taken back. All changes of a rollout appear and disappear in one log entry.
+ * Updates this datacenter's tables so that they hold the values of exactly those rollouts that have
+ * reached it and that it has not reverted. All changes of a rollout appear or disappear together,
+ * in one log entry.
  */
 export function stageRollouts(transaction: StateTransaction, place: Place): void {
   const active = activeRollouts(transactionReader(transaction));
   const reached = active.filter((rollout) => hasReached(rollout, place.datacenter));
   const standings = transaction.table(standingTable);
   for (const { value: standing } of standings.entries()) {
-    // Keep a refusal while its rollout is active: a new primary may open the same wave again.
+    // If this datacenter has reverted a rollout, remember that as long as the rollout is active: a
+    // new primary may open the same wave again.
     const relevant = standing.reason === '' ? reached : active;
     if (!relevant.some((rollout) => isSameRollout(rollout, standing)))
       standings.delete(standing.id);
@@ -75,14 +77,18 @@ export function stageRollouts(transaction: StateTransaction, place: Place): void
   }
   for (const { value: staged } of transaction.table(stagedTable).entries()) {
     const isWanted = wanted.get(staged.key)?.owner === staged.owner;
-    // A new standing with an old staged item means that a later rollout has reused the id.
+    // The staged item is outdated if its rollout's status record was written in this very
+    // transaction. That happens when a later rollout reuses the id.
     const isOutdated = standings.get(staged.owner)?.atIndex === transaction.index;
     if (!isWanted || isOutdated) unstageItem(transaction, place.kinds, staged);
   }
   for (const staging of wanted.values()) stageItem(transaction, place.kinds, staging);
 }
 
-/** The values that a rollout shows here: all that the federation does not hold yet, or none. */
+/**
+ * Returns the values to stage for a rollout: all new values that the federation does not hold yet.
+ * Returns none if the rollout is reverted here or cannot be staged yet.
+ */
 function stagingsOf(
   transaction: StateTransaction,
   kinds: readonly GlobalKind[],
@@ -93,7 +99,8 @@ function stagingsOf(
   const items = new GlobalItems(kinds, transactionReader(transaction));
   const progress = rollout.changes.map((change) => progressOf(items, change));
   const rival = rollout.changes[progress.indexOf('other')];
-  // A datacenter that is still copying may get the rollout before the items that it replaces.
+  // Wait rather than revert: a datacenter that is still catching up may receive the rollout before
+  // the item versions that it replaces.
   if (rival !== undefined && standing === undefined) return [];
   const reason =
     (rival && rivalText(rival)) ??
@@ -114,7 +121,10 @@ function stagingsOf(
     }));
 }
 
-/** Two primaries on both sides of a network cut can each accept a rollout of the same item. */
+/**
+ * Returns a reason to revert the rollout if another one already stages one of its items. This can
+ * happen after a network partition in which the primaries on both sides accepted a rollout.
+ */
 function overlapOf(
   { changes }: Rollout,
   wanted: ReadonlyMap<ByteString, Staging>,

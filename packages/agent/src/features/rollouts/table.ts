@@ -33,12 +33,16 @@ import type {
 export const ROLLOUT_FORMAT = 3;
 
 /**
- * Prefix of the keys of rollouts in the federation's data. It sorts after all keys that a rollout
- * can change, so the values of the final write reach a datacenter before the end of their rollout.
+ * The key prefix of rollout records in the federation's data. It sorts after all keys that a
+ * rollout can change, so a datacenter receives the values of the final write before the record that
+ * marks the rollout as done.
  */
 export const ROLLOUT_KEYS: ByteString = 'rollout/';
 
-/** Prefix of the keys of rollout prefixes in the federation's data. */
+/**
+ * The key prefix under which the federation's data stores the {@link PrefixSetting} of each rollout
+ * prefix.
+ */
 export const PREFIX_KEYS: ByteString = 'rollout-prefix/';
 
 /** The key of a rollout. */
@@ -94,7 +98,7 @@ export const rolloutTable: Table<Rollout> = defineTable({
   keys: {},
 });
 
-/** This datacenter's own standings, by the ids of their rollouts. */
+/** This datacenter's local status records for rollouts, by rollout id. */
 export const standingTable: Table<Standing> = defineTable({
   name: 'rolloutStandings',
   number: 62,

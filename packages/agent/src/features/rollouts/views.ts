@@ -60,7 +60,7 @@ function contentOf(key: string, bytes: Uint8Array): string | null {
   return Buffer.from(isReadable ? kind.contentOf(bytes).value : bytes).toString('base64');
 }
 
-/** JSON of each datacenter's part in a rollout, in the order of the waves. */
+/** JSON of each datacenter's status in a rollout, in the order of the waves. */
 export function datacentersView({ rollout, reports }: Overview): readonly View[] {
   return reports
     .map((report) => ({

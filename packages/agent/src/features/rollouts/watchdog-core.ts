@@ -4,10 +4,16 @@ import { NEW_CHECK_MS, SILENCE_MS } from './limits.js';
 import { isSameRollout, type RolloutName } from './model.js';
 import type { StandingReport } from './reports.js';
 
-/** Time between two looks at an unchanged state, which notice timeouts and failed log entries. */
+/**
+ * The interval at which an unchanged state is evaluated again, to notice timeouts and to retry
+ * failed log entries.
+ */
 const LOOK_INTERVAL_MS = 250;
 
-/** A rollout whose values this datacenter shows, with the present damage. */
+/**
+ * A rollout whose values this datacenter currently serves, and how the datacenter's health has
+ * worsened since.
+ */
 export interface Shown extends RolloutName {
   readonly damage: Damage;
 }
@@ -15,30 +21,32 @@ export interface Shown extends RolloutName {
 /** The state of this datacenter. The driver sends it after each change, and at each deadline. */
 export interface WatchdogInput {
   readonly shown: readonly Shown[];
-  /** The time since this datacenter last had all data of the primary; undefined: unknown. */
+  /** The time since this datacenter was last in sync with the primary. Undefined if unknown. */
   readonly lagMs: number | undefined;
 }
 
-/** Write to this datacenter's log that it takes a rollout back. */
+/** Tells the driver to record in this datacenter's log that a rollout is reverted here. */
 export interface WatchdogEffect extends RolloutName {
   readonly reason: string;
 }
 
 interface Watch extends RolloutName {
   readonly sinceMs: number;
-  /** The last time at which this datacenter had all data of the primary, or `sinceMs`. */
+  /** When this datacenter was last in sync with the primary, but not earlier than `sinceMs`. */
   levelAtMs: number;
-  /** The critical checks that do not count yet, oldest first. */
+  /** The critical checks that are too new to count as damage yet, oldest first. */
   suspects: Map<string, { readonly text: string; readonly sinceMs: number }>;
-  /** Why the rollout is taken back. It stays set even if the health recovers. */
+  /** The reason for reverting the rollout. Once set, it stays set even if the health recovers. */
   reason: string | undefined;
-  /** The time at which the decision is proposed, again if the log has not taken it. */
+  /**
+   * When to propose the revert to the log next. It is proposed again until the log has accepted it.
+   */
   proposeAtMs: number;
 }
 
 /**
- * Decides when a datacenter takes a rollout back. It runs on the leader of every datacenter and
- * needs no other one, so it also protects a datacenter that is cut off.
+ * Decides when a datacenter reverts a rollout. It runs on the leader of every datacenter and needs
+ * no other datacenter, so it also protects one that is cut off.
  */
 export class WatchdogCore implements ProtocolCore<WatchdogInput, WatchdogEffect> {
   #watches: readonly Watch[] = [];
@@ -65,7 +73,7 @@ export class WatchdogCore implements ProtocolCore<WatchdogInput, WatchdogEffect>
     return this.#watches.length === 0 ? undefined : this.#lookedAtMs + LOOK_INTERVAL_MS;
   }
 
-  /** The reports about all shown rollouts, as of the last step. */
+  /** The reports about all rollouts whose values this datacenter serves, as of the last step. */
   reports(): readonly StandingReport[] {
     return this.#watches.map(({ id, startedAtMs, sinceMs, suspects, reason = '' }) => {
       const [oldest] = suspects.values();
@@ -104,7 +112,8 @@ function noteSuspects({ suspects }: Watch, damage: Damage, nowMs: number): void 
 function timeoutOf({ suspects, levelAtMs }: Watch, nowMs: number): string | undefined {
   const [oldest] = suspects.values();
   if (oldest !== undefined && nowMs - oldest.sinceMs >= NEW_CHECK_MS) return oldest.text;
-  // Without news from the primary, this datacenter would not learn of an abort.
+  // Revert after too long out of sync with the primary, because this datacenter would not learn of
+  // an abort.
   if (nowMs - levelAtMs < SILENCE_MS) return undefined;
   return `not level with the primary for ${SILENCE_MS / 1000} s`;
 }

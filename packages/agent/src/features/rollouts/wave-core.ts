@@ -4,19 +4,25 @@ import { isSameRollout, type Rollout, type Unwatched } from './model.js';
 import type { DatacenterReport, StandingReport } from './reports.js';
 import { waveOf } from './waves.js';
 
-/** Time between two questions to a datacenter, and between two attempts to write a decision. */
+/**
+ * Time between two requests for a datacenter's report, and between two attempts to write a
+ * decision.
+ */
 const ASK_INTERVAL_MS = 500;
 
 /**
- * Time without a good answer after which a wave opens without watching a datacenter. It is longer
- * than an election, so that one lost request does not decide.
+ * If a datacenter has not reported as ready for this long, its wave opens without monitoring it.
+ * The time is longer than an election, so that a single lost request cannot cause this.
  */
 const UNWATCHABLE_MS = 3000;
 
 /** An active rollout, as the primary's state shows it. */
 export interface ActiveRollout {
   readonly rollout: Rollout;
-  /** Names an item of the rollout that somebody else has written; undefined: there is none. */
+  /**
+   * A text that names an item of the rollout that somebody else has written. Undefined if there is
+   * none.
+   */
   readonly rival: string | undefined;
 }
 
@@ -48,30 +54,37 @@ export type WaveEffect =
 
 /** The primary's knowledge about one datacenter. */
 interface Contact {
-  /** The time of the latest question, and whether its answer is still missing. */
+  /**
+   * When the datacenter was last asked for a report. `isWaiting` says whether the answer is still
+   * missing.
+   */
   askedAtMs: number;
   isWaiting: boolean;
-  /** The latest result, with the time of its question. */
+  /** The latest report, with the time at which it was requested. */
   last: { readonly report: DatacenterReport; readonly askedAtMs: number } | undefined;
-  /** The last time at which the datacenter was ready, or the time of the first question. */
+  /** When the datacenter last reported as ready. Until it has, this is when it was first asked. */
   readyAtMs: number;
 }
 
-/** The timers of one version of a rollout's record. */
+/** The timers of a rollout's hold period. They restart whenever the rollout's record changes. */
 interface Hold {
   readonly modifyIndex: number;
   readonly sinceMs: number;
-  /** The time at which all watched datacenters showed the values; undefined: not yet. */
+  /**
+   * When the hold period began: the moment at which all watched datacenters had reported that they
+   * serve the new values. Undefined until then.
+   */
   beganAtMs: number | undefined;
   isWriting: boolean;
   writeAtMs: number;
-  /** The last time at which each datacenter reported that it shows the values. */
+  /** When each datacenter last reported that it serves the new values. */
   readonly heardAtMs: Map<string, number>;
 }
 
 /**
  * Decides when the next wave opens, and when a rollout is halted or finished. It runs on the leader
- * of the primary. All timers are in memory, so another leader or primary begins each hold anew.
+ * of the primary. Its timers are only in memory, so a new leader or primary restarts each hold
+ * period.
  */
 export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
   readonly #contacts: Map<string, Contact> = new Map();
@@ -129,7 +142,10 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     return effects;
   }
 
-  /** Whether to ask a datacenter now. If not, moves the deadline to the time of its next question. */
+  /**
+   * Whether to ask a datacenter for its report now. If it is too early, sets the core's deadline so
+   * that the next request is not missed.
+   */
   #isDue(datacenter: string, nowMs: number): boolean {
     const known = this.#contacts.get(datacenter);
     if (known?.isWaiting === true) return false;
@@ -152,7 +168,8 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
 
   #decide(view: RolloutView, nowMs: number): Decision | undefined {
     const { rollout, members } = view;
-    // Unwatched datacenters count here, too: they may have returned and seen the damage.
+    // Halt if any member has reverted the rollout. This includes unwatched datacenters, which may
+    // have come back and seen the damage.
     for (const name of members) {
       const reason = this.#standingOf(name, rollout)?.reason ?? '';
       if (reason !== '') return halt(`${name}: ${reason}`);
@@ -174,7 +191,10 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     return standings?.find((standing) => isSameRollout(standing, rollout));
   }
 
-  /** Names a watched datacenter that has not confirmed the values for too long. */
+  /**
+   * Returns a reason to halt if a watched datacenter has gone too long without confirming that it
+   * serves the new values.
+   */
   #silenceOf(
     { rollout, hold }: RolloutView,
     watched: readonly string[],
@@ -194,7 +214,8 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
 
   /** Whether every watched datacenter has reported that it was healthy for the whole hold time. */
   #isHoldOver({ rollout, hold }: RolloutView, watched: readonly string[], nowMs: number): boolean {
-    // A wave without watched datacenters adds nothing to observe.
+    // Skip the hold time if the newest wave has no watched datacenters, since there is nothing new
+    // to observe.
     const newest = rollout.waves[rollout.openWaveCount - 1]?.watched ?? [];
     const holdMs = newest.length === 0 ? 0 : rollout.holdMs;
     const standings = watched.map((name) => this.#standingOf(name, rollout));
@@ -203,15 +224,19 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     const endMs = hold.beganAtMs + holdMs;
     return watched.every((name, at) => {
       const { watchedForMs = 0, suspectForMs = 0, suspect = '' } = standings[at] ?? {};
-      // A report is at least as new as its question. It proves health up to the moment when its
-      // oldest suspect became critical, and from the moment when the present leader began to watch.
+      // A report proves that the datacenter was healthy from when its current leader began to watch
+      // until the report was requested. If a suspect check is critical, subtract how long it has
+      // been so.
       const healthyUntilMs = (this.#contacts.get(name)?.last?.askedAtMs ?? 0) - suspectForMs;
       const isProven = suspect === '' ? healthyUntilMs >= endMs : healthyUntilMs > endMs;
       return isProven && watchedForMs - suspectForMs >= holdMs;
     });
   }
 
-  /** Undefined: it is not clear yet which datacenters of the next wave can be watched. */
+  /**
+   * Decides how the next wave begins. Returns undefined while it is unknown which of its
+   * datacenters can report their health.
+   */
   #nextWave({ rollout, members }: RolloutView, nowMs: number): Decision | undefined {
     const next = rollout.openWaveCount + 1;
     const watched: string[] = [];

@@ -38,7 +38,10 @@ export function wavesOf({ waves }: Pick<Schedule, 'waves'>): readonly Wave[] {
   return all.map((patterns) => ({ patterns, openedAtMs: 0, watched: [], unwatched: [] }));
 }
 
-/** Why a schedule is invalid in any federation; undefined: it is valid. */
+/**
+ * Validates a schedule, regardless of the federation's members. Returns the problem, or undefined
+ * if the schedule is valid.
+ */
 export function scheduleProblem({ waves, holdMs }: Schedule): string | undefined {
   const patterns = waves.flat();
   if (waves.length === 0)
@@ -56,8 +59,9 @@ export function scheduleProblem({ waves, holdMs }: Schedule): string | undefined
 }
 
 /**
- * Why a schedule does not fit the members of a federation; undefined: it does. A misspelt name is
- * refused, because the datacenter that was meant would get the rollout with the last wave.
+ * Checks a schedule against the members of a federation. Returns the problem, or undefined if there
+ * is none. An unknown name is refused as a likely typo, because the intended datacenter would
+ * otherwise get the rollout only in the last wave.
  */
 export function membersProblem(
   { waves }: Pick<Schedule, 'waves'>,

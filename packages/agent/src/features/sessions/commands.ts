@@ -65,7 +65,8 @@ export function createSession(
     if (check === undefined) {
       return commandFailure('INVALID', `Missing check '${checkId}' registration`);
     }
-    // A check of the type `session` is allowed to be critical: it waits for this session.
+    // A check of the type `session` may be critical here, because it only passes once this session
+    // exists.
     if (check.status === 'critical' && check.type !== 'session') {
       return commandFailure('INVALID', `Check '${checkId}' is in critical state`);
     }

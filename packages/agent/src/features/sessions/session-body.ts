@@ -14,8 +14,8 @@ import { SERF_CHECK_ID } from '../catalog/reserved-names.js';
 import { type SessionDefinition, sessionFields } from './table.js';
 
 /**
- * Numbers below this count as seconds, although a bare number stands for nanoseconds: people who
- * write 15 mean seconds.
+ * A bare number normally means nanoseconds, but numbers below this limit are read as seconds,
+ * because people who write 15 mean seconds.
  */
 const SECONDS_BELOW = 1000;
 

@@ -7,7 +7,7 @@ import { IMAGE_BYTES_MAX } from './endpoints.js';
 import { readTar, type TarFile, tarParts } from './tar.js';
 
 /**
- * The name in archives that this program writes. It distinguishes them from archives of other
+ * The program name that is written into archives, to distinguish them from the archives of other
  * programs.
  */
 const PROGRAM = 'konsul';

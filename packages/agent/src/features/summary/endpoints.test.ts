@@ -56,6 +56,7 @@ test('whoever asks for everything must be allowed to read everything, or prove m
     statusSummary.rule.authorise({ ...request, seals }, { trees: {}, tableIndexes: {} }, may);
   expect(ask([], mayRead('service:web'))).toContain("lacks permission 'node:read'");
   expect(ask([], () => true)).toBeUndefined();
-  // The server then compares the seals with the secrets of its federation.
+  // The rule accepts any seals (proofs of membership); the server verifies them later against its
+  // federation's secrets.
   expect(ask([new Uint8Array(32)], () => false)).toBeUndefined();
 });

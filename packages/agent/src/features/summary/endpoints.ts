@@ -23,14 +23,16 @@ const everything: readonly AclDemand[] = [
 ];
 
 /**
- * The changes of the summary that a datacenter gives to the others. The name begins with `Status`, so
- * no rate limit makes a living datacenter look dead.
+ * Returns the changes in this datacenter's service summary to another datacenter. The method's name
+ * begins with `Status`, which exempts it from rate limits, so that a live datacenter never looks
+ * dead because of them.
  */
 export const statusSummary: ServerEndpoint<SummaryRequest, SummaryPage> = {
   name: 'Status.Summary',
   kind: 'server',
-  // A member of the same federation needs no rights: its seals prove its membership. It holds all
-  // tokens anyway, and shows its own callers only what their tokens may read.
+  // A member of the same federation needs no rights; its `seals` prove its membership. This is safe
+  // because a member holds all tokens anyway, and filters the summary by the tokens of its own
+  // callers.
   rule: demandAll(({ seals }) => (seals.length > 0 ? [] : everything)),
   request: summaryRequestCodec,
   response: summaryPageCodec,
@@ -56,7 +58,10 @@ function maySee({ node, service }: ServiceHealth, may: AclVerdict): boolean {
   );
 }
 
-/** The part of a piece that the caller may see. The same object if that is all of it. */
+/**
+ * Removes from one piece of an answer whatever the caller may not see. Returns the same object if
+ * nothing is removed.
+ */
 function shown(piece: GlobalPiece, may: AclVerdict): GlobalPiece {
   const { covered } = piece;
   if (covered !== undefined) {

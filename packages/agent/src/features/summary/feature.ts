@@ -2,7 +2,10 @@ import { defineFeature, type Feature } from '../feature.js';
 import { statusSummary, summaryInstances, summaryServices } from './endpoints.js';
 import { summaryServer } from './server/summary-server.js';
 
-/** The summaries of services that datacenters exchange, and the names that work in all of them. */
+/**
+ * The service summaries that datacenters exchange, and global names, which find a service in all
+ * datacenters.
+ */
 export const summary: Feature = defineFeature({
   endpoints: [statusSummary, summaryInstances, summaryServices],
   server: summaryServer,

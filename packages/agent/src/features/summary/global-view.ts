@@ -28,7 +28,8 @@ export interface GlobalRoute {
 const LOOK_INTERVAL_MS = 1000;
 
 /**
- * Reads `?dc=*` and `?failover=`. Undefined: the request is for one datacenter.
+ * Reads the parameters `?dc=*` and `?failover=`. Returns undefined if the request is for a single
+ * datacenter.
  *
  * @throws HttpError 400 if both are given.
  */

@@ -17,7 +17,7 @@ export interface PlaceSeen {
 }
 
 interface Absence {
-  /** The last time that callers were sent elsewhere. */
+  /** When callers were last diverted to other instances. */
   readonly awayAtMs: number;
   /** When usable instances appeared again; undefined until then. */
   readonly backAtMs?: number;
@@ -39,7 +39,10 @@ export class GradualReturn {
     this.#durationMs = durationMs;
   }
 
-  /** @returns the share of callers that the place gets now, from 0 to 1. */
+  /**
+   * Updates the ramp-up of a place (a service in a datacenter).
+   * @returns the share of callers that the place gets now, from 0 to 1.
+   */
   step({ place, isUsable }: PlaceSeen, nowMs: number): number {
     if (!isUsable) {
       this.#note(place, { awayAtMs: nowMs });

@@ -32,7 +32,10 @@ export type SummaryEffect =
   /** A page, or a part of it, was rejected. */
   | { readonly type: 'refused'; readonly datacenter: string; readonly reason: SummaryRefusal };
 
-/** `foreign`: the page is about another datacenter. `too-large`: the summary exceeds its limit. */
+/**
+ * The reason for rejecting a summary page. `foreign`: the page is about another datacenter than its
+ * sender. `too-large`: the summary exceeds its size limit.
+ */
 export type SummaryRefusal = 'foreign' | 'too-large';
 
 /** The summary of one service in one datacenter. */
@@ -40,7 +43,7 @@ export interface HeardSummary {
   readonly datacenter: string;
   /** Time since the datacenter last confirmed it. */
   readonly ageMs: number;
-  /** Undefined: the datacenter does not have the service. */
+  /** The encoded summary. Undefined if the datacenter does not have the service. */
   readonly body: Uint8Array | undefined;
 }
 
@@ -49,7 +52,7 @@ interface Known {
   clusterId: string;
   place: SummaryPlace;
   byteCount: number;
-  /** While the whole summary is being sent again: the services that no page has contained yet. */
+  /** During a full resend of the summary, the services that have not appeared in any page yet. */
   unconfirmed: Set<string> | undefined;
   heardAtMs: number;
   behindSinceMs: number | undefined;
@@ -169,7 +172,10 @@ function ask(datacenter: string, known: Known): SummaryEffect {
   return { type: 'ask', datacenter, clusterId: known.clusterId, after: known.place };
 }
 
-/** @returns false if there is no room for the summary. */
+/**
+ * Stores the summary of one service.
+ * @returns false if it would exceed the datacenter's size limit.
+ */
 function store(known: Known, { key, body }: SummaryEntry): boolean {
   const { services, unconfirmed } = known;
   unconfirmed?.delete(key);

@@ -23,9 +23,10 @@ export interface GlobalLookup {
   /** Leave out instances with a check that is not passing. */
   readonly passingOnly: boolean;
   /**
-   * `everywhere`: in all datacenters. `global-name`: the same, unless a datacenter is called
-   * `global`. `failover`: here, or else in the first of `targets` that has
-   * any. `own-failover`: the same with the targets that the service itself names.
+   * Where to look. `everywhere`: in all datacenters. `global-name`: in all datacenters, unless one
+   * is itself named `global`. `failover`: in this datacenter, or else in the first of `targets`
+   * that has instances. `own-failover`: like `failover`, with the targets from the service's own
+   * registration.
    */
   readonly scope: string;
   readonly targets: readonly FailoverTarget[];
@@ -37,7 +38,10 @@ export interface GlobalLookup {
 /** A datacenter that an answer covers. */
 export interface CoveredDatacenter {
   readonly datacenter: string;
-  /** The service that the caller must be allowed to read to see the counts. */
+  /**
+   * The name of the service. The caller needs the right to read it in order to see the instance
+   * counts.
+   */
   readonly service: string;
   /** Time since the datacenter last confirmed its data; 0 for the local datacenter. */
   readonly ageMs: number;
@@ -49,7 +53,10 @@ export interface CoveredDatacenter {
   readonly warning: number;
 }
 
-/** A piece of an answer: a datacenter, or instances of the last one that was named. */
+/**
+ * One piece of a streamed answer. It either introduces a datacenter (`covered`), or lists instances
+ * of the datacenter that was introduced last.
+ */
 export interface GlobalPiece {
   readonly covered: CoveredDatacenter | undefined;
   readonly instances: readonly ServiceHealth[];

@@ -3,13 +3,14 @@ import { bytes, count, flag, many, messageCodec, nested, text } from '../../stor
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
 
 /**
- * A cursor in the changes of a datacenter. Everything up to it is known: all changes with a lower
- * index, and those with this index up to the service `key`. An empty key means all of them.
+ * A cursor in a datacenter's stream of summary changes. Its holder has seen all changes with a
+ * lower index, and the changes at `index` for services up to `key`. An empty `key` means all
+ * changes at `index`.
  */
 export interface SummaryPlace {
   readonly index: number;
   readonly key: string;
-  /** Every service that disappeared up to this index is known to be gone. */
+  /** The cursor's holder has seen every removal of a service up to this log index. */
   readonly goneUpTo: number;
 }
 
@@ -30,7 +31,7 @@ export interface SummaryEntry {
 export interface SummaryRequest {
   /** The datacenter that asks. */
   readonly from: string;
-  /** The cluster that `after` belongs to. */
+  /** The id of the cluster that issued the cursor `after`. */
   readonly clusterId: string;
   readonly after: SummaryPlace;
   /**
@@ -40,7 +41,7 @@ export interface SummaryRequest {
   readonly seals: readonly Uint8Array[];
 }
 
-/** A part of the changes, the oldest first. */
+/** One page of changes to a summary, oldest first. */
 export interface SummaryPage {
   /** The datacenter that the summary is about. */
   readonly datacenter: string;
@@ -52,7 +53,7 @@ export interface SummaryPage {
   readonly isFirst: boolean;
   /** No further page follows at present. */
   readonly isLast: boolean;
-  /** Everything up to here is known after this page. */
+  /** The cursor at the end of this page. */
   readonly upTo: SummaryPlace;
   readonly entries: readonly SummaryEntry[];
 }

@@ -11,10 +11,15 @@ import { nodeCodec, serviceCodec } from '../catalog/records.js';
 import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
 import { instancesOfService, type ServiceTags, withChecks } from '../catalog/services.js';
 
-/** Largest number of instances that a summary names. The counts include all others. */
+/**
+ * The maximum number of instances that a summary lists individually. Further instances appear only
+ * in the counts.
+ */
 export const TOLD_COUNT_MAX = 16;
 
-/** An instance that can be used, with those of its fields that matter in other datacenters. */
+/**
+ * A usable instance as a summary lists it, with only the fields that matter to other datacenters.
+ */
 export interface ToldInstance {
   readonly node: CatalogNode;
   readonly service: NodeService;
@@ -28,7 +33,7 @@ export interface ServiceSummary {
   readonly passing: number;
   /** Instances with a warning and no critical check. */
   readonly warning: number;
-  /** Some of these instances. Those without a warning come first. */
+  /** A sample of the passing and warning instances. The passing ones come first. */
   readonly instances: readonly ToldInstance[];
   /** The tags of all instances, sorted. */
   readonly tags: readonly string[];
@@ -129,8 +134,8 @@ function toldOf({ node, service }: ServiceHealth, status: CheckStatus): ToldInst
 }
 
 /**
- * The WAN addresses of each family. Those equal to the registered address are left out: agents of
- * Consul set them whether or not other datacenters reach that address.
+ * Keeps only the IPv4 and IPv6 WAN addresses. Addresses equal to the registered one are dropped
+ * too, because Consul's agents set them even if other datacenters cannot reach that address.
  */
 function wideOnly<Address>(
   addresses: Readonly<Record<string, Address>>,

@@ -24,7 +24,7 @@ class Datacenter {
     }
   }
 
-  /** A server that has forgotten everything, as after a restart. */
+  /** Restarts a server, which loses everything that it had in memory. */
   restart(at: number): void {
     const log = new SummaryLog(this.index, PAGE_BYTES);
     const inOrder = [...this.services].sort(([, left], [, right]) => left.index - right.index);

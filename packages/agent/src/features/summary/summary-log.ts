@@ -8,7 +8,10 @@ import type { SummaryEntry, SummaryPage, SummaryPlace } from './messages.js';
 const PAGE_BYTES_MAX = 131_072;
 /** Each entry takes about this many bytes besides its name and its summary. */
 const ENTRY_BYTES = 16;
-/** Above this number of services that disappeared, all of them are forgotten. */
+/**
+ * The maximum number of removed services to remember. Once it is exceeded, all of them are
+ * forgotten.
+ */
 const GONE_COUNT_MAX = 10_000;
 
 /**
@@ -18,7 +21,7 @@ const GONE_COUNT_MAX = 10_000;
 export class SummaryLog {
   /** The entries by service, in the order of their changes: a changed service moves to the end. */
   readonly #entries = new Map<string, SummaryEntry>();
-  /** Services that disappeared up to this index are unknown here. */
+  /** This log has no record of services that were removed at or before this index. */
   #floor: number;
   #goneCount = 0;
   #last: Position = { index: 0, key: '' };

@@ -4,8 +4,8 @@ import type { ServiceHealth } from '../catalog/service-health.js';
 import type { ToldInstance } from './service-summary.js';
 
 /**
- * An instance of another datacenter in the form in which the catalogue shows instances. Its checks
- * are not known one by one, so a single check stands for them.
+ * Converts an instance from another datacenter's summary into the catalogue's form. The summary has
+ * no individual checks, so one synthetic check represents them all.
  */
 export function healthOfTold(
   { node, service, hasWarning }: ToldInstance,

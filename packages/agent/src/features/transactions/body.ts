@@ -33,8 +33,8 @@ export const flags: JsonReader<bigint> = {
 };
 
 /**
- * A log index. Numbers too large for JavaScript are cut: no log has such an index, so they match
- * nothing anyway.
+ * Reads a log index. A number too large for JavaScript is clamped, which is harmless: no log
+ * reaches such an index, so it matches nothing either way.
  */
 export const index: JsonReader<number> = {
   zero: 0,
@@ -53,7 +53,9 @@ export const bytes: JsonReader<Uint8Array> = {
   },
 };
 
-/** An object as the catalogue registers it, with the index that a condition compares. */
+/**
+ * An object for the catalogue, with the index that a check-and-set operation expects it to have.
+ */
 interface Indexed<Definition> {
   readonly definition: Definition;
   readonly modifyIndex: number;
@@ -116,8 +118,8 @@ const anything: JsonReader<unknown> = { zero: undefined, read: (value) => value 
 const anyList = list(anything);
 
 /**
- * Finds long flags in a body, to convert them into text: they use all 64 bits, and JavaScript's
- * numbers would round them.
+ * Matches large `flags` numbers in a JSON body, so that they can be quoted before parsing. Flags
+ * use all 64 bits, and JavaScript's numbers would round them.
  */
 const LONG_FLAGS = /("flags"\s*:\s*)(\d{16,20})(?=\s*[,}])/gi;
 

@@ -17,7 +17,7 @@ import { checkTable, nodeTable, serviceTable } from '../catalog/table.js';
 
 /** The functions that find, write and remove one kind of object: nodes, services or checks. */
 interface Kind<Value> {
-  /** The kind in errors about unknown verbs: `Node`. */
+  /** The kind's name in errors about unknown verbs, for example `Node`. */
   readonly title: string;
   /** The name of the object in errors. */
   readonly name: string;
@@ -127,7 +127,10 @@ function missingNode(transaction: StateTransaction, node: string): CommandFailur
   return { type: 'failure', code: 'NODE_MISSING', message: 'Missing node registration' };
 }
 
-/** Why an object is invalid, whatever the catalogue contains; undefined: it is valid. */
+/**
+ * Validates an object, regardless of the catalogue's content. Returns the problem, or undefined if
+ * the object is valid.
+ */
 function invalid(
   node: Partial<CatalogNode> & { readonly node: string },
   parts: Partial<Registration> = {},

@@ -24,12 +24,12 @@ const CONDITIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The writes to send to the primary for a transaction. Undefined: the datacenter's own log executes
- * the transaction, because some operations concern local keys, or locks, which only the primary's
- * log contains.
+ * Converts a transaction into the writes to send to the primary. The transaction is first run on
+ * this datacenter's copy, and the writes are conditional on the versions in that copy.
  *
- * The transaction is tried on this datacenter's copy. The writes demand that the primary still has
- * the versions of this copy.
+ * Returns undefined if the datacenter's own log must execute the transaction instead: outside a
+ * federation, or if an operation concerns local data or a lock. Locks on global keys exist only in
+ * the primary's log.
  */
 export function globalTxnOf(
   { operations }: TxnRequest,

@@ -129,8 +129,8 @@ function checkSession(found: KvPair | undefined, given: KvPair): readonly KvPair
 }
 
 /**
- * Removes the value from the answer to a write: the client knows it, and only reads answer with
- * values.
+ * Strips the value from the result of a write. The client already knows the value; only read
+ * operations return values.
  */
 function withoutValue(pair: KvPair | undefined): readonly KvPair[] {
   return pair === undefined ? [] : [{ ...pair, value: NO_VALUE }];

@@ -31,7 +31,10 @@ export interface TxnRequest {
 
 /** A transaction as a log entry contains it. */
 export interface LoggedTxn extends TxnRequest {
-  /** The datacenter whose log this is: only the primary may lock global keys. */
+  /**
+   * The datacenter whose log contains the transaction. It is needed because only the primary may
+   * lock global keys.
+   */
   readonly datacenter: string;
 }
 
@@ -46,7 +49,7 @@ export interface TxnItem extends TxnRecord {
   readonly error: TxnError | undefined;
 }
 
-/** A record of no type. Copy it and set one field. */
+/** A record with all fields unset. Copy it and set one field. */
 export const noRecord: TxnRecord = {
   kv: undefined,
   node: undefined,

@@ -12,7 +12,10 @@ import { txnError } from './txn-error.js';
 
 const TABLES = [kvTable, tombstoneTable, nodeTable, serviceTable, checkTable];
 
-/** Executes a transaction that changes nothing. Trees of keys are read while the answer is sent. */
+/**
+ * Executes a read-only transaction. The keys of a `get-tree` operation are read lazily, while the
+ * answer is sent.
+ */
 export function readTxn(
   state: State,
   operations: readonly TxnOperation[],

@@ -11,7 +11,10 @@ import type { KvPair } from '../kv/table.js';
 import { sessionTable } from '../sessions/table.js';
 import type { TxnOperation } from './messages.js';
 
-/** Verbs that need no right to run: the answer only contains records that the caller may read. */
+/**
+ * Verbs that need no right up front, because their results are filtered to the records that the
+ * caller may read.
+ */
 const SHOWN: ReadonlySet<string> = new Set(['get', 'get-or-empty', 'get-tree']);
 /** Verbs that reveal no more than a read does, and need the same right. */
 const READ: ReadonlySet<string> = new Set(['check-index', 'check-session']);

@@ -75,8 +75,8 @@ describe('a transaction', () => {
       for (const command of commands) {
         const { state: next, result } = applyCommand(expected, encodeCommand(command), index);
         expected = next;
-        // An operation with an empty key must fail. Outside a transaction, the route refuses an
-        // empty key, not the command.
+        // Expect a transaction with an empty key to fail. The plain command accepts an empty key,
+        // because outside a transaction the HTTP route checks for it.
         isHeld &&= !('key' in command) || command.key !== '';
         isHeld &&= result.type === 'done' || (result.type === 'value' && result.value === true);
       }

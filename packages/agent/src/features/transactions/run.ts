@@ -70,8 +70,8 @@ export function runTxn(
   let isNodeRemoved = false;
   return operations.map((operation, at) => {
     const { kv, node, check, verb } = operation;
-    // Earlier operations may have ended sessions, which changes keys and checks, or removed a node
-    // with its services. Finish that work before this operation reads them.
+    // Finish the deferred work of earlier operations before this operation reads the state. They
+    // may have ended sessions, which changes keys and checks, or removed a node with its services.
     const mayRead = kv !== undefined || (check !== undefined && verb !== 'set');
     if (mayRead || isNodeRemoved) transaction.settle();
     isNodeRemoved = node !== undefined && verb !== 'get';

@@ -35,7 +35,7 @@ export function countServices(
     const warning = counts.warning.get(key) ?? 0;
     const critical = counts.critical.get(key) ?? 0;
     const passing = byService.count(key) - warning - critical;
-    // The name as it was registered: the index has it in lower case.
+    // Take the name from an instance, as it was registered, because the index has it in lower case.
     value.push({ service: first.value.service, passing, warning, critical });
   }
   return { index: tablesIndex(state, checkTable, serviceTable), value };

@@ -8,7 +8,10 @@ const LATE_LINE = /^(.+) (?:has expired on|expires soon, on) (\S+)$/gm;
 
 /** A certificate that has expired or will expire soon, and the nodes that use it. */
 export interface ExpiringCertificate {
-  /** The configuration key that names its file, or a description. */
+  /**
+   * The configuration key that names the certificate's file, or else a description of the
+   * certificate.
+   */
   readonly name: string;
   /** An ISO 8601 time. */
   readonly expires: string;
@@ -20,7 +23,10 @@ export function lateLinesOf(output: string): string {
   return output.match(LATE_LINE)?.join('\n') ?? output;
 }
 
-/** The certificates that a cause warns of; none if it is about another check. */
+/**
+ * Extracts the expiring certificates from a cause's output. Returns none unless the cause is the
+ * certificate check.
+ */
 export function certificatesOf({
   checkId,
   output,

@@ -8,7 +8,7 @@ import { statusOpinion, uiOpinions } from './opinions.js';
 import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
 
-/** The web interface: its pages, and the short answers that they need. */
+/** The web interface: its pages, and the compact API responses that they use. */
 export const ui: Feature = defineFeature({
   endpoints: [
     uiServices,

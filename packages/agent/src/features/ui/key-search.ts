@@ -23,7 +23,10 @@ export interface FoundKey {
   readonly excerpt: string;
 }
 
-/** Only the beginning of a longer value is searched. Values of the default size limit fit. */
+/**
+ * Only this many bytes at the start of a value are searched. That covers all of a value within the
+ * default size limit.
+ */
 const SEARCHED_BYTES_MAX = 524_288;
 /** Searching this many bytes of a value counts as one step of a {@link Sifted} list. */
 const STEP_BYTES = 128;
@@ -37,8 +40,8 @@ export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Sifted<FoundKe
   name: 'Ui.Keys',
   kind: 'read',
   rule: {
-    // Say that keys are hidden whether or not one of them matches. Otherwise a caller could guess a
-    // hidden value letter by letter.
+    // Set `isTrimmed` whenever the caller cannot read all keys, even if no hidden key matched.
+    // Otherwise the flag would let a caller guess a hidden value letter by letter.
     show: (found, may) => ({
       value: found.filter(({ key }) => may({ resource: 'key', name: key, access: 'read' })),
       isTrimmed: !may({ resource: 'key', name: '', access: 'read', isPrefix: true }),
@@ -60,7 +63,10 @@ export const uiKeys: ReadEndpoint<KeySearch, readonly FoundKey[], Sifted<FoundKe
   },
 };
 
-/** The pairs that match. A long value takes many steps, so that the reader pauses after it. */
+/**
+ * Yields the pairs that match a search. After searching a long value it yields extra `passedOver`
+ * markers, so that the consumer counts the work and pauses.
+ */
 export function* matchingKeys(pairs: Sifted<KvPair>, search: KeySearch): Sifted<FoundKey> {
   const sought = new RegExp(search.text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
   for (const pair of pairs) {

@@ -19,7 +19,10 @@ export interface Opinion {
   readonly observer: string;
   /** Why the observer could not be asked; empty: it answered. */
   readonly error: string;
-  /** The name of the server that it takes for the leader; empty: it knows none. */
+  /**
+   * The name of the server that the observer believes to be the leader. Empty if it knows of no
+   * leader.
+   */
   readonly leader: string;
   readonly others: readonly SeenServer[];
 }
@@ -40,8 +43,8 @@ const opinionCodec = messageCodec<Opinion>({
 });
 
 /**
- * The opinion of the answering server. Servers ask each other without a token; no HTTP route leads
- * here, and gossip tells every member the same names.
+ * Returns the answering server's view of the other servers. It needs no token, because no HTTP
+ * route exposes it, and every member learns the same names from gossip anyway.
  */
 export const statusOpinion: ServerEndpoint<NoRequest, Opinion> = {
   name: 'Status.Opinion',
@@ -53,7 +56,10 @@ export const statusOpinion: ServerEndpoint<NoRequest, Opinion> = {
   isRepeatable: true,
 };
 
-/** The opinions of all servers, which the answering one collects. It needs no leader. */
+/**
+ * Returns every server's view of the others, collected by the answering server. It works without a
+ * leader.
+ */
 export const uiOpinions: ServerEndpoint<NoRequest, readonly Opinion[]> = {
   name: 'Ui.Opinions',
   kind: 'server',

@@ -4,13 +4,16 @@ import type { RouteContext } from '../route-context.js';
 
 /** A file of the web interface. */
 export interface PageFile {
-  /** The path below that of the interface. */
+  /** The file's path, relative to the root of the web interface. */
   readonly path: string;
   readonly contentType: string;
   readonly text: string;
 }
 
-/** The pages load nothing from other places, contain no inline scripts, and appear in no frame. */
+/**
+ * The Content Security Policy: the pages load nothing from other origins, contain no inline
+ * scripts, and cannot be framed.
+ */
 const POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -52,7 +55,10 @@ export function pageRoutes({ config }: RouteContext): readonly Route[] {
   ];
 }
 
-/** @param target - a relative path, so that it is also right behind a proxy that adds a prefix. */
+/**
+ * Makes a route that redirects.
+ * @param target - a relative path, so that it also works behind a proxy that adds a path prefix.
+ */
 function redirection(path: string, target: string): Route {
   return {
     path,
@@ -75,7 +81,10 @@ async function loadPages(): Promise<readonly PageFile[]> {
   }
 }
 
-/** @param root - the path of the pages, from which they find the API. */
+/**
+ * Serves a file of the web interface.
+ * @param root - the URL path of the pages, from which they derive the path of the API.
+ */
 export function answerFile(files: readonly PageFile[], path: string, root: string): ApiResponse {
   if (files.length === 0) return text(503, NOT_BUILT);
   const name = path === '' ? 'index.html' : path;

@@ -12,7 +12,10 @@ import { outputOf } from './short-instances.js';
 /** A change without its time. */
 export type Untimed = Omit<Change, 'atMs'>;
 
-/** A server remembers this many changes of each kind, so that a flapping check cannot push out an election. */
+/**
+ * The number of changes that a server remembers for each kind. The limit is per kind, so that a
+ * flapping check cannot push an election out of the list.
+ */
 const KIND_COUNT_MAX = 200;
 /** One log entry adds at most this many changes, since it may change thousands of checks. */
 const PER_ENTRY_MAX = 50;
@@ -46,7 +49,9 @@ export function changeOf(kind: string, subject: string, after: string): Untimed 
   return { kind, subject, node: '', service: '', before: '', after, detail: '' };
 }
 
-/** Describes the change of one row; undefined: operators need not know of it. */
+/**
+ * Describes the change of one row. Returns undefined if the change does not matter to operators.
+ */
 type Describe = (before: State, after: State, key: ByteString) => Untimed | undefined;
 
 const describers: ReadonlyMap<string, Describe> = new Map([
@@ -76,12 +81,13 @@ export function changesOfEntry(
   return found;
 }
 
-/** A check with another status. A new check only counts if it does not pass. */
+/** Describes a change of a check's status. A new check is reported only if it is not passing. */
 function checkChange(before: State, after: State, key: ByteString): Untimed | undefined {
   const was = treeOf(before, checkTable).get(key);
   const is = treeOf(after, checkTable).get(key);
   if (is === undefined) {
-    // The end of maintenance removes a critical check.
+    // Report a removed check only if it was not passing. This happens, for example, when
+    // maintenance ends.
     if (was === undefined || was.status === 'passing') return undefined;
     const { name, node, serviceName: service, status } = was;
     return { ...changeOf('check', name, 'removed'), node, service, before: status };
@@ -96,7 +102,10 @@ function checkChange(before: State, after: State, key: ByteString): Untimed | un
   };
 }
 
-/** A service that lost its last instance. No check turns critical then, so nothing else shows it. */
+/**
+ * Describes the removal of a service's last instance. No check turns critical in that case, so no
+ * other change would reveal it.
+ */
 function serviceChange(before: State, after: State, key: ByteString): Untimed | undefined {
   const was = treeOf(before, serviceTable).get(key);
   if (was === undefined) return undefined;
@@ -118,7 +127,7 @@ function entryChange(before: State, after: State, key: ByteString): Untimed | un
   return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name };
 }
 
-/** A rollout with another state, or with a further open wave. */
+/** Describes a rollout that has changed its state or opened another wave. */
 function rolloutChange(before: State, after: State, key: ByteString): Untimed | undefined {
   const [was, is] = [before, after].map((state) => treeOf(state, rolloutTable).get(key));
   if (is === undefined) return undefined;
@@ -132,13 +141,19 @@ function verbOf(was: object | undefined, is: object | undefined): string {
   return was === undefined ? 'created' : 'changed';
 }
 
-/** The best way to another datacenter: the datacenters that calls go through, with the target last. */
+/**
+ * The best route to another datacenter: the datacenters that calls pass through, ending with the
+ * target.
+ */
 interface BestWay {
   readonly datacenter: string;
   readonly path: readonly string[];
 }
 
-/** The datacenters that are lost, reached again, or reached through others than before. */
+/**
+ * Describes the datacenters that have become unreachable, have become reachable again, or are
+ * reached by a different route.
+ */
 export function changesOfWays(
   before: readonly BestWay[],
   after: readonly BestWay[],
@@ -162,7 +177,10 @@ export function changesOfWays(
   ];
 }
 
-/** When the checks of a cause got their status, at the earliest; undefined: before the remembered changes. */
+/**
+ * Returns the earliest time at which one of a cause's checks got its current status. Returns
+ * undefined if that was before the oldest remembered change.
+ */
 export function sinceOf(
   changes: readonly Change[],
   cause: {
@@ -201,7 +219,7 @@ export function historyOfService(changes: readonly Change[], name: string): read
   return changes.filter((change) => wanted.has(change));
 }
 
-/** The changes of a node: as a member, and of the checks on it. */
+/** The changes that concern a node: those of its gossip membership and those of its checks. */
 export function historyOfNode(changes: readonly Change[], name: string): readonly Change[] {
   return changes.filter(
     ({ kind, subject, node }) => foldCase(kind === 'member' ? subject : node) === foldCase(name),

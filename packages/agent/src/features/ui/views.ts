@@ -12,7 +12,10 @@ import { sinceOf, suspectBefore } from './recent-changes.js';
 
 type View = Readonly<Record<string, unknown>>;
 
-/** A counted service under the names of Consul's route for its web interface. */
+/**
+ * JSON of a service's instance counts, with the field names that Consul's API uses for its own web
+ * interface.
+ */
 export function countedServiceView({ service, passing, warning, critical }: CountedService): View {
   return {
     Name: service,
@@ -74,7 +77,7 @@ export function certificateView({ name, expires, nodes }: ExpiringCertificate): 
   return { Name: name, Expires: expires, Nodes: nodes };
 }
 
-/** The way to another datacenter, with the age of the last answer on it. */
+/** JSON of the route to another datacenter, with the time since the last answer over that route. */
 export function wayView(reached: ReachedDatacenter): View {
   const { silenceMs } = reached;
   const AgeMs = silenceMs === undefined ? null : Math.round(silenceMs);
@@ -126,10 +129,11 @@ export function suspectView(changes: readonly Change[], failedAtMs: number): Vie
   return suspect === undefined ? null : changeView(suspect);
 }
 
-/** A reason why checks are critical, with its beginning according to the recent changes. */
+/** JSON of a reason why checks are critical. Its start time is looked up in the recent changes. */
 export function causeView(cause: CriticalCause, changes: readonly Change[]): View {
   const sinceMs = sinceOf(changes, cause);
-  // A change of data cannot stop a machine, so only failures of services have a suspect.
+  // Suggest a recent data change as the likely cause only for service failures, since a data change
+  // cannot bring down a node.
   const hasSuspect = sinceMs !== undefined && cause.service !== '';
   return {
     JustBefore: hasSuspect ? suspectView(changes, sinceMs) : null,

@@ -64,8 +64,8 @@ function compileMatch(node: MatchNode, schema: FilterField): FilterPredicate {
 interface Step {
   readonly name: string;
   /**
-   * The value that a missing field stands for. Undefined for the key of a map: a missing key does
-   * not exist.
+   * The value to assume if the field is missing. Undefined for a map key, because a missing key has
+   * no default value.
    */
   readonly omitted: unknown;
 }

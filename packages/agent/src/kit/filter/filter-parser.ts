@@ -41,7 +41,9 @@ export function parseFilter(text: string): FilterNode {
 }
 
 interface Operand {
-  /** The names of a selector; undefined: the operand can only be a value. */
+  /**
+   * The operand's names if it is read as a selector. Undefined if the operand can only be a value.
+   */
   readonly selector: readonly string[] | undefined;
   readonly text: string;
 }

@@ -20,7 +20,10 @@ export const textMap: FilterField = { type: 'map', value: text };
 /** The fields that every stored object has. */
 export const indexes: FilterFields = { CreateIndex: number, ModifyIndex: number };
 
-/** The schema of plain fields. The prefix is for JSON that shows several objects as one. */
+/**
+ * The filter schema of plain fields. `prefix` is put before each field name, for JSON that merges
+ * several objects into one.
+ */
 export function plainSchema(table: PlainTable, prefix: string = ''): FilterFields {
   const types = { text, flag: boolean, count: number, duration: text, texts, textMap };
   return eachField(table, ({ json, type }) => [`${prefix}${json}`, types[type]]);

@@ -14,8 +14,8 @@ interface StateRead<Request, Response> {
   readonly endpoint: ReadEndpoint<Request, Response, unknown>;
   readonly query: Request;
   /**
-   * The answer to a request with `?peer=`, since Konsul has no cluster peering; absent: the route
-   * has no such parameter.
+   * The answer to give to a request with `?peer=`, since Konsul has no cluster peering. Absent if
+   * the route does not support that parameter.
    */
   readonly ofPeer?: unknown;
   /**
@@ -28,16 +28,16 @@ interface StateRead<Request, Response> {
 /** A read, and the conversion of its result into an answer. */
 export interface ReadRoute<Request, Response> extends StateRead<Request, Response> {
   /**
-   * Converts the result into an answer. A long list comes in parts, and this function is called for
-   * each of them. So a list must become a JSON list, and each item must be converted without the
-   * others. The frame of the first part applies to the whole answer.
+   * Converts the result into a response. A long list arrives in parts, and this function is called
+   * for each part. A list must therefore become a JSON list, with each item converted
+   * independently. The JSON around the list (`frame`) is taken from the first part.
    *
    * @param read says how fresh the result is; absent for later parts.
    */
   answer(value: Response, read?: ReadAnswer<Response>): ApiResponse;
 }
 
-/** A read of a list that is not answered as a list, but for example as a map. */
+/** A read whose result is a list, but whose response has another form, such as a map. */
 export interface GatheringRoute<Request, Response> extends StateRead<Request, Response> {
   /**
    * Receives a part of the list. A long list has many parts, each in its own turn of the event
@@ -114,7 +114,8 @@ async function answerWith<Request, Response>(
       ? cache.read(endpoint, query, options, ageBoundsOf(request))
       : context.gateway
           .read(endpoint, query, options)
-          // A blocking query waits for a newer result, which only the servers have, not the cache.
+          // With a cache, only blocking queries get here. Report them as misses: they wait for a
+          // newer result, which only the servers have.
           .then((answer) => (cache ? { answer, isHit: false } : { answer }));
   const found: Found<Response> = await reading.catch((error: unknown) => {
     throw failedRead(error);
@@ -126,7 +127,10 @@ async function answerWith<Request, Response>(
   return withHeaders(response, { ...readHeaders(read, isDiscovery), ...cacheHeaders(found) });
 }
 
-/** The HTTP error of a failed read. @throws the error itself if it is a defect. */
+/**
+ * Converts the error of a failed read into an HTTP error.
+ * @throws the original error if it is unexpected, which indicates a bug.
+ */
 export function failedRead(error: unknown): HttpError {
   const failure = toHttpError(error);
   if (failure === undefined) throw error;
@@ -162,7 +166,10 @@ function ageBoundsOf(request: ApiRequest): AgeBounds {
   return { staleIfErrorMs, ...(maxAgeMs === undefined ? {} : { maxAgeMs }) };
 }
 
-/** Adds the frame to an answer that is short enough to be sent in one piece. */
+/**
+ * Wraps the list of a short response in its surrounding JSON (`frame`), so that it can be sent in
+ * one piece.
+ */
 function whole(response: ApiResponse): ApiResponse {
   if (response.type !== 'json' || response.frame === undefined) return response;
   const { frame, value, ...others } = response;

@@ -31,13 +31,13 @@ export interface ApiRequestParts {
   readonly parameters: Readonly<Record<string, string | undefined>>;
   /** Aborted when the client no longer waits for the answer. */
   readonly signal: AbortSignal;
-  /** Options for the read behind the answer, if the listener keeps answers. */
+  /** Extra options for this request's read, set if the HTTP listener caches responses. */
   readonly keeping?: KeepOptions | undefined;
   /** The token to use if the caller sends none. */
   readonly defaultToken: string;
   /** The address that the connection comes from. */
   readonly callerAddress: string;
-  /** Decides about callers of routes that this agent answers by itself. */
+  /** Looks up the caller's rights for routes that this agent answers itself. */
   readonly authorizer: AgentAuthorizer;
   /** The rights that the route needs, according to its declaration. */
   readonly rights: readonly AclRight[];
@@ -130,8 +130,8 @@ export class ApiRequest {
   }
 
   /**
-   * The rights of the caller, for answers that this agent makes by itself. A route that has waited
-   * must call this again, since a token may expire meanwhile.
+   * Looks up the caller's rights, for routes that this agent answers itself. A route that has
+   * blocked must call this again, since the token may have expired meanwhile.
    *
    * @throws RequestError DENIED for a token that does not exist.
    */
@@ -191,12 +191,18 @@ export class ApiRequest {
     return { datacenter, token, signal, onPending, onRollout, onTrimmed, onRoute };
   }
 
-  /** Further options for a read, if the whole answer follows from its result. */
+  /**
+   * Extra read options that let the listener cache the response. Use them only if the response
+   * depends on nothing but the read's result.
+   */
   get keeping(): KeepOptions | undefined {
     return this.#parts.keeping;
   }
 
-  /** The same options for endpoints that other servers may answer if there is no leader. */
+  /**
+   * Like `options`, plus the consistency mode. For endpoints that a follower may answer if there is
+   * no leader.
+   */
   get serveOptions(): ServeOptions {
     const consistency = this.isOn('consistent')
       ? 'consistent'

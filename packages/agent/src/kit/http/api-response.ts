@@ -14,9 +14,9 @@ export interface StreamSink {
   readonly signal: AbortSignal;
 }
 
-/** The JSON around a list. */
+/** Describes the JSON in which a list is wrapped. */
 export interface JsonFrame {
-  /** Write the list as an object, whose entries are the items. */
+  /** Whether to write the list as a JSON object. Each item is then a pair of key and value. */
   readonly isMap?: boolean;
   /**
    * The object that contains the list, and the name of the list's field; absent: the list is the
@@ -70,7 +70,7 @@ export function json(value: unknown, headers: HttpHeaders = {}): ApiResponse {
   return { type: 'json', value, headers };
 }
 
-/** Adds the frame to a whole list. */
+/** Wraps a complete list in the JSON that a {@link JsonFrame} describes. */
 export function framed(
   list: readonly unknown[],
   { isMap = false, within }: JsonFrame = {},
@@ -82,8 +82,8 @@ export function framed(
 
 /**
  * Answers with a list of any length as JSON. Each turn of the event loop reads, converts and writes
- * only a part of it. `rest` contains the further parts of an answer that came from the gateway with
- * `inParts`.
+ * only a part of the list. If the list was read with the option `inParts`, `rest` supplies its
+ * remaining parts.
  */
 export function jsonList<Item>(
   items: Sifted<Item>,

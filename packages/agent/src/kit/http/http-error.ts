@@ -40,14 +40,14 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
 };
 
 /**
- * A part of the leader's error texts. If an error contains it, another server would not accept the
- * request either.
+ * A phrase that marks a rate-limit error as coming from the leader. Retrying such a request on
+ * another server would not help.
  */
 const LEADER_ONLY = 'can only be performed by the leader';
 
 /**
- * Converts an error of a route into an HTTP error. Undefined for a defect, whose details are not
- * shown to clients.
+ * Converts an error of a route into an HTTP error. Returns undefined for an unexpected error (a
+ * bug), whose details clients must not see.
  */
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;

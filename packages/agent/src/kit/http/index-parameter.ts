@@ -23,8 +23,8 @@ export function uint64Parameter(request: ApiRequest, name: string, refusal: stri
 }
 
 /**
- * Reads a log index from the URL's query. Numbers too large for JavaScript are cut: no log has such
- * an index, so they match nothing anyway.
+ * Reads a log index from the URL's query. A number too large for JavaScript is clamped, which is
+ * harmless: no log reaches such an index, so it matches nothing either way.
  *
  * @throws HttpError 400
  */

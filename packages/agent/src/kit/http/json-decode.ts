@@ -45,8 +45,8 @@ function parse(body: string): unknown {
 }
 
 /**
- * Converts a syntax error into the text of Go's decoder, as far as the JavaScript engine's message
- * allows.
+ * Rewords a JSON syntax error in the style of Go's decoder, as far as the JavaScript engine's
+ * message allows.
  */
 function syntaxText(message: string): string {
   if (/end of|Unterminated/.test(message)) return 'unexpected EOF';
@@ -171,8 +171,8 @@ function depthOf(value: unknown, levelMax: number): number {
 }
 
 /**
- * A field of a Consul feature that this agent lacks. Any value but an empty one is refused, so that
- * nobody relies on it.
+ * Reads a field of a Consul feature that Konsul lacks. Only an empty value is accepted, so that
+ * nobody relies on the feature.
  */
 export const unsupported: JsonReader<undefined> = {
   zero: undefined,
@@ -226,7 +226,7 @@ function saysNothing(value: unknown): boolean {
   return Object.values(value).every(saysNothing);
 }
 
-/** The same reader for a field that has further names. */
+/** Returns a copy of a reader that also accepts its field under other names. */
 export function alias<T>(reader: JsonReader<T>, ...aliases: readonly string[]): JsonReader<T> {
   return { zero: reader.zero, read: (value, field) => reader.read(value, field), aliases };
 }

@@ -29,7 +29,7 @@ export function* jsonPieces(value: unknown, layout: JsonLayout): Generator<strin
   if (layout === 'pretty') yield '\n';
 }
 
-/** Puts the first part of a list before the other parts. */
+/** Yields the first part of a list, then the remaining parts. */
 export async function* partsOf(
   first: readonly unknown[],
   rest: AsyncIterable<readonly unknown[]>,

@@ -1,7 +1,8 @@
 import type { ReadAnswer } from '../../request/gateway.js';
 
 /**
- * Data about a read that some of Consul's answers repeat in their body, in addition to the headers.
+ * The metadata of a read, in the form in which some of Consul's responses repeat it in their body
+ * as well as in the headers.
  */
 export function readMetadata({
   index,

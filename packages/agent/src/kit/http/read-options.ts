@@ -10,8 +10,8 @@ export type WaitSettings = Pick<AgentConfig, 'defaultQueryTimeMs' | 'maxQueryTim
 /** Settings that reads use. */
 export interface ReadDefaults extends WaitSettings {
   /**
-   * A server that had contact with the leader within this time may answer reads without a
-   * consistency mode; 0: only the leader may.
+   * If a read names no consistency mode, any server that has heard from the leader within this time
+   * may answer it. With 0, only the leader may.
    */
   readonly maxStaleMs: number;
 }
@@ -46,7 +46,8 @@ export function parseWait(text: string, settings: WaitSettings): number {
 function parseIndex(text: string): number {
   if (text === '') return 0;
   if (!/^\d{1,20}$/.test(text)) throw new HttpError(400, 'Invalid index');
-  // A number too large for JavaScript is cut: no log reaches either index, so the wait is the same.
+  // Clamp a number that is too large for JavaScript. This does not change the wait, since no log
+  // ever reaches either value.
   return Math.min(Number(text), Number.MAX_SAFE_INTEGER);
 }
 

@@ -2,15 +2,15 @@ import type { IncomingMessage } from 'node:http';
 import { HttpError } from './http-error.js';
 
 /**
- * How many bytes beyond the limit of a body are still read and dropped. Otherwise the sender could
- * not read the error.
+ * How many bytes of an oversized body are still read and discarded. Without this, the sender could
+ * not receive the error response.
  */
 const DISCARDED_BYTES_MAX = 8 * 1024 * 1024;
 
 /** The maximum size of a body, and the advice for a sender that exceeds it. */
 export interface BodyLimit {
   readonly bytesMax: number;
-  /** The advice: the setting that raises the limit, or that there is none. */
+  /** Tells the sender which setting raises the limit, or that the limit is fixed. */
   readonly advice: string;
 }
 

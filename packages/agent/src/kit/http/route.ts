@@ -70,9 +70,9 @@ export interface Route {
   /** Handlers by method, in the order in which the `Allow` header names them. */
   readonly methods: Readonly<Partial<Record<HttpMethod, RouteHandler>>>;
   /**
-   * Rights that this agent itself demands from callers, on the object that the request names. The
-   * handler may demand no other rights. For methods without an entry, the endpoint that answers
-   * checks the caller.
+   * By HTTP method, the rights that this agent checks itself, on the object that the request names.
+   * The handler must not demand other rights. For a method without an entry, the server endpoint
+   * that answers checks the caller.
    */
   readonly rights?: Readonly<Partial<Record<HttpMethod, readonly AclRight[]>>>;
 }

@@ -1,6 +1,6 @@
 const UUID_LENGTH = 36;
 
-/** Why a text is no UUID, with the text of Consul's error; undefined: it is one. */
+/** Validates a UUID. Returns Consul's error text, or undefined if the text is a valid UUID. */
 export function uuidObjection(text: string): string | undefined {
   if (text.length !== UUID_LENGTH)
     return `UUID must be ${UUID_LENGTH} characters, got ${text.length}`;

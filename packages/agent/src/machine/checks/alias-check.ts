@@ -57,8 +57,8 @@ export class LocalAliasCheck implements CheckRunner {
   }
 
   /**
-   * Reads the status in the next turn of the event loop. A report is a change itself, and alias
-   * checks may refer to each other.
+   * Re-evaluates the status in the next turn of the event loop. Doing so at once could recurse,
+   * since reporting a status is itself a change, and alias checks may refer to each other.
    */
   #lookSoon(): void {
     if (this.#isPending) return;

@@ -18,7 +18,7 @@ export interface GrpcTarget {
   readonly endpoint: Endpoint;
   /** The service; empty: the whole server. */
   readonly service: string;
-  /** Undefined: the connection is not encrypted. */
+  /** The TLS settings. Undefined for an unencrypted connection. */
   readonly tls: ProbeTls | undefined;
 }
 

@@ -64,8 +64,8 @@ function exchange(hop: Hop, { tls }: HttpTarget, signal: AbortSignal): Promise<I
   return new Promise((resolve, reject) => {
     const request = openRequest(hop, tls, signal);
     request.once('response', resolve);
-    // Keep this listener after the answer: a later error changes nothing, but would end the process
-    // without a listener.
+    // Keep this listener even after the response has arrived. A later error is irrelevant, but
+    // without a listener it would crash the process.
     request.on('error', (error) => {
       reject(new Error(`HTTP ${hop.method} ${hop.url.href}: ${systemReason(error)}`));
     });
@@ -79,7 +79,8 @@ function openRequest(hop: Hop, tls: ProbeTls, signal: AbortSignal): ClientReques
   const options = {
     method: hop.method,
     headers: headersOf(hop),
-    // Open a new connection each time: an old one could still work although new ones are refused.
+    // Open a new connection each time: a reused connection could keep working while the service
+    // refuses new ones.
     agent: false as const,
     signal,
   };

@@ -25,8 +25,8 @@ export async function withHttp2Session<Result>(
     session.on('error', (error: Error) => reject(new Error(`${address}: ${error.message}`)));
     session.once('close', () => reject(new Error(`${address}: connection closed`)));
   });
-  // Handle the error here, too: closing the session always causes one, even after the probe has
-  // ended.
+  // Prevent an unhandled rejection: closing the session always rejects `failed`, even after the
+  // probe has ended.
   failed.catch(() => undefined);
   const abort = (): void => session.destroy(new Error('aborted'));
   signal.addEventListener('abort', abort);

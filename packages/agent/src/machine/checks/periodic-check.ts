@@ -108,12 +108,13 @@ export class StatusThreshold {
 
   constructor(thresholds: StatusThresholds) {
     this.#thresholds = thresholds;
-    // Let the first result decide alone, since there is no status before it.
+    // Start the counters at their thresholds, so that the very first result sets the status at
+    // once.
     this.#successCount = thresholds.successBeforePassing;
     this.#failureCount = thresholds.failuresBeforeCritical;
   }
 
-  /** Adds a result. @returns the new status; undefined: it stays the same. */
+  /** Adds a result. @returns the new status, or undefined if the status does not change. */
   take(status: CheckStatus): CheckStatus | undefined {
     const { successBeforePassing, failuresBeforeWarning, failuresBeforeCritical } =
       this.#thresholds;

@@ -31,7 +31,7 @@ function parseProbeUrl(text: string): URL | undefined {
   }
 }
 
-/** The error in the address that a check tests; undefined: there is none. */
+/** Validates the address that a check tests. Returns the problem, or undefined if there is none. */
 export function targetProblem(check: CheckRegistration): string | undefined {
   const { http, tcp, udp, grpc, h2ping } = check;
   if (http !== undefined && parseProbeUrl(http) === undefined) {

@@ -1,7 +1,9 @@
 import type { CheckStatus } from '../../features/catalog/model.js';
 import type { OutputTail } from './check-output.js';
 
-/** The health status for a program's exit code; null: a signal ended the program. */
+/**
+ * The health status for a program's exit code. `exitCode` is null if a signal ended the program.
+ */
 export function programStatus(exitCode: number | null): CheckStatus {
   if (exitCode === 0) return 'passing';
   return exitCode === 1 ? 'warning' : 'critical';

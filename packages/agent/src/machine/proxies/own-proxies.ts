@@ -8,13 +8,19 @@ import { isSame } from '../../store/structural-equality.js';
 import type { LocalServicesRuntime } from '../local-services-options.js';
 import { OwnProxy, type ProxyOutcome, type Sidecar } from './own-proxy.js';
 
-/** The id of the check that shows why a proxy does not run begins with this, and ends with its id. */
+/**
+ * The prefix for the id of the health check that reports why a proxy is not running. The proxy's id
+ * follows it.
+ */
 const CHECK_PREFIX = '_proxy:';
-/** The check is removed when the proxy runs, so its time must never run out. */
+/**
+ * The TTL of the check that reports a proxy's problem. It must never expire; the check is removed
+ * instead once the proxy runs.
+ */
 const CHECK_TTL_MS = 365 * 24 * 3_600_000;
 
 export interface OwnProxiesOptions {
-  /** Read at each use, since a reload can change it. */
+  /** The agent's configuration. It is read at each use, since a reload can change it. */
   readonly config: Pick<AgentConfig, 'connect' | 'datacenter'>;
   readonly local: Pick<
     LocalServicesRuntime,
@@ -26,7 +32,9 @@ export interface OwnProxiesOptions {
     | 'deregisterCheck'
     | 'updateTtl'
   >;
-  /** Creates the proxy of a service, which calls the agent with the token that the function gives. */
+  /**
+   * Creates the proxy of a service. The proxy calls the agent with the token that `token` returns.
+   */
   readonly createSidecar: (service: string, token: () => string) => Sidecar;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -34,7 +42,9 @@ export interface OwnProxiesOptions {
 
 interface Supervised {
   readonly definition: ServiceDefinition;
-  /** Undefined: the registration asks for something impossible. */
+  /**
+   * The supervised proxy. Undefined if the registration is invalid, so that no proxy was created.
+   */
   readonly proxy: OwnProxy | undefined;
 }
 
@@ -55,7 +65,8 @@ export class OwnProxies {
 
   start(): void {
     const { local } = this.#options;
-    // Checks outlive a restart. Those of proxies that still fail come back at once.
+    // Remove the problem checks that survived the restart. A proxy that still fails gets its check
+    // again at once.
     for (const { checkId, serviceId } of [...local.checks().values()])
       if (checkId === CHECK_PREFIX + serviceId) this.#showProblem(serviceId, undefined);
     this.#stopListening = local.onChange(() => {
@@ -64,7 +75,10 @@ export class OwnProxies {
     this.changed();
   }
 
-  /** Compares the proxies with the registrations after this turn, when a change of many is complete. */
+  /**
+   * Schedules a comparison of the running proxies with the registrations. It runs after this turn
+   * of the event loop, so that a batch of changes is complete by then.
+   */
   changed(): void {
     if (this.#isDue) return;
     this.#isDue = true;
@@ -74,7 +88,10 @@ export class OwnProxies {
     });
   }
 
-  /** Takes no new connections. Resolves when the open ones have ended, or their time is over. */
+  /**
+   * Stops accepting connections. Resolves when the open connections have ended or their drain time
+   * is over.
+   */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#stopListening();
@@ -104,12 +121,13 @@ export class OwnProxies {
     const view = agentServiceView(definition, config.datacenter);
     const plan = planOfRegistration(view as unknown as RegisteredProxy);
     if (typeof plan === 'string') {
-      // A running proxy keeps its last plan, so that a wrong registration ends no connection.
+      // The registration is invalid. A running proxy keeps its previous configuration, so that the
+      // mistake does not break any connection.
       this.#supervised.set(id, { definition, proxy: running });
       this.#onOutcome(id, { isRunning: running !== undefined, problem: plan });
       return;
     }
-    // A proxy that drains still needs its token, though its registration is gone.
+    // Remember the last token: a draining proxy still needs it after its registration is gone.
     let lastToken = '';
     const token = (): string => {
       lastToken = local.tokenOf(id) ?? lastToken;
@@ -137,7 +155,8 @@ export class OwnProxies {
 
   #onOutcome(id: string, { isRunning, problem }: ProxyOutcome): void {
     const { logger } = this.#options;
-    // A proxy that runs stays healthy: its service can be called although an upstream has no port.
+    // Report a problem as a failing check only if the proxy is not running. A running proxy still
+    // serves its service, even if one of its upstream ports could not be opened.
     this.#showProblem(id, isRunning ? undefined : problem);
     if (problem === undefined) {
       this.#problems.delete(id);
@@ -149,7 +168,10 @@ export class OwnProxies {
     }
   }
 
-  /** Keeps a critical check with the reason while a proxy does not run. */
+  /**
+   * Maintains a critical check that gives the reason while a proxy is not running. An undefined
+   * `problem` removes the check.
+   */
   #showProblem(serviceId: string, problem: string | undefined): void {
     const { local, logger } = this.#options;
     const id = CHECK_PREFIX + serviceId;
@@ -173,7 +195,10 @@ function isProxy({ kind }: ServiceDefinition): boolean {
   return kind === CONNECT_PROXY;
 }
 
-/** The service whose certificate a proxy shows. Another service needs another proxy. */
+/**
+ * The service whose certificate a proxy presents. If this service changes, the proxy has to be
+ * replaced.
+ */
 function serviceOf(definition: ServiceDefinition | undefined): string | undefined {
   return definition?.proxy?.destinationServiceName;
 }

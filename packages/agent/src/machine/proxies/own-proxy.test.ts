@@ -6,7 +6,9 @@ import { OwnProxy, type ProxyOutcome } from './own-proxy.js';
 const PLAN: ProxyPlan = { service: 'web', inbound: undefined, upstreams: [] };
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A proxy whose starts end as the list says, and whose connections never end. */
+/**
+ * A proxy whose start attempts have the listed outcomes, in order, and whose connections never end.
+ */
 function proxyWith(...starts: (() => Promise<void>)[]) {
   const clock = new ManualClock();
   const calls: string[] = [];

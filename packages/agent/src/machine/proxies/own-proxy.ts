@@ -9,11 +9,11 @@ export type Sidecar = Pick<SidecarProxy, 'start' | 'apply' | 'drain' | 'stop'>;
 const RETRY_MS_MIN = 250;
 const RETRY_MS_MAX = 5000;
 
-/** The state of a proxy after an attempt to carry out its plan. */
+/** The state of a proxy after an attempt to apply its plan (its desired configuration). */
 export interface ProxyOutcome {
   /** Whether the proxy runs, perhaps with a part of the plan missing. */
   readonly isRunning: boolean;
-  /** The reason why the plan is not carried out; undefined: it is. */
+  /** The reason why the plan could not be applied in full. Undefined if it was. */
   readonly problem: string | undefined;
 }
 
@@ -25,8 +25,8 @@ export interface OwnProxyOptions {
 }
 
 /**
- * Keeps one proxy at its plan. It tries again after a failure, since a leader, a token or a free port
- * may come later.
+ * Keeps one proxy running with its plan (its desired configuration). It retries after a failure,
+ * since a leader, a token or a free port may become available later.
  */
 export class OwnProxy {
   readonly #options: OwnProxyOptions;
@@ -34,7 +34,7 @@ export class OwnProxy {
   #sidecar: Sidecar | undefined;
   #isRunning = false;
   #isEnded = false;
-  /** The running attempt, and those that wait for it. */
+  /** A promise chain that runs the attempts one after the other. */
   #work: Promise<void> = Promise.resolve();
   #retryMs = RETRY_MS_MIN;
   #cancelRetry: Cancel = () => undefined;
@@ -43,7 +43,10 @@ export class OwnProxy {
     this.#options = options;
   }
 
-  /** Starts the proxy with a plan, or changes its ports. Connections of ports that stay go on. */
+  /**
+   * Starts the proxy with a plan, or changes its ports to match the plan. Connections on unchanged
+   * ports stay open.
+   */
   follow(plan: ProxyPlan): void {
     this.#plan = plan;
     this.#work = this.#work.then(() => this.#attempt());
@@ -80,7 +83,8 @@ export class OwnProxy {
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
-    // An attempt that was under way at the end may have opened a port since.
+    // If `end` was called during this attempt, the attempt may have opened a port afterwards. Stop
+    // the proxy again to close it.
     if (this.#isEnded) return this.#sidecar?.stop();
     if (problem !== undefined) {
       this.#cancelRetry = clock.schedule(clock.nowMs() + this.#retryMs, () =>

@@ -8,9 +8,12 @@
  */
 export type Standing = 'current' | 'outdated' | 'changed';
 
-/** The standing of one answer. It never goes back. */
+/**
+ * Tracks whether one cached answer is `current`, `outdated` or `changed`. The status only ever
+ * moves in that direction.
+ */
 export class Validity {
-  /** Called whenever the standing has moved on. */
+  /** Called whenever the status changes. */
   listener: (() => void) | undefined;
   #standing: Standing = 'current';
 
@@ -33,17 +36,17 @@ export interface Freshness {
 }
 
 /**
- * Tells whether the answer to a read may be given again, to a caller with the same token and the
+ * Tells whether the cached answer to a read may be reused for a caller with the same token and the
  * same consistency mode.
  */
 export interface AnswerBasis {
   readonly validity: Validity;
   /**
-   * Checks the data, the token's rights and expiry, leadership and freshness. Call it for each
-   * request.
+   * Checks that the cached answer is still valid: its data, the token's rights and expiry,
+   * leadership and freshness. Call it for each request.
    *
-   * @returns the present age of the answer; `unconfirmed`: only a server can tell, so call
-   * `confirm`; undefined: read again.
+   * @returns the answer's current freshness if it is valid, or undefined if it must be read again.
+   * `unconfirmed` means that only a server can tell, so call `confirm`.
    */
   check(): Freshness | 'unconfirmed' | undefined;
   /** Like `check`, after asking a server if that is necessary. Never rejects. */
@@ -51,11 +54,11 @@ export interface AnswerBasis {
   /** Counts one request against this agent's rate limit. @throws RequestError RATE_LIMITED */
   admit(): void;
   /**
-   * Has every change reported at once, because requests wait for one.
+   * Asks for changes to be reported immediately, because blocking requests are waiting for one.
    *
-   * @returns a function that ends it.
+   * @returns a function that cancels this.
    */
   follow(): () => void;
-  /** Ends the watches behind the answer, which then counts as changed. */
+  /** Stops watching the data that the answer depends on. The answer then counts as changed. */
   release(): void;
 }

@@ -7,11 +7,14 @@ import type { Changes, ChangesRequest } from './changes-endpoint.js';
 import { randomName } from './random-name.js';
 import type { ReadWatch } from './watched-read.js';
 
-/** A session ends when its agent has sent nothing for this long. */
+/** A subscriber's session ends when its agent has sent nothing for this long. */
 const IDLE_MS = 120_000;
 /** Maximum number of answers that one server tracks for all agents. Each takes about 2 KB. */
 const TRACKED_COUNT_MAX = 65_536;
-/** Maximum number of answers of one session, so that one agent cannot take all places. */
+/**
+ * Maximum number of tracked answers in one session, so that one agent cannot use up the server's
+ * whole capacity.
+ */
 const SESSION_COUNT_MAX = 16_384;
 /** Maximum length of a subscriber's name. */
 const NAME_LENGTH_MAX = 64;
@@ -21,9 +24,11 @@ const NOT_TRACKED: Changes = { isTracked: false, reportCount: 0, changed: [], ou
 interface Session {
   readonly id: string;
   readonly watches: Map<number, ReadWatch>;
-  /** The reports that the agent has not confirmed, oldest first. */
+  /** The change reports that the agent has not acknowledged yet, oldest first. */
   readonly reports: { readonly answerId: number; readonly isChanged: boolean }[];
-  /** The number of reports before those in the list. */
+  /**
+   * The number of reports that the agent has acknowledged. They have been removed from `reports`.
+   */
   seenCount: number;
   usedAtMs: number;
   /** Wakes the calls that wait for a report. */
@@ -31,10 +36,12 @@ interface Session {
 }
 
 /**
- * Tracks on a server which answers other agents keep, and tells them which ones have changed.
+ * Runs on a server. Tracks which answers other agents have cached, and tells those agents which
+ * answers have changed.
  *
- * Sessions live in memory. A server that does not know a session says so, and the agent then reads
- * everything again. So a restart, another leader or a full server cost time, never correctness.
+ * Sessions live only in memory. If a server does not know a session, it says so, and the agent
+ * reads everything again. A restart, a new leader or a server at capacity therefore costs time, but
+ * never correctness.
  */
 export class AnswerTracker {
   readonly #role: ServerRole;
@@ -49,9 +56,10 @@ export class AnswerTracker {
   }
 
   /**
-   * Takes over the watch on an answer for another agent.
+   * Starts tracking an answer that another agent caches, and takes ownership of its watch.
    *
-   * @returns the fields that tell the agent so; none if there is no room.
+   * @returns the metadata that tells the agent that the answer is tracked; empty if the tracker is
+   * full.
    */
   track({ options }: Call, watch: ReadWatch): Pick<AnswerMetadata, 'session' | 'validMs'> {
     const { subscriber = '', answerId = 0 } = options;
@@ -60,7 +68,8 @@ export class AnswerTracker {
       watch.release();
       return {};
     }
-    // A repeated call has the id of its first attempt.
+    // A retried call has the same answer id as its first attempt, so release any earlier watch with
+    // that id.
     this.#forget(session, answerId);
     session.watches.set(answerId, watch);
     this.#watchCount += 1;
@@ -102,7 +111,7 @@ export class AnswerTracker {
     };
   }
 
-  /** Ends idle sessions, and marks that of a subscriber as used. */
+  /** Expires idle sessions, then returns the subscriber's session and marks it as used. */
   #use(subscriber: string): Session | undefined {
     const nowMs = this.#world.clock.nowMs();
     // End one session in each call, so that no turn of the event loop has to end them all.

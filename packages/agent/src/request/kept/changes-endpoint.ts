@@ -2,35 +2,41 @@ import { count, decimals, flag, messageCodec, text } from '../../store/message.j
 import { openRule } from '../access-rule.js';
 import type { ServerEndpoint } from '../endpoint.js';
 
-/** An agent's question which of its kept answers have changed. */
+/** An agent's request to learn which of its cached answers have changed. */
 export interface ChangesRequest {
   /** The random name under which the agent made its reads. */
   readonly subscriber: string;
-  /** The session that the answers to these reads named. */
+  /** The session id that the server returned with the answers to the subscriber's reads. */
   readonly session: string;
-  /** Whether the answers are those of stale reads. Otherwise only the leader may reply. */
+  /** Whether the cached answers come from stale reads. If not, only the leader may reply. */
   readonly isStale: boolean;
   /** How many reports of this session the agent has received. The server may drop these. */
   readonly seenCount: number;
-  /** Ids of answers that the agent no longer keeps. */
+  /** Ids of answers that the agent has dropped from its cache. */
   readonly forgotten: readonly number[];
 }
 
-/** The reports of a session that the agent has not confirmed yet. */
+/** The change reports of a session that the agent has not acknowledged yet. */
 export interface Changes {
-  /** False: this server does not know the subscriber's session, so the agent must drop its kept answers. */
+  /**
+   * Whether this server knows the subscriber's session. If not, the agent must drop its cached
+   * answers.
+   */
   readonly isTracked: boolean;
-  /** How many reports the session has had, these included. */
+  /** The total number of reports in the session so far, including those in this reply. */
   readonly reportCount: number;
-  /** Ids of answers by their new standing. */
+  /**
+   * Ids of the answers that have become `changed`. The next field lists those that have become
+   * `outdated`; see `Standing`.
+   */
   readonly changed: readonly number[];
   readonly outdated: readonly number[];
 }
 
 /**
- * Tells an agent which of its kept answers have changed. With an index it waits for a change, like
- * a blocking query. It needs no token: it reveals only ids that the caller chose, for reads that the
- * caller was allowed to make.
+ * Tells an agent which of its cached answers have changed. If the request has an index, it waits
+ * for a change like a blocking query. It needs no token, because it reveals only ids that the
+ * caller chose, for reads that the caller was allowed to make.
  */
 export const answerChanges: ServerEndpoint<ChangesRequest, Changes> = {
   name: 'Internal.AnswerChanges',

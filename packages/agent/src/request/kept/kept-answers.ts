@@ -1,6 +1,6 @@
-/** An answer that can be kept. */
+/** An answer that can be cached. */
 export interface Keepable {
-  /** The memory that it takes. */
+  /** The memory that the answer occupies. */
   readonly bytes: number;
   /** Ends its watches. */
   release(): void;
@@ -8,26 +8,27 @@ export interface Keepable {
 
 interface Entry<Answer> {
   readonly answer: Answer;
-  /** Whether it was found since the search for room last passed it. */
+  /** Whether the entry has had a cache hit since the eviction scan last visited it. */
   isUsed: boolean;
 }
 
-/** How many answers the search for room looks at, for one new answer. */
+/** The maximum number of entries that the eviction scan visits to make space for one new answer. */
 const SEARCH_COUNT_MAX = 256;
-/** How many questions are remembered as asked before. */
+/** The maximum number of recently requested keys that `isRepeated` remembers. */
 const ASKED_COUNT_MAX = 65_536;
 
 /**
- * Answers by their questions, within a limit of bytes. Room is made by dropping the oldest answers
- * that were not used lately. Each answer is released when it is neither kept nor held.
+ * A cache of answers by request key, limited to a number of bytes. It evicts the oldest answers
+ * that were not used recently. An answer is released once it is neither in the cache nor pinned by
+ * `hold`.
  */
 export class KeptAnswers<Answer extends Keepable> {
   readonly #bytesMax: number;
   /** The oldest entry comes first. */
   readonly #entries = new Map<string, Entry<Answer>>();
-  /** How many holders each answer has. Its entry counts as one. */
+  /** The reference count of each answer. Its cache entry counts as one reference. */
   readonly #holdCounts = new Map<Answer, number>();
-  /** Hashes of the questions that were asked lately. */
+  /** Hashes of the recently requested keys. */
   readonly #asked = new Set<number>();
   #bytes = 0;
 
@@ -36,8 +37,8 @@ export class KeptAnswers<Answer extends Keepable> {
   }
 
   /**
-   * Whether a question was asked before, so that keeping its answer is worth the watches. A program
-   * that reads many keys once then displaces nothing.
+   * Whether a key was requested before. Only then is its answer worth caching and watching, so a
+   * program that reads many keys once each evicts nothing.
    */
   isRepeated(key: string): boolean {
     let hash = 0;
@@ -56,7 +57,7 @@ export class KeptAnswers<Answer extends Keepable> {
     return entry.answer;
   }
 
-  /** Keeps an answer in the place of an earlier one. @returns false if there is no room for it. */
+  /** Caches an answer, replacing any earlier one for the key. @returns false if it does not fit. */
   keep(key: string, answer: Answer): boolean {
     this.#remove(key);
     if (!this.#makeRoom(answer.bytes)) {
@@ -73,7 +74,10 @@ export class KeptAnswers<Answer extends Keepable> {
     if (this.#entries.get(key)?.answer === answer) this.#remove(key);
   }
 
-  /** Keeps the watches of an answer until `letGo`, even if it is dropped. Its bytes still count. */
+  /**
+   * Pins an answer: its watches stay active until `letGo`, even if it is dropped from the cache.
+   * Its bytes still count towards the limit.
+   */
   hold(answer: Answer): void {
     const count = this.#holdCounts.get(answer) ?? 0;
     if (count === 0) this.#bytes += answer.bytes;

@@ -7,7 +7,7 @@ import { type Keepable, KeptAnswers } from './kept-answers.js';
 
 /** The memory that a result takes besides its value: its watches and entries in maps. */
 const OVERHEAD_BYTES = 2000;
-/** Heavier results are not kept. */
+/** The maximum size of a result that is cached. */
 const RESULT_WEIGHT_MAX = 1_048_576;
 
 interface KeptRead extends Keepable {
@@ -15,13 +15,18 @@ interface KeptRead extends Keepable {
   readonly basis: AnswerBasis;
 }
 
-/** The result of a read, and its basis if it is kept. */
+/**
+ * The result of a read. If it is cached, it comes with the basis that tells whether it is still
+ * valid.
+ */
 export interface BasedRead<Response> {
   readonly answer: ReadAnswer<Response>;
   readonly basis?: AnswerBasis;
 }
 
-/** Keeps the results of reads as values, for callers that make several answers from one result. */
+/**
+ * Caches the decoded results of reads, for callers that build several responses from one result.
+ */
 export class KeptReads {
   readonly #gateway: RequestGateway;
   readonly #kept: KeptAnswers<KeptRead>;
@@ -32,7 +37,10 @@ export class KeptReads {
     this.#kept = new KeptAnswers(bytesMax);
   }
 
-  /** Reads like the gateway. The callbacks among the options are not called for a kept result. */
+  /**
+   * Reads like the gateway, but through the cache. On a cache hit, the callbacks in the options are
+   * not called.
+   */
   async read<Request, Response>(
     endpoint: ReadEndpoint<Request, Response, unknown>,
     request: Request,
@@ -48,7 +56,8 @@ export class KeptReads {
       const { basis } = known;
       basis.admit();
       const freshness = checked === 'unconfirmed' ? await basis.confirm() : checked;
-      // The key contains the name of the endpoint, whose answers all have this type.
+      // The cast is safe: the key contains the name of the endpoint, whose answers all have this
+      // type.
       const answer = known.answer as ReadAnswer<Response>;
       if (freshness !== undefined) return { answer: { ...answer, ...freshness }, basis };
     }
@@ -89,7 +98,7 @@ export class KeptReads {
   }
 }
 
-/** Joins the parts of a list until it is complete or too heavy to be kept. */
+/** Joins the parts of a list until it is complete or too large to cache. */
 async function gathered<Response>({
   rest,
   ...answer

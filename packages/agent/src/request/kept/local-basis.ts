@@ -5,7 +5,7 @@ import type { ReadWatch } from './watched-read.js';
 
 const AT_LEADER: Freshness = { lastContactMs: 0, isLeaderKnown: true };
 
-/** The parts of a server that decide whether it still gives an answer. */
+/** The parts of a server that decide whether a cached answer may still be served. */
 export interface LocalBasisOptions {
   readonly role: ServerRole;
   readonly clock: Clock;
@@ -14,7 +14,7 @@ export interface LocalBasisOptions {
   readonly admit: () => void;
 }
 
-/** The basis of an answer that this server read from its own state. */
+/** Tells whether a cached answer that this server read from its own state is still valid. */
 export class LocalBasis implements AnswerBasis {
   readonly validity: Validity;
   readonly admit: () => void;
@@ -33,7 +33,8 @@ export class LocalBasis implements AnswerBasis {
     if (this.validity.standing !== 'current' || !mayAnswer()) return undefined;
     const { expiresAtWallMs } = this.#watch;
     if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
-    // Do not ask a leader for its last contact: that costs more than all other checks together.
+    // Use a constant on the leader, because reading `lastContactMs` costs more than all other
+    // checks together.
     if (role.isReadyLeader) return AT_LEADER;
     return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
   }
@@ -44,7 +45,8 @@ export class LocalBasis implements AnswerBasis {
 
   follow(): () => void {
     const { role, mayAnswer } = this.#options;
-    // Wake the waiting requests of a leader that was replaced, so that they ask the new one.
+    // If this server loses the leadership, wake the waiting requests so that they ask the new
+    // leader.
     return role.onLeaderChanged(() => {
       if (!mayAnswer()) this.release();
     });

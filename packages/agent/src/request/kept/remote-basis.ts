@@ -14,11 +14,12 @@ export interface RemoteBasisOptions {
 }
 
 /**
- * The basis of an answer that another agent made, and that a server tracks for this one.
+ * Tells whether a cached answer from another agent is still valid. A server tracks the answer on
+ * this agent's behalf.
  *
- * A default read is confirmed by the leader each time, so it is as new as one that the leader
- * answers. A stale read relies on the shared watch for a short time, but not after a write through
- * this agent.
+ * For a read with default consistency, the leader confirms the answer on every use, so it is as
+ * fresh as a new read. A stale read trusts the subscription's long poll for a short time, except
+ * after a write through this agent.
  */
 export class RemoteBasis implements AnswerBasis {
   readonly validity: Validity = new Validity();
@@ -29,7 +30,7 @@ export class RemoteBasis implements AnswerBasis {
   #read: Confirmation;
   #expiresAtMs = Infinity;
 
-  /** Make it just before the read is sent. */
+  /** Create the basis just before the read is sent. */
   constructor(options: RemoteBasisOptions) {
     this.#options = options;
     this.admit = options.admit;
@@ -37,10 +38,11 @@ export class RemoteBasis implements AnswerBasis {
     this.#read = { ...options.now(), lastContactMs: 0, isLeaderKnown: false };
   }
 
-  /** Takes note of the answer to the read. @returns whether a server tracks it. */
+  /** Records the metadata of the read's answer. @returns whether a server tracks the answer. */
   accept({ session, validMs = Infinity, lastContactMs, isLeaderKnown }: AnswerMetadata): boolean {
     this.#read = { ...this.#read, lastContactMs, isLeaderKnown };
-    // Count from the sending of the read, so that the token expires here no later than at the server.
+    // Measure the token's remaining life from when the read was sent, so that it expires here no
+    // later than on the server.
     this.#expiresAtMs = this.#read.atMs + validMs;
     const { subscription, now } = this.#options;
     if (session === undefined || !subscription.accept(session)) return false;

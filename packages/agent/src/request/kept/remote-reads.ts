@@ -6,15 +6,15 @@ import { type Moment, Subscription, type SubscriptionOptions } from './subscript
 
 export interface RemoteReadsOptions {
   readonly ask: SubscriptionOptions['ask'];
-  /** Only servers have a role. */
+  /** The server's role. Undefined on a client agent. */
   readonly role: ServerRole | undefined;
   readonly clock: Clock;
   readonly rng: Rng;
 }
 
 /**
- * Has a server track the answers that this agent gets from it. The leader tracks those of default
- * reads, and any server those of stale reads.
+ * Sends reads and asks the answering server to track them, so that this agent can cache the
+ * answers. The leader tracks reads with default consistency; any server can track stale reads.
  */
 export class RemoteReads {
   readonly #options: RemoteReadsOptions;
@@ -26,13 +26,17 @@ export class RemoteReads {
     this.#options = options;
   }
 
-  /** Call it when a write through this agent has ended, so that later stale reads ask a server. */
+  /**
+   * Call this when a write through this agent has finished, so that later stale reads check with a
+   * server first.
+   */
   readonly noteWrite = (): void => {
     this.#writeCount += 1;
   };
 
   /**
-   * Sends a read, and passes the basis of its answer to the caller if a server tracks it.
+   * Sends a read. If a server tracks the answer, the caller gets an `AnswerBasis` with which it can
+   * cache the answer.
    *
    * @param admit - counts one request against this agent's rate limit.
    */
@@ -63,7 +67,8 @@ export class RemoteReads {
   #subscriptionFor(isStale: boolean): Subscription {
     const known = this.#subscriptions.get(isStale);
     if (known !== undefined) return known;
-    // A server learns of another leader sooner than its call to the former one fails.
+    // On a server, end the subscription as soon as the leader changes. That is sooner than waiting
+    // for the call to the old leader to fail.
     const stopListening = this.#options.role?.onLeaderChanged(() => subscription.end());
     const onEnded = (): void => {
       stopListening?.();

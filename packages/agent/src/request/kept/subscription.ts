@@ -4,25 +4,34 @@ import type { Freshness, Validity } from './answer-basis.js';
 import type { Changes, ChangesRequest } from './changes-endpoint.js';
 import { randomName } from './random-name.js';
 
-/** How long the shared watch waits for a change in one call. */
+/** The longest time for which one long poll waits for a change. */
 const WATCH_WAIT_MS = 30_000;
-/** How long requests wait for a confirmation before they send reads of their own. */
+/**
+ * How long requests wait for the server to confirm a cached answer before they send their own
+ * reads.
+ */
 const PATIENCE_MS = 500;
-/** The server is told about forgotten answers at the latest when there are this many. */
+/**
+ * Once this many answers have been dropped from the cache, the server is told at once rather than
+ * with the next call.
+ */
 const FORGOTTEN_COUNT_MAX = 256;
 
-/** A moment at this agent, just before a call was sent. */
+/** A point in time on this agent, taken just before a call is sent. */
 export interface Moment {
   readonly atMs: number;
-  /** How many writes through this agent had ended by then. */
+  /** The number of writes through this agent that had finished by that time. */
   readonly writeCount: number;
 }
 
-/** A server's statement that answers were current after some moment, and the age of its state. */
+/**
+ * A server's confirmation that the cached answers were still current at or after a {@link Moment},
+ * with the freshness of that server's state.
+ */
 export interface Confirmation extends Moment, Freshness {}
 
 export interface SubscriptionOptions {
-  /** Whether the answers are those of stale reads. Otherwise the leader tracks them. */
+  /** Whether the answers come from stale reads. If not, the leader tracks them. */
   readonly isStale: boolean;
   /** Calls `answerChanges`. */
   readonly ask: (request: ChangesRequest, options: ReadOptions) => Promise<Changes & Freshness>;
@@ -35,8 +44,9 @@ export interface SubscriptionOptions {
 type Confirmed = (confirmation: Confirmation | undefined) => void;
 
 /**
- * The answers that one server tracks for this agent. One call confirms all of them, and one waiting
- * call watches all of them. The subscription ends for good when the server does not know its session.
+ * The set of cached answers that one server tracks for this agent. A single call confirms all of
+ * them, and a single long poll watches all of them. The subscription ends permanently if the server
+ * does not know its session.
  */
 export class Subscription {
   readonly name: string;
@@ -50,7 +60,7 @@ export class Subscription {
   #seenCount = 0;
   #forgotten: number[] = [];
   #isEnded = false;
-  /** The requests that wait for the next call that confirms. */
+  /** The promise shared by all requests that wait for the next confirmation call. */
   #next: { readonly promise: Promise<Confirmation | undefined>; resolve: Confirmed } | undefined;
   #confirming: 'no' | 'yes' | 'overdue' = 'no';
   #followerCount = 0;
@@ -64,9 +74,10 @@ export class Subscription {
   }
 
   /**
-   * Adds an answer before its read is sent, because a report about it may overtake the answer.
+   * Registers an answer before its read is sent, because a change report about it may arrive before
+   * the answer itself.
    *
-   * @returns its id.
+   * @returns the answer's id.
    */
   add(validity: Validity): number {
     this.#lastId += 1;
@@ -74,7 +85,11 @@ export class Subscription {
     return this.#lastId;
   }
 
-  /** Takes note of the session that an answer names. @returns whether it is this subscription's. */
+  /**
+   * Records the session id that came with an answer. A different id than before ends the
+   * subscription.
+   * @returns whether the subscription is still active.
+   */
   accept(session: string): boolean {
     this.#session ??= session;
     if (this.#session !== session) this.end();
@@ -89,11 +104,12 @@ export class Subscription {
   }
 
   /**
-   * Resolves when all changes that the server had applied at the time of this call are reported to
-   * their answers. Undefined: the server did not confirm in time.
+   * Asks the server which answers have changed. Resolves once the answers reflect every change that
+   * the server had applied when this method was called. Resolves to undefined if the server did not
+   * confirm in time.
    *
-   * All callers share the next call to the server. They must not share one that is already under
-   * way, since it may have missed a write that they know of.
+   * All callers share the next call to the server. They must not join a call that is already in
+   * flight, since it may have missed a write that they know of.
    */
   confirm(): Promise<Confirmation | undefined> {
     if (this.#isEnded || this.#confirming === 'overdue') return Promise.resolve(undefined);
@@ -107,7 +123,7 @@ export class Subscription {
     return promise;
   }
 
-  /** Keeps the shared watch open. @returns a function that ends it. */
+  /** Keeps the long poll for changes running. @returns a function that withdraws this request. */
   follow(): () => void {
     this.#followerCount += 1;
     this.noteUse(this.#options.clock.nowMs());
@@ -116,13 +132,13 @@ export class Subscription {
     };
   }
 
-  /** Keeps the shared watch open for a while. */
+  /** Records a use, which keeps the long poll for changes running for a while. */
   noteUse(nowMs: number): void {
     this.#usedAtMs = nowMs;
     if (this.#watch === undefined && this.#answers.size > 0) void this.#keepWatching();
   }
 
-  /** Marks all answers as changed. */
+  /** Ends the subscription, and marks all its answers as changed. */
   end(): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
@@ -133,7 +149,10 @@ export class Subscription {
     for (const validity of answers) validity.report('changed');
   }
 
-  /** Waits for the end of this turn of the event loop, so that its requests share the call. */
+  /**
+   * Sends the confirmation call at the end of this turn of the event loop, so that all requests of
+   * the turn share it.
+   */
   #confirmSoon(): void {
     this.#confirming = 'yes';
     setImmediate(() => void this.#confirmNext());
@@ -170,7 +189,8 @@ export class Subscription {
         await this.#ask({ minIndex: 1, waitMs: WATCH_WAIT_MS, signal });
       }
     } catch {
-      // Without the watch, waiting requests would miss changes. They read again, and so get the error.
+      // Without the long poll, waiting requests would miss changes. End the subscription, so that
+      // they read again and see the error themselves.
       if (!signal.aborted) this.end();
     }
     if (this.#watch === watch) this.#watch = undefined;
@@ -186,7 +206,10 @@ export class Subscription {
     this.#watch = undefined;
   }
 
-  /** Asks the server for its reports, and passes them on. Undefined: the subscription has ended. */
+  /**
+   * Fetches the server's change reports and applies them to the answers. Returns undefined if the
+   * subscription has ended.
+   */
   async #ask(options: ReadOptions): Promise<Confirmation | undefined> {
     const { ask, now, isStale } = this.#options;
     const moment = now();

@@ -52,8 +52,9 @@ export function readWatched(
   const { state } = role;
   const content = role.createWatchSet();
   let ofIndex: WaitableWatchSet | undefined;
-  // Note the tables whose index the endpoint looks at. Its own watches do not cover them, since
-  // blocking queries must not wake for every write to such a table.
+  // Record which tables' indexes the endpoint reads, and watch those tables separately. The
+  // endpoint's own watches leave them out, since blocking queries must not wake for every write to
+  // such a table.
   const tableIndexes = new Proxy(state.tableIndexes, {
     get(indexes, table: string): number | undefined {
       ofIndex ??= role.createWatchSet();

@@ -55,7 +55,8 @@ export class CatalogKeeper {
       task: () => this.#reconcile(),
       onError: (error) => logger.warn('failed to reconcile members', { error }),
     });
-    // A restored backup may list dead members as alive, so compare it with gossip.
+    // `touched` is undefined when the whole state was replaced. A restored backup may list dead
+    // members as alive, so compare the catalogue with gossip again.
     this.#stopListening = parts.holder.onChanged((touched) => {
       if (touched === undefined) this.membersChanged();
     });
@@ -153,7 +154,10 @@ export function catalogViewOf(
   };
 }
 
-/** The names of all nodes, and for each whether gossip registered it. */
+/**
+ * Lists the name of every node in the catalogue. `hasSerfCheck` tells whether gossip registered the
+ * node.
+ */
 export function* gossipNodes(
   state: State,
 ): Generator<{ readonly node: string; readonly hasSerfCheck: boolean }> {

@@ -75,10 +75,10 @@ export function isSuccessor(member: PoolMember, current: CatalogView | undefined
 }
 
 /**
- * Finds nodes that gossip registered and that the pool does not list any more: they were removed
- * from it while there was no leader. Nodes without the `serfHealth` check were registered by other
- * programs and stay. The generator yields undefined for each node that stays, so that the caller
- * can pause.
+ * Finds the nodes that gossip registered and that the pool does not list any more, because the pool
+ * dropped them while there was no leader. Nodes without the `serfHealth` check were registered by
+ * other programs and are kept. The generator yields undefined for each node that is kept, so that
+ * the caller can pause.
  */
 export function* reapedNodes(
   catalogNodes: Iterable<{ readonly node: string; readonly hasSerfCheck: boolean }>,

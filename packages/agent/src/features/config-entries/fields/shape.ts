@@ -4,16 +4,16 @@ import type { JsonObject } from '../table.js';
 export type Shape =
   /** A text, a number or a boolean. */
   | { readonly type: 'value' }
-  /** Any value: its field names are free, or defined by the proxy that reads it. */
+  /** Any value. Its field names are arbitrary, or are defined by the proxy that reads it. */
   | { readonly type: 'free' }
-  /** An object with free keys, whose values all have one shape. */
+  /** A map with arbitrary keys, whose values all have the same shape. */
   | { readonly type: 'named'; readonly each: Shape }
   | ObjectShape;
 
 /** An object with these fields and no others. */
 export interface ObjectShape {
   readonly type: 'fields';
-  /** The fields by name, in the spelling of {@link plain}. */
+  /** The fields, keyed by their names as normalised by {@link plain}. */
   readonly known: ReadonlyMap<string, Field>;
 }
 
@@ -30,11 +30,12 @@ const VALUE: Shape = { type: 'value' };
 export const FREE: Shape = { type: 'free' };
 
 /**
- * Describes an object.
+ * Describes the shape of an object.
  *
- * @param values names of plain fields, separated by spaces. `Peer=PeerName` accepts two names and
- * shows the first.
- * @param others fields with objects inside. `Sources[]` is a list of such objects.
+ * @param values names of scalar fields, separated by spaces. `Peer=PeerName` accepts either name on
+ * input and uses the first on output.
+ * @param others fields that contain objects. A name that ends in `[]`, such as `Sources[]`, marks a
+ * list of objects.
  */
 export function fieldsOf(
   values: string,
@@ -50,7 +51,7 @@ export function fieldsOf(
   return { type: 'fields', known: new Map(known) };
 }
 
-/** Describes an object with free keys, whose values all have one shape. */
+/** Describes a map with arbitrary keys, whose values all have the same shape. */
 export function namedOnes(each: Shape): Shape {
   return { type: 'named', each };
 }
@@ -80,8 +81,8 @@ export function canonical(shape: Shape, value: unknown): unknown {
 }
 
 /**
- * Removes the lists that HCL makes of every block. A block that can occur only once becomes an
- * object.
+ * Unwraps HCL blocks. The HCL parser turns every block into a list; a block that can occur only
+ * once is turned back into an object.
  */
 export function withoutBlocks(shape: Shape, value: unknown): unknown {
   if (shape.type === 'value') return value;
@@ -102,8 +103,9 @@ function below(shape: Exclude<Shape, { type: 'value' }>, key: string): Omit<Fiel
 }
 
 /**
- * Merges the objects that HCL makes of blocks with labels, such as `subsets "v1" { ... }`: each is
- * an object with the label as its key. If a label repeats, the list stays.
+ * Merges a list of labelled HCL blocks, such as `subsets "v1" { ... }`, into one object. The parser
+ * gives each block as an object with the label as its key. If a label occurs twice, the list is
+ * returned unchanged.
  */
 function onlyBlock(value: unknown): unknown {
   if (!Array.isArray(value) || value.length === 0 || !value.every(isObject)) return value;
@@ -112,7 +114,8 @@ function onlyBlock(value: unknown): unknown {
 }
 
 /**
- * Why a value does not have the given shape; undefined: it has.
+ * Validates a value against a shape. Returns the reason for a mismatch, or undefined if the value
+ * fits.
  *
  * @param where the place of the value in the entry, for example `Sources[0].Permissions[1]`; empty
  * for the whole entry.

@@ -61,7 +61,8 @@ export class FirstEntries {
   async #write(): Promise<void> {
     const { config, holder, logger } = this.#options;
     const primary = primaryOfTokens(holder.state, config.settings.primaryDatacenter);
-    // Entries are the same in the whole federation, so only the primary datacenter writes its own.
+    // Config entries are shared by the whole federation, so only the primary datacenter writes the
+    // bootstrap entries from its configuration.
     if (primary !== undefined && primary !== config.datacenter) return;
     for (const entry of firstEntries(config)) {
       if (!this.#isDue) return;

@@ -3,10 +3,10 @@ import { causeTable } from '../causes.js';
 import { linkFailure } from './link-cause.js';
 
 /**
- * Advice for a request that got no answer, in the words of `konsul explain`.
+ * Returns advice for a request that got no answer, with the same wording as `konsul explain`.
  *
- * @param lasting the ongoing failures of that datacenter's servers; they give the cause if the call
- * was not even attempted.
+ * @param lasting the ongoing failures of the target datacenter's servers. They supply the cause if
+ * the call was not even attempted.
  */
 export function adviceFor(
   datacenter: string,

@@ -1,6 +1,9 @@
 import { statfs } from 'node:fs/promises';
 
-/** Below this, the log of a server soon cannot be written. */
+/**
+ * The free space below which a disk counts as full, because the server will soon be unable to write
+ * its log.
+ */
 const FREE_BYTES_MIN = 32 * 1024 * 1024;
 
 /** Whether the disk of a data directory has too little space; false if there is no directory. */

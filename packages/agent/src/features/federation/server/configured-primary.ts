@@ -22,15 +22,18 @@ export interface ConfiguredPrimaryOptions {
 }
 
 /**
- * Founds or joins the federation that `primary_datacenter` in the configuration names. Logs a
- * warning if the actual primary is another datacenter.
+ * Creates or joins the federation of the datacenter that `primary_datacenter` in the configuration
+ * names. Logs a warning if the actual primary is another datacenter.
  */
 export class ConfiguredPrimary {
   readonly #options: ConfiguredPrimaryOptions;
   readonly #log: OccasionalLog;
   readonly #repeater: Repeater;
   #leadingSinceMs = 0;
-  /** The actual primary, once a warning has said that the configuration names another one. */
+  /**
+   * The actual primary for which the warning about a different `primary_datacenter` was last
+   * logged.
+   */
   #unnamed: string | undefined;
   /**
    * Why the last attempt to join failed; undefined: it succeeded, or this server is not the leader.
@@ -46,8 +49,8 @@ export class ConfiguredPrimary {
       intervalMs: INTERVAL_MS,
       task: () => this.#follow(),
       onError: (error) => {
-        // Log no error yet: the primary may have started together with this datacenter, and listens
-        // for a while before it founds the federation.
+        // Log no error yet: the primary may have started at the same time as this datacenter, and
+        // waits for `LISTEN_MS` before it creates the federation.
         if (this.#leadingMs < 2 * LISTEN_MS) return;
         this.#log.warn('federate', 'not yet in the configured federation', { error });
       },
@@ -65,8 +68,8 @@ export class ConfiguredPrimary {
   }
 
   /**
-   * Why this datacenter is not yet in the federation that its configuration names; undefined: it
-   * is, or the configuration names none.
+   * The reason why this datacenter has not yet joined the federation that its configuration names.
+   * Undefined if it has joined, or if the configuration names none.
    */
   get hindrance(): string | undefined {
     const { context, holder, seen } = this.#options;
@@ -143,8 +146,9 @@ export class ConfiguredPrimary {
   }
 
   /**
-   * Warns once for each actual primary, because operators may leave the former name in the
-   * configuration for long after a promotion.
+   * Warns that the configured primary differs from the actual one. Warns only once for each actual
+   * primary, because operators may leave the old name in the configuration for long after a
+   * promotion.
    */
   #sayUnnamed(configured: string | undefined, primary: string): void {
     if (this.#unnamed === primary) return;

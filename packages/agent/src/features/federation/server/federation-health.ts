@@ -22,8 +22,8 @@ const CHECK_ID = `service:${SERVICE}`;
 const LOOK_INTERVAL_MS = 1000;
 const REPORT_INTERVAL_MS = 10_000;
 /**
- * The time that a new leader has to hear from the other datacenters. Until then their silence is no
- * fault.
+ * The grace period in which a new leader waits to hear from the other datacenters. Their silence is
+ * reported as a fault only after it.
  */
 const PATIENCE_MS = 10_000;
 /** If a leader does not report for this long, the check becomes critical. */
@@ -35,9 +35,9 @@ const TTL_MS = 60_000;
 const LAG_SECONDS_MAX = 60;
 
 /**
- * The health check of a datacenter that belongs to a federation. Its text contains no number that
- * changes all the time, such as a lag. So each change can be reported at once, and the catalogue
- * never shows an old state.
+ * Computes the health check result of a datacenter that belongs to a federation. The output has no
+ * constantly changing numbers, such as the lag. It therefore changes rarely, and every change can
+ * be written to the catalogue at once.
  */
 export function federationHealth(report: FederationReport): TtlReport {
   const { datacenter, primary, state, reason, lagSeconds, lastError, setAsideCount } = report;
@@ -58,7 +58,8 @@ export function federationHealth(report: FederationReport): TtlReport {
     isolationOf(report),
     setAsideCount === 0 ? undefined : `items set aside: ${setAsideCount}`,
   ].filter((warning) => warning !== undefined);
-  // Leave out the state while the primary is silent: `level` may be out of date.
+  // Leave out the state while the primary does not answer: a state of `level` (in sync) may be out
+  // of date.
   const output = [isPrimarySilent ? role : `${role}, ${state}`, ...warnings].join('; ');
   return { status: warnings.length === 0 ? 'passing' : 'warning', output };
 }
@@ -153,10 +154,9 @@ class HealthKeeper {
 }
 
 /**
- * Describes the service to register. The check belongs to a service of its own, since a critical
- * check of the node would take healthy services out of use. The check begins with the current
- * status: a warning until the first report would alarm an operator who has just founded a
- * federation.
+ * Builds the registration of the service and its check. The check gets its own service, since a
+ * critical node check would make all services on the node unhealthy. It starts with the current
+ * status, because an initial warning would alarm an operator who has just created a federation.
  */
 function registrationAs({ status }: TtlReport): ServiceRegistration {
   return {

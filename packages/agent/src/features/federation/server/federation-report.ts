@@ -65,8 +65,8 @@ export function reportOf(
 }
 
 /**
- * The state of a datacenter without a leader, as one of its servers remembers it. The lag behind
- * the primary is missing. `ageMs`: how old this knowledge is.
+ * Builds the report of a datacenter without a leader, from the last state that this server knows.
+ * The report has no lag behind the primary. `ageMs` is the age of that state.
  */
 export function leaderlessReport(
   reporter: Reporter,
@@ -99,9 +99,9 @@ function markOf(secret: string | undefined): string {
 }
 
 /**
- * The datacenter whose tokens are valid in this one; undefined: this one itself. A datacenter with
- * global items joins no federation by itself, and needs tokens of its own until an operator decides
- * about the items.
+ * Returns the datacenter whose tokens are valid here, or undefined if this datacenter uses its own.
+ * A datacenter that already has global items does not join a federation automatically, so it uses
+ * its own tokens until an operator decides what happens to those items.
  */
 export function primaryOfTokens(state: State, configured: string | undefined): string | undefined {
   const { record } = roleOf(state);
@@ -133,7 +133,7 @@ function secondsOf(durationMs: number | undefined): number | undefined {
   return durationMs === undefined ? undefined : durationMs / 1000;
 }
 
-/** The action that founds a federation. */
+/** The action that creates a new federation. */
 export function foundAction(rng: Rng): RoleAction {
   return { type: 'found', secret: drawSecret(rng) };
 }

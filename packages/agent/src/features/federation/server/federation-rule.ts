@@ -1,4 +1,7 @@
-/** The data by which a leader decides what to do about the configured primary datacenter. */
+/**
+ * The facts from which a leader decides whether to create or join the federation of the configured
+ * primary.
+ */
 export interface FederationFacts {
   /** The datacenter that `primary_datacenter` in the configuration names; undefined: none. */
   readonly configured: string | undefined;
@@ -6,8 +9,8 @@ export interface FederationFacts {
   /** The primary of the federation to which this datacenter belongs; undefined: it belongs to none. */
   readonly primary: string | undefined;
   /**
-   * Another datacenter whose federation lists this datacenter as a member, although this one
-   * belongs to no federation.
+   * Another datacenter that lists this one as a member of its federation, although this datacenter
+   * has no record of belonging to any federation.
    */
   readonly listedBy: string | undefined;
   /** All datacenters that this server has ever seen. */
@@ -17,8 +20,8 @@ export interface FederationFacts {
   /** How long this server has been the leader. */
   readonly leadingMs: number;
   /**
-   * Whether the datacenter joins only a primary that its operators name. This is so with access
-   * control, since the primary decides which tokens are valid.
+   * Whether the datacenter joins only a primary that its operators have named explicitly. True when
+   * access control is on, since the primary decides which tokens are valid.
    */
   readonly isJoinExplicit: boolean;
 }
@@ -37,15 +40,15 @@ export type FederationStep =
    */
   | { readonly type: 'return'; readonly hint: string }
   /**
-   * The configuration names another datacenter than the actual primary. A datacenter that is
-   * rebuilt later would follow the configuration.
+   * The configured primary differs from the actual one. The configuration should be corrected,
+   * because a datacenter that is rebuilt later would follow it.
    */
   | { readonly type: 'mend-file'; readonly primary: string };
 
 /**
- * The time in which a new leader hears of the other datacenters. Until then it founds no
- * federation, since one may exist already that lists this datacenter, and it reports no datacenter
- * as missing, since that one may still be starting.
+ * The time that a new leader waits to hear of the other datacenters. During it, the leader creates
+ * no federation, since one that lists this datacenter may already exist. It also reports no
+ * datacenter as missing, since the others may still be starting.
  */
 export const LISTEN_MS = 10_000;
 
@@ -60,8 +63,8 @@ export function federationStep(view: FederationFacts): FederationStep {
     return isNamed ? { type: 'none' } : { type: 'mend-file', primary };
   }
   const isSentElsewhere = configured !== undefined && configured !== own;
-  // A federation already lists this datacenter as a member. Do not found a second one, which would
-  // divide the datacenters.
+  // A federation already lists this datacenter as a member. Do not create a second federation,
+  // which would split the datacenters.
   if (listedBy !== undefined && !(view.isJoinExplicit && isSentElsewhere)) {
     const hint = wayBack(view);
     return hint === undefined ? { type: 'none' } : { type: 'return', hint };
@@ -79,8 +82,8 @@ export function federationStep(view: FederationFacts): FederationStep {
 }
 
 /**
- * Why a datacenter is not yet in the federation that its configuration names; undefined: it is, or
- * the configuration names no other datacenter.
+ * Returns why a datacenter has not yet joined the federation that its configuration names. Returns
+ * undefined if it has joined, or if the configuration names no other datacenter.
  *
  * @param refusal why the last attempt to join failed.
  */
@@ -108,8 +111,9 @@ function lostPrimary(configured: string, seen: readonly string[]): string {
 }
 
 /**
- * The steps that an operator must take so that a datacenter returns to the federation that lists it as a
- * member; undefined: it returns by itself, or no federation lists it.
+ * Returns instructions for the operator on how to bring this datacenter back into the federation
+ * that lists it as a member. Returns undefined if it will rejoin automatically, or if no federation
+ * lists it.
  */
 export function wayBack({
   listedBy,

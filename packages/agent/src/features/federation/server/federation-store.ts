@@ -89,8 +89,8 @@ export class FederationStore implements ReplicationTarget {
   }
 
   /**
-   * The version that a forwarded write got. If the primary has begun a new run since, the version
-   * belongs to the new run.
+   * Looks up the version that was assigned to a forwarded write. If the primary has since begun a
+   * new run (a new series of versions), the result names the new run.
    */
   versionOf(writeId: string): Version | undefined {
     const write = treeOf(this.#options.holder.state, knownWriteTable).get(writeId);

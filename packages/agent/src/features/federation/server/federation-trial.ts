@@ -8,7 +8,7 @@ import { NAMED_MAX } from '../reduce.js';
 import { roleOf } from '../table.js';
 import { actionOf } from './federation-report.js';
 
-/** The datacenter and the state on which an operator's request is tried. */
+/** The datacenter and the state against which an operator's request is dry-run. */
 export interface TrialPlace {
   readonly datacenter: string;
   readonly state: State;
@@ -16,8 +16,8 @@ export interface TrialPlace {
 }
 
 /**
- * Why an operator's request would be refused in the current state; undefined: it would be accepted.
- * Changes nothing.
+ * Dry-runs an operator's request against the current state. Returns why it would be refused, or
+ * undefined if it would be accepted.
  */
 export function objectionToWish(
   wish: FederationWish,

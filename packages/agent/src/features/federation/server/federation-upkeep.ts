@@ -29,7 +29,7 @@ import {
 
 /** Maximum size of the keys and values in one log entry. */
 const BATCH_BYTES = 262_144;
-/** Time between two searches for raw items that can be decoded by now. */
+/** Time between two scans for undecoded items that have become decodable. */
 const READ_INTERVAL_MS = 5000;
 
 export interface FederationUpkeepOptions {
@@ -166,8 +166,9 @@ export interface Outdated {
 }
 
 /**
- * Keys of items whose deletion is that old. They come in parts that fit into one log entry each, so
- * that neither the search nor applying the entries keeps a server busy for long.
+ * Yields the keys of the items that were deleted at or before `upToIndex`. The keys come in batches
+ * that fit into one log entry each, so that neither the scan nor applying the entries blocks a
+ * server for long.
  */
 export function oldDeletions(
   state: State,
@@ -178,7 +179,10 @@ export function oldDeletions(
   return inBatches(rows, { isWanted, pace });
 }
 
-/** Ids of writes that are that old, in parts that fit into one log entry each. */
+/**
+ * Yields the ids of the writes that were applied at or before `upToIndex`, in batches that fit into
+ * one log entry each.
+ */
 export function oldWriteIds(
   state: State,
   { upToIndex, pace }: Outdated,
@@ -194,10 +198,10 @@ export interface RepetitionLimits {
 }
 
 /**
- * How long the primary keeps the id of a write, by which it recognises a repetition. A writer
- * repeats a write only within the hold timeout, and the last attempt ends with the timeout of its
- * call. The sum is doubled, since other datacenters may have other limits. At 500 writes a second,
- * some 80,000 ids are kept.
+ * How long the primary keeps the id of a write in order to detect retries. A writer starts retries
+ * only within the hold timeout, and the last retry lasts at most one call timeout. The sum of the
+ * two is doubled, since other datacenters may have other limits. At 500 writes a second, some
+ * 80,000 ids are kept.
  */
 export function writeIdTtlMs({ limits, performance }: RepetitionLimits): number {
   return 2 * (limits.rpcClientTimeoutMs + performance.rpcHoldTimeoutMs);

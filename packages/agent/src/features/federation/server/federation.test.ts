@@ -13,14 +13,14 @@ import { Federation, type FederationOptions } from './federation.js';
 
 const LARGEST_ENTRY_BYTES = 1_048_576;
 
-/** The leader of a datacenter of one server, which has founded a federation. */
+/** The leader of a single-server datacenter that has created a federation. */
 class Site {
   readonly holder = new StateHolder(applyCommand);
   readonly federation: Federation;
   /** Called after a command was applied, and before the proposer gets the result. */
   afterApplied: () => void = () => undefined;
   largestEntryBytes = 0;
-  /** The number of entries that the log still refuses. */
+  /** The number of upcoming entries that the log will refuse. */
   failures = 0;
   readonly warn = vi.fn();
 
@@ -96,8 +96,8 @@ describe('a global write', () => {
     const secrets = record?.secrets ?? [];
     await expect(take(['guessed'])).rejects.toMatchObject({ code: 'DENIED' });
     await expect(take(secrets, 'dc3')).rejects.toMatchObject({ code: 'DENIED' });
-    // The caller knows of a removal that this datacenter has not heard of yet, so it must try
-    // again.
+    // The caller has a newer secret, so it knows of a member's removal that this datacenter has not
+    // heard of yet. It is told to retry.
     await expect(take(['newer', ...secrets])).resolves.toMatchObject({ refusal: 'other-claim' });
     await expect(take(secrets)).resolves.toMatchObject({ refusal: '' });
   });
@@ -199,7 +199,7 @@ describe('the ids of global writes', () => {
       clock.runNext();
       await new Promise((resolve) => setImmediate(resolve));
     }
-    // An attempt may begin until the hold timeout, and lasts until its call ends.
+    // The last retry may start as late as the hold timeout, and then lasts until its call ends.
     expect(clock.nowMs() - sentAtMs).toBeGreaterThan(11_000);
     expect(clock.nowMs() - sentAtMs).toBeLessThan(60_000);
   });

@@ -1,9 +1,9 @@
 import type { FederationReport } from '../messages.js';
 
 /**
- * Why writes to this primary may be lost later, and what to do about it; undefined: they are safe.
- * A primary without contact to most of its federation cannot know whether the others have promoted
- * another datacenter.
+ * Returns a warning with advice if writes to this primary may be lost later, or undefined if they
+ * are safe. A primary that has lost contact with most of its federation cannot know whether the
+ * others have promoted another datacenter.
  */
 export function isolationOf({
   datacenter,

@@ -2,8 +2,8 @@ import { isReplicatorError } from '@konsul/replicator';
 import { RequestError } from '../../../request/request-error.js';
 
 /**
- * Why a datacenter did not join the federation of another one, or could not see what joining would
- * do.
+ * Builds the error text for a failed attempt to join another datacenter's federation, or to preview
+ * such a join.
  */
 export function joinRefusal(error: unknown, datacenter: string): string {
   if (isReplicatorError(error, 'REFUSED') && error.refusal === 'not-federated') {

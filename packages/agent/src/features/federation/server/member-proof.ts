@@ -6,13 +6,16 @@ import { roleOf } from '../table.js';
 export interface MemberRequest {
   readonly from: string;
   readonly to: string;
-  /** Names the request. A proof is valid for this text alone. */
+  /** A text that identifies the request. A proof of membership is valid only for this text. */
   readonly subject: string;
 }
 
 const encoder = new TextEncoder();
 
-/** Proves that this datacenter belongs to the federation of another one. Empty if it does not. */
+/**
+ * Creates proofs that this datacenter is in the same federation as the datacenter `to`. Returns an
+ * empty list if it is not.
+ */
 export function proveMember(
   state: State,
   { from, to, subject }: MemberRequest,

@@ -78,7 +78,8 @@ export class WriteExchange {
       const text = 'Permission denied: the write comes from no member of the federation';
       throw new RequestError('DENIED', text);
     }
-    // One of the two datacenters has not heard of a removal yet, so the caller must try again.
+    // Either the caller or this datacenter has not yet heard that a member was removed, so the
+    // caller must retry.
     if (standing !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
     return await this.#accept(command, { token, datacenter: from });
   }
@@ -121,8 +122,8 @@ export class WriteExchange {
       version,
       objection,
     } = await this.commit({ ...action, operations }, author);
-    // Send an error, not a refusal code: older releases repeat a write for seconds after a code
-    // that they do not know.
+    // Send an error rather than a refusal code: callers on older releases keep retrying for seconds
+    // when they get a code that they do not know.
     if (objection !== undefined) throw new RequestError('INVALID', objection);
     const known =
       refusal === 'repeated' && id !== undefined ? this.#options.store.versionOf(id) : version;

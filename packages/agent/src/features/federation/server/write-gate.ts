@@ -14,7 +14,10 @@ export interface ArrivedWrite extends PassingWrite {
   readonly datacenter: string;
 }
 
-/** The origin of a write: a caller with a token, or a rollout with the accessor that started it. */
+/**
+ * The origin of a write: either a caller with a token, or a rollout, together with the accessor id
+ * of the token that started it.
+ */
 export interface Author {
   readonly datacenter?: string;
   readonly token?: string;

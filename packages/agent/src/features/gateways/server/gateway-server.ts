@@ -2,9 +2,10 @@ import type { ServerHalf, ServerParts } from '../../../cluster/server-half.js';
 import { registeredGateways } from '../registered-gateways.js';
 
 /**
- * Moves the calls of other datacenters off a gateway that drains. The gateway cannot ask them to
- * move, since it cannot write into their TLS connections. It closes its port and deregisters; this
- * server then asks them to dial again, and they find another gateway.
+ * Moves calls from other datacenters off a gateway that is draining. The gateway cannot ask the
+ * callers to move, since it cannot write into their TLS connections. Instead it closes its port and
+ * deregisters. This server then asks the callers to dial again, and they connect through another
+ * gateway.
  */
 export function gatewayServer({ context, holder, askToRedial }: ServerParts): ServerHalf {
   const { config, clock, logger } = context;
@@ -19,7 +20,8 @@ export function gatewayServer({ context, holder, askToRedial }: ServerParts): Se
     stopWatching = watches.onFire(() => clock.defer(look));
     const gone = [...known].filter((gateway) => !gateways.has(gateway));
     known = gateways;
-    // Without another gateway, the open connections are the only ones that work.
+    // If no other gateway is left, do not ask for a redial: the open connections are the only ones
+    // that still work.
     if (gone.length === 0 || gateways.size === 0) return;
     logger.info('a gateway stops; other datacenters are asked to dial again', { gateways: gone });
     askToRedial(({ datacenter }) => datacenter !== config.datacenter);

@@ -12,7 +12,7 @@ import { WriteRates } from './write-rates.js';
 
 export interface BoundsGateOptions {
   readonly datacenter: string;
-  /** Read for each write, since a reload may change the limits. */
+  /** Returns the current limits. Called for each write, since a reload may change them. */
   readonly settings: () => Pick<GlobalDataSettings, 'maxBytes' | 'maxItems' | 'writesPerSecond'>;
   readonly state: () => State;
   /** The present amount of global data; undefined while it is unknown. */
@@ -22,13 +22,14 @@ export interface BoundsGateOptions {
 }
 
 /**
- * Refuses writes above the quota or the rate limit. It runs on the primary's leader, which sees the
- * writes of all datacenters and releases. Replication does not pass it, so copies are never refused.
+ * Refuses writes that exceed the quota or the rate limit. It runs on the primary's leader, which
+ * sees the writes from all datacenters, whatever their release. Replication bypasses this gate, so
+ * replicated data is never refused.
  */
 export class BoundsGate implements WriteGate {
   readonly #options: BoundsGateOptions;
   readonly #rates = new WriteRates();
-  /** The growth of admitted writes that the state does not hold yet, by their ids. */
+  /** The space reserved for writes that were admitted but are not applied yet, by write id. */
   readonly #reserved: Map<string, Usage> = new Map();
   #reservedSum: Usage = NO_USAGE;
 
@@ -41,9 +42,10 @@ export class BoundsGate implements WriteGate {
     const { maxBytes, maxItems, writesPerSecond } = this.#options.settings();
     if (maxBytes === 0 && maxItems === 0 && writesPerSecond === 0) return;
     const state = this.#options.state();
-    // A former primary must answer that it is none, so that the writer tries the new one.
+    // Skip the limits on a former primary. The writer must get the answer that this is not the
+    // primary, so that it tries the new one.
     if (roleOf(state).record?.primary !== this.#options.datacenter) return;
-    // A repeated write must get the answer of its first attempt.
+    // Skip the limits for a retry, which must get the same answer as its first attempt.
     const isRepeated =
       this.#reserved.has(write.id) || treeOf(state, knownWriteTable).get(write.id) !== undefined;
     const items = itemsOf(state);
@@ -51,7 +53,7 @@ export class BoundsGate implements WriteGate {
     const growth = growthOf(write.operations, items);
     this.#checkQuota(growth);
     this.#checkRate(write, state);
-    // Reserve only growth: a write that would free room may still fail.
+    // Reserve growth, but do not credit shrinkage: a write that would free space may still fail.
     const reserved = { bytes: Math.max(0, growth.bytes), items: Math.max(0, growth.items) };
     this.#reserved.set(write.id, reserved);
     this.#reservedSum = addUsage(this.#reservedSum, reserved);
@@ -62,7 +64,10 @@ export class BoundsGate implements WriteGate {
     this.#reserved.delete(id);
   }
 
-  /** The amount of data, with the room that writes and rollouts under way need; undefined: unknown. */
+  /**
+   * The amount of global data, plus the space reserved for writes and rollouts in progress.
+   * Undefined if unknown.
+   */
   get used(): Usage | undefined {
     const { usage, state } = this.#options;
     const stored = usage();
@@ -72,7 +77,8 @@ export class BoundsGate implements WriteGate {
   #checkQuota(growth: Usage): void {
     const { settings, metrics } = this.#options;
     const { used } = this;
-    // Let writes pass while a new leader counts: an election must not stop global writes for longer.
+    // Skip the quota while a new leader is still measuring the data, so that the measuring does not
+    // prolong the write outage of an election.
     const refusal = used && quotaRefusal(used, growth, settings());
     if (refusal === undefined) return;
     metrics.increment('global.refused.quota');

@@ -9,8 +9,9 @@ import { isUsersItem } from '../../federation/replace-items.js';
 import { addUsage, NO_USAGE, type Usage, usageOf } from '../usage.js';
 
 /**
- * Knows the amount of global data. It counts one state in many turns of the event loop, and adds the
- * differences that each log entry makes. The amount is not stored, so the log keeps its format.
+ * Tracks the amount of global data. It first counts a snapshot of the state, spread over many turns
+ * of the event loop, and adds the difference that each later log entry makes. The amount is kept
+ * only in memory, so it needs no new log format.
  */
 export class UsageMeter {
   readonly #holder: Pick<StateHolder, 'state'>;
@@ -48,7 +49,8 @@ export class UsageMeter {
   #note(touched: readonly TouchedKeys[] | undefined): void {
     const [before, after] = [itemsOf(this.#last), itemsOf(this.#holder.state)];
     this.#last = this.#holder.state;
-    // A restore or the deletion of a large prefix changes too many items for one turn.
+    // A restore or the deletion of a large prefix changes too many items to process in one turn of
+    // the event loop, so count everything again in steps.
     if (touched === undefined || droppedItems(touched) !== undefined) {
       this.#recount();
       return;

@@ -17,7 +17,11 @@ export class UsageReporter {
     this.#logger = logger;
   }
 
-  /** @param report - undefined removes the metrics: this server does not lead a federated datacenter. */
+  /**
+   * Publishes the metrics, and warns if a quota is nearly used up.
+   * @param report - undefined if this server does not lead a federated datacenter, which removes
+   * the metrics.
+   */
   publish(report: UsageReport | undefined, nowMs: number): void {
     const isPrimary = report !== undefined && report.primary === report.datacenter;
     const ratios = isPrimary ? usedRatios(report, report) : undefined;

@@ -2,7 +2,10 @@ import { TokenBucket } from '@konsul/runtime';
 
 const SECOND_MS = 1000;
 
-/** Limits the writes of each writer. A writer may spend the allowance of one second at once. */
+/**
+ * A rate limit on the writes of each writer. A writer may use one second's allowance in a single
+ * burst.
+ */
 export class WriteRates {
   #perSecond = 0;
   /** The buckets that were used in the present period, and in the one before. */

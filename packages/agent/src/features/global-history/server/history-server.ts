@@ -13,7 +13,10 @@ import { globalHistoryHead } from '../global-kinds.js';
 import type { UndoOutcome, UndoRequest } from '../messages.js';
 import { CHANGE_PREFIX, HEAD_KEY, HISTORY_FORMAT, headCodec, headTable } from '../table.js';
 
-/** Stamps the writes of the primary, and carries out undos. */
+/**
+ * The server part of the history: records the time and the author of the primary's writes, and
+ * executes undo requests.
+ */
 export function historyServer(server: ServerParts): ServerHalf {
   const stamper = new Stamper(server);
   server.use(federationServer).federation.addGate(stamper);
@@ -49,13 +52,14 @@ async function undo(
 /**
  * Adds the writer and the time to each write while the history is on.
  *
- * The history needs a log format that older releases cannot read. So `auto` does not start it in a
- * federation that was only upgraded: its servers could then no longer go back.
+ * The history needs a log format that older releases cannot read. The setting `auto` therefore
+ * leaves it off in a federation that was upgraded from such a release, so that its servers can
+ * still be downgraded.
  */
 class Stamper {
   readonly #server: ServerParts;
   #wasFederated: boolean;
-  /** Whether this server has founded the federation as the leader. */
+  /** Whether this server was the leader that created the federation. */
   #isFounder = false;
 
   constructor(server: ServerParts) {
@@ -83,7 +87,7 @@ class Stamper {
     return [{ type: 'set', key: HEAD_KEY, kind: globalHistoryHead.number, value }];
   }
 
-  /** Starts the history with an empty write as soon as this leader has founded a federation. */
+  /** Starts the history with an empty write as soon as this leader has created a federation. */
   noteChange(isRestored: boolean): void {
     const { holder, context, consensus, use } = this.#server;
     const { record } = roleOf(holder.state);

@@ -4,8 +4,8 @@ import { RequestError } from '../../../request/request-error.js';
  * Reads a gossip key in base64, as operators type it, possibly with line ends. Its length is
  * checked later.
  *
- * @throws RequestError INTERNAL with the error text of Go's decoder, which users of Consul know.
- * Node's own decoder would skip invalid characters, so that another key than the given one would be
+ * @throws RequestError INTERNAL for invalid base64, with the error text of Go's decoder, which
+ * users of Consul know. Node's own decoder would skip invalid characters, and a wrong key would be
  * installed.
  */
 export function readGivenKey(text: string): Uint8Array {

@@ -5,7 +5,10 @@ import { entryOf } from '../../../store/command-set.js';
 import { federationServer } from '../../federation/server/federation-server.js';
 import { reapTombstonesCommand } from '../commands.js';
 
-/** Deletes the tombstones of keys once no read waits for them any more. */
+/**
+ * The server part of the KV store: deletes tombstones once they are too old to matter to any
+ * blocking query.
+ */
 export function kvServer(server: ServerParts): ServerHalf {
   const onExpired = (upToIndex: number): void =>
     server.use(federationServer).federation.forget(upToIndex);
@@ -21,7 +24,7 @@ export interface TombstoneReaperParts {
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
   readonly holder: Pick<ServerParts['holder'], 'appliedIndex'>;
   /**
-   * Called with a log index. All changes up to it are so old that no read waits for them any more.
+   * Called with a log index when all changes up to it are too old to matter to any blocking query.
    */
   readonly onExpired: (upToIndex: number) => void;
 }

@@ -30,7 +30,8 @@ export function farServers(
     .filter(({ datacenter }) => datacenter !== own)
     .flatMap(({ datacenter, servers }) =>
       servers
-        // Skip servers that accept no incoming connections; their endpoints carry a name.
+        // Skip servers that accept no incoming connections. They are recognised by a `name` in
+        // their endpoint.
         .filter(({ endpoint }) => endpoint.name === undefined)
         .slice(0, SERVERS_PER_DATACENTER_MAX)
         .map(({ name, endpoint, useTls }) => ({
@@ -98,8 +99,8 @@ export class FarServers {
   }
 
   /**
-   * Refreshes the list from a server of this datacenter. A server that answers can also forward
-   * calls again, so the client stops calling other datacenters directly.
+   * Refreshes the list by asking a server of this datacenter. If a server answers, it can also
+   * forward calls again, so the client stops calling other datacenters directly.
    */
   async #look(): Promise<void> {
     const known = (await this.#gateway?.serve(statusFarServers, {})) ?? [];

@@ -4,7 +4,10 @@ import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 import type { RecoveryPlan, RecoveryServer } from '../recovery.js';
 
-/** The data by which a server decides whether it may go on alone after the quorum was lost. */
+/**
+ * The facts from which a server decides whether it may continue as the only voter after the quorum
+ * was lost.
+ */
 export interface RecoverySituation {
   readonly id: string;
   readonly configuration: Configuration;
@@ -17,8 +20,8 @@ export interface RecoverySituation {
 }
 
 /**
- * Decides whether a server may go on alone, and describes the consequences. The only valid reason
- * is a lost quorum: every other problem has a solution that loses nothing.
+ * Decides whether a server may continue as the only voter, and describes the consequences. Only a
+ * lost quorum justifies this, because every other problem can be solved without losing data.
  */
 export function planRecovery(situation: RecoverySituation): RecoveryPlan {
   const { id: ownId, configuration, members, lastIndex, commitIndex } = situation;

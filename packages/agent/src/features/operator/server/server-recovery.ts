@@ -4,7 +4,10 @@ import type { DataDirectory } from '../../../config/data-directory.js';
 import type { Recovery } from '../recovery.js';
 import { planRecovery } from './recovery-rule.js';
 
-/** Makes the recovery of a server, for a Raft group whose quorum is lost for good. */
+/**
+ * Creates a server's {@link Recovery}, which restores a Raft group that has permanently lost its
+ * quorum.
+ */
 export function createRecovery(
   { group, lan }: Pick<Server, 'group' | 'lan'>,
   { clock }: { readonly clock: Clock },

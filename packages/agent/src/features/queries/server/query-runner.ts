@@ -20,7 +20,7 @@ export interface QueryRunnerOptions {
   /** The server's own datacenter. */
   readonly datacenter: string;
   readonly state: () => State;
-  /** Whether another datacenter that asks may learn of a third one. */
+  /** Whether a caller from the datacenter `neighbour` may learn about `datacenter`. */
   readonly mayLearn: (neighbour: string, datacenter: string) => boolean;
   /** Shifts traffic back to this datacenter in steps once its instances have recovered. */
   readonly returns: GradualReturn;
@@ -91,9 +91,10 @@ export class QueryRunner {
   }
 
   /**
-   * Decides at random whether this request is served here; while recovered instances are being
-   * ramped up, only a share of the requests is. The ramp-up is tracked for each query and token
-   * (`asked`), so that a query or token that finds no instances does not divert other callers.
+   * Decides at random whether this datacenter serves the request. While recovered instances are
+   * being ramped up, it serves only a share of the requests. The ramp-up is tracked separately for
+   * each query and token (`asked`), so that one query or token that finds no instances does not
+   * divert other callers.
    */
   #isReady(asked: readonly [service: QueryService, token: string], isUsable: boolean): boolean {
     const { returns, rng, clock } = this.#options;
@@ -102,8 +103,8 @@ export class QueryRunner {
   }
 
   /**
-   * Runs the query in other datacenters, one after the other. Those do not forward it again, so it
-   * cannot go round in circles.
+   * Runs the query in other datacenters, one after the other. They do not fail over in turn, so the
+   * query cannot loop.
    */
   async #failOver(
     query: PreparedQuery,

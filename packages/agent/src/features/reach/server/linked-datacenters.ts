@@ -1,9 +1,9 @@
 import type { FederationRouter } from '@konsul/federation-router';
 
 /**
- * Whether two other datacenters can reach each other without this one. They can if this one knows
- * both from the same gossip pool. All datacenters of the WAN pool are linked in this way, but a
- * network area contains only two datacenters.
+ * Whether two other datacenters can reach each other without going through this one. That is the
+ * case if both are in the same gossip pool. All datacenters of the WAN pool are linked in this way,
+ * whereas a network area contains only two datacenters.
  */
 export function areLinked(
   router: Pick<FederationRouter, 'datacenters'>,

@@ -1,8 +1,11 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 
-/** Minimum time between two calls, so that a busy catalogue cannot keep the leader looking. */
+/**
+ * Minimum time between two calls, so that constant catalogue changes cannot keep the leader busy
+ * with them.
+ */
 const GAP_MS = 10;
-/** The gap after a slow call, as a multiple of its duration. */
+/** After a slow call, the next one waits for this multiple of the slow call's duration. */
 const GAP_FACTOR = 10;
 
 /** Calls a function at a deadline, or soon after a change. */

@@ -29,7 +29,10 @@ export function rolloutServer(server: ServerParts): ServerHalf {
   });
 }
 
-/** Every leader watches its own datacenter. The primary's leader also opens the waves. */
+/**
+ * The leader of every datacenter monitors that datacenter's health during rollouts. The primary's
+ * leader also opens the waves.
+ */
 export function rolloutHalf(parts: RolloutParts): ServerHalf {
   let duties: { readonly watchdog: Watchdog; readonly waves: WaveDriver } | undefined;
   const ownReport = (): DatacenterReport => {

@@ -86,10 +86,12 @@ export class Starter implements WriteGate {
   }
 
   beforeAccept(write: PassingWrite & { readonly id: string }): AdmittedWrite | undefined {
-    // Name the rollout that an abort reverts, so that the history of its items shows it.
+    // If the write reverts a finished rollout, tag it with the rollout's id, so that the id appears
+    // in the history of the items.
     const reverted = write.operations.map(rolloutIn).find((one) => one?.state === 'reverted');
     if (reverted !== undefined) return { operations: write.operations, rolloutId: reverted.id };
-    // The rollout's id comes from the write's, so that a repeated write gets the same answer.
+    // Derive the rollout's id from the write's id, so that a retry of the write gets the same
+    // answer.
     const originOf = (): Origin => this.#originOf(write.id.slice(0, DRAWN_ID_LENGTH), write.token);
     const conversion = convertWrite(this.#parts.holder.state, write.operations, originOf);
     if (typeof conversion === 'string') throw new RequestError('INVALID', conversion);
@@ -103,7 +105,10 @@ export class Starter implements WriteGate {
     return { id, description: '', startedBy, startedAtMs: Math.round(context.clock.wallMs()) };
   }
 
-  /** Asks all datacenters. @throws RequestError that names those with older servers. */
+  /**
+   * Collects the reports of all datacenters.
+   * @throws RequestError that names the datacenters whose servers run an older release.
+   */
   async #survey({ allowsOlder }: { allowsOlder: boolean }): Promise<readonly DatacenterReport[]> {
     const reports = await this.#surveyor.survey();
     const primary = roleOf(this.#parts.holder.state).record?.primary;
@@ -119,7 +124,7 @@ export class Starter implements WriteGate {
   }
 }
 
-/** Refuses a dry run that the primary's quota would refuse as a real one. */
+/** Refuses a dry run if the real rollout would exceed the primary's quota. */
 function checkQuota(state: State, { rollout, reports }: Overview): void {
   const primary = roleOf(state).record?.primary;
   const use = reports.find(({ datacenter }) => datacenter === primary)?.quotaUse;
@@ -139,7 +144,8 @@ function planRollout(state: State, request: StartRequest, origin: Origin): Rollo
   if (findRollout(state, origin.id) !== undefined) refuse(`rollout "${origin.id}" exists already`);
   const operations = operationsOf(request.writes, state);
   if (typeof operations === 'string') throw new RequestError('INVALID', operations);
-  // Check the claims before unchanged items are left out: another rollout is about to change them.
+  // Check for conflicts with active rollouts before dropping unchanged items: another rollout may
+  // be about to change those.
   const active = activeRollouts(stateReader(state));
   const [claim] = targetsOf(operations).flatMap((target) => claimOn(active, target) ?? []);
   refuse(claim && claimText(claim));
@@ -154,7 +160,10 @@ function planRollout(state: State, request: StartRequest, origin: Origin): Rollo
   return record;
 }
 
-/** The requested schedule. If all keys have the same rollout prefix, it fills in the gaps. */
+/**
+ * Returns the schedule that a request asks for. If all keys are below the same rollout prefix, that
+ * prefix supplies the missing waves and hold time.
+ */
 function scheduleOf(
   state: State,
   { waves, holdMs, hasHold }: StartRequest,

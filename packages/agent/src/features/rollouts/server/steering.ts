@@ -10,7 +10,10 @@ import { findRollout, revertOperations, takenBack, updateOperation } from '../re
 import { rolloutKey } from '../table.js';
 import type { RolloutParts } from './rollout-parts.js';
 
-/** Time that a secondary gets to copy a record that has just changed in the primary. */
+/**
+ * The pause before a retry. It lets a secondary replicate a record that has just changed in the
+ * primary.
+ */
 const RETRY_INTERVAL_MS = 100;
 const CONFLICTS_MAX = 30;
 const NO_PRIMARY: readonly string[] = [
@@ -78,7 +81,10 @@ function stepOf(state: State, rollout: RolloutRecord, action: SteerAction, wallM
   return stepTo(takenBack(rollout, { ...end, state: 'reverted' }), reverting);
 }
 
-/** @returns false if the record or one of the items has changed in the primary. */
+/**
+ * Writes the rollout's new state.
+ * @returns false if the record or one of the items has changed in the primary.
+ */
 async function write(
   { federation }: RolloutParts,
   { next, operations }: Step,
@@ -96,7 +102,8 @@ async function write(
       throw new RequestError(error.code, `${error.detail}; ${note}`, { cause: error });
     }
     if (isActive(next) || !isUnreadable(error)) throw error;
-    // A primary with servers of an older release stores no new record, but deletes the old one.
+    // A primary that has servers of an older release cannot store the updated record. End the
+    // rollout by deleting its record instead.
     const key = rolloutKey(next.id);
     const deleting = operations.map((one): WriteOperation => {
       const isRecord = one.type === 'set' && one.key === key && one.expected !== 'absent';

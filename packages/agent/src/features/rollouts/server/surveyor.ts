@@ -26,7 +26,10 @@ export class Surveyor {
     this.#ownReport = ownReport;
   }
 
-  /** Asks one datacenter. Never rejects: a failure becomes the report's obstacle. */
+  /**
+   * Asks one datacenter for its report. Never rejects: a failure is described in the report's
+   * `obstacle`.
+   */
   async ask(datacenter: string): Promise<DatacenterReport> {
     try {
       if (datacenter === this.#parts.context.config.datacenter) return this.#ownReport();
@@ -36,15 +39,15 @@ export class Surveyor {
     }
   }
 
-  /** Asks all members from this datacenter. */
+  /** Asks every member of the federation for its report, directly from this datacenter. */
   askAll(): Promise<readonly DatacenterReport[]> {
     const members = roleOf(this.#parts.holder.state).record?.members ?? [];
     return Promise.all(members.map((datacenter) => this.ask(datacenter)));
   }
 
   /**
-   * The reports that the primary gets, since it decides about the waves. If the primary gives none,
-   * this datacenter asks the members by itself. Never rejects.
+   * Returns the members' reports as the primary sees them, since the primary decides about the
+   * waves. If the primary returns none, this datacenter asks the members directly. Never rejects.
    */
   async survey(): Promise<readonly DatacenterReport[]> {
     const { context, holder } = this.#parts;
@@ -92,7 +95,10 @@ export class Surveyor {
   }
 }
 
-/** The cause in an error text, without the advice after it, which `konsul explain` gives. */
+/**
+ * Strips the advice from an error text and keeps the cause. Users can get the advice from `konsul
+ * explain`.
+ */
 function withoutCure(detail: string): string {
   const places = Object.values(causeTable).map(({ cure }) => detail.indexOf(`: ${cure}`));
   const cause = detail.slice(0, Math.min(detail.length, ...places.filter((at) => at >= 0)));

@@ -21,7 +21,10 @@ export class WaveDriver {
   readonly #log: OccasionalLog;
   readonly #stopWatching: Cancel;
   #core: WaveCore = new WaveCore();
-  /** The run of global writes that the core belongs to; undefined: this is no open primary. */
+  /**
+   * The primary's run (its series of write versions) for which `#core` was created. Undefined if
+   * this datacenter is not the primary, or is closed for writes.
+   */
   #run: string | undefined;
   #isPruning = false;
 
@@ -32,7 +35,8 @@ export class WaveDriver {
     this.#log = createOccasionalLog(context);
     this.#alarm = new Alarm(context.clock, () => this.#look());
     this.#stopWatching = holder.onChanged((touched) => {
-      // Every global write changes the role, so look only if its run has changed.
+      // Every global write touches the role table, so react to that table only if the primary's run
+      // has changed.
       const isConcerned = ({ table }: { readonly table: string }): boolean =>
         table === rolloutTable.name ||
         (table === federationRoleTable.name && this.#openRun() !== this.#run);
@@ -97,7 +101,10 @@ export class WaveDriver {
     this.#isPruning = false;
   }
 
-  /** Never rejects: the core decides again if the write has failed. */
+  /**
+   * Writes a decision and returns whether that succeeded. Never rejects: after a failure, the core
+   * decides again.
+   */
   async #write(operations: readonly WriteOperation[], author: Author = {}): Promise<boolean> {
     try {
       const { refusal, objection } = await this.#parts.federation.writeAsPrimary(

@@ -110,8 +110,8 @@ export class SessionKeeper {
   }
 
   /**
-   * Calls `follow` for every row: for the first ones at once, for the others in later turns of the
-   * event loop, with the state of that moment.
+   * Calls `follow` with the key of every row. The first rows are handled at once and the rest in
+   * later turns of the event loop, by which time the state may have changed.
    */
   #followAll(table: AnyTable, follow: (key: string) => void): void {
     const { holder, clock, logger } = this.#options;

@@ -10,8 +10,8 @@ import type { Packed } from './msgpack.js';
 export type AccessBody = Readonly<Record<string, unknown>>;
 
 /**
- * The access control of a snapshot, sorted in the order in which it can be written: policies and
- * roles before the tokens that link to them.
+ * The ACL objects of a snapshot, in the order in which they can be imported: policies and roles
+ * before the tokens that link to them.
  */
 export interface TakenAccess {
   readonly policies: readonly AccessBody[];
@@ -22,8 +22,8 @@ export interface TakenAccess {
 }
 
 /**
- * Collects the records of access control until all are read, because a snapshot has tokens before
- * the policies and roles that they link to.
+ * Buffers a snapshot's ACL records until all have been read, because tokens come before the
+ * policies and roles that they link to.
  */
 export class AccessRecords {
   readonly #records: Readonly<Record<string, Packed[]>> = {
@@ -45,7 +45,7 @@ export class AccessRecords {
    * Selects the objects that can be imported.
    *
    * @param nowMs Milliseconds since 1970; expired tokens are left out.
-   * @param leave is called with the plural name of each object that is left out.
+   * @param leave is called for each object that is left out, with a plural description of its kind.
    * @throws RangeError for invalid times.
    */
   taken(nowMs: number, leave: (what: string) => void): TakenAccess {
@@ -112,8 +112,8 @@ function tokenOf(
   },
 ): readonly AccessBody[] {
   const accessorId = textOf(token, 'AccessorID');
-  // Only tokens from old Consul versions, before there were policies, have rules of their own or no
-  // accessor.
+  // Skip legacy tokens from Consul versions before policies existed. They have inline rules or no
+  // accessor id.
   if (accessorId === '' || textOf(token, 'Rules') !== '') {
     leave('legacy tokens');
     return [];

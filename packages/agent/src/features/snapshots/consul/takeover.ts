@@ -9,7 +9,7 @@ import { AccessRecords, type TakenAccess } from './access.js';
 import { type ConsulRecord, fieldOf, itemsOf, jsonOf, picked, textOf } from './consul-records.js';
 import type { Packed } from './msgpack.js';
 
-/** A key with its flags, as text because they use all 64 bits. */
+/** A KV pair to import. Its flags are given as text, because they use all 64 bits. */
 export interface TakenKey {
   readonly key: string;
   readonly flags: string;
@@ -34,7 +34,7 @@ export interface Takeover {
   readonly nodes: readonly TakenNode[];
   readonly queries: readonly TakenQuery[];
   readonly access: TakenAccess;
-  /** The parts that cannot be imported: their number, by their plural name. */
+  /** Counts the objects that cannot be imported, keyed by a plural description of their kind. */
   readonly leftOut: ReadonlyMap<string, number>;
 }
 
@@ -145,7 +145,8 @@ function isForeign(value: Packed): boolean {
 function keyOf(value: Packed): TakenKey | undefined {
   const key = textOf(value, 'Key');
   const raw = fieldOf(value, 'Key');
-  // Keys can be any bytes. A key that is no valid text would get another name, so leave it out.
+  // Consul's keys can be any bytes. Leave out a key that is not valid UTF-8, because the import
+  // would change its name.
   if (!(raw instanceof Uint8Array) || !Buffer.from(key).equals(raw)) return undefined;
   const bytes = fieldOf(value, 'Value');
   return {
@@ -178,7 +179,10 @@ function addTo(nodes: Map<string, NodeParts>, record: Packed): void {
   for (const further of itemsOf(checks)) parts.checks.push(further);
 }
 
-/** The node as it can be imported; undefined: it was only a server of Consul, which is replaced. */
+/**
+ * Converts a node for the import. Returns undefined for a node that was only a Consul server, since
+ * Konsul's servers replace those.
+ */
 function nodeOf({ record, services, checks }: NodeParts): TakenNode | undefined {
   const isServer = services.delete(SERVER_SERVICE);
   // Leave out the check `serfHealth`: servers remove a node that has this check but no living

@@ -1,8 +1,8 @@
 import { BACKUP_INTERVALS_MAX } from '../../../config/backup-service.js';
 
 /**
- * The server that makes the backups. It is part of their file names, since several servers may
- * write into one directory.
+ * The server that makes the backups. Its datacenter and node name are part of the file names, since
+ * several servers may write into one directory.
  */
 export interface BackupOwner {
   readonly datacenter: string;
@@ -53,8 +53,8 @@ export function isBackupDue(
 }
 
 /**
- * Backups to delete after the new backup `good` was restored as a test: all but `good` and the
- * newest others.
+ * Selects the backups to delete once the new backup `good` has passed its test restore. `good` and
+ * the newest of the others are kept, `retainCount` in total.
  */
 export function obsoleteBackups(
   files: readonly BackupFile[],

@@ -31,8 +31,8 @@ export interface BackupContent {
 }
 
 /**
- * The error while no leader is known. It passes by itself, and is only a fault once the newest
- * backup is too old.
+ * The error while no leader is known. This is usually temporary, so it counts as a fault only once
+ * the newest backup is too old.
  */
 class NoLeaderError extends Error {}
 
@@ -62,7 +62,8 @@ export interface BackupsOptions {
 
 /**
  * Makes backups from a server's own copy of the state. Each backup is read back from the disk and
- * restored in memory as a test. Only then does it count, and are older ones deleted.
+ * restored in memory as a test. Older backups are deleted only after the new one has passed that
+ * test.
  */
 export class Backups {
   readonly #options: BackupsOptions;
@@ -102,7 +103,7 @@ export class Backups {
     await this.#tell();
   }
 
-  /** Finds the newest backup from before this start that can be restored. */
+  /** Finds the newest restorable backup among those that were made before this server started. */
   async #findNewest(): Promise<void> {
     const { disk, settings, owner, clock, logger, metrics } = this.#options;
     await disk.makeDirectory(settings.directory);

@@ -19,8 +19,8 @@ export function snapshotServer(server: ServerParts): ServerHalf {
   });
   return {
     answers: [
-      // The server sends an iterable in parts. The endpoint's type describes the list that the
-      // caller receives.
+      // The cast is safe: the server streams the iterable in parts, and the caller receives the
+      // list that the endpoint's type describes.
       bind(snapshotSave, () => images.save() as unknown as readonly ImagePiece[]),
       bind(snapshotCheck, () => ({})),
       bind(snapshotRestore, (piece) => images.take(piece)),

@@ -22,7 +22,9 @@ const CHUNK_BYTES = 65_536;
 export interface StateImagesOptions {
   readonly datacenter: string;
   readonly clusterId: () => string | undefined;
-  /** Why data of this log format must not be written yet; undefined: it may. */
+  /**
+   * Returns why data in this log format must not be written yet, or undefined if it may be written.
+   */
   readonly objectionToFormat: (format: number) => string | undefined;
   readonly schema: StateSchema;
   readonly raft: Raft<CommandResult>;

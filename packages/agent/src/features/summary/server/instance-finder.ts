@@ -38,7 +38,11 @@ export class InstanceFinder {
     this.#options = options;
   }
 
-  /** @param neighbour another datacenter that asks. It learns only of those that it reaches itself. */
+  /**
+   * Finds the instances for a lookup.
+   * @param neighbour the caller's datacenter, if that is another one. The caller then sees only
+   * datacenters that its own datacenter can reach.
+   */
   async find(lookup: GlobalLookup, neighbour: string | undefined): Promise<readonly GlobalPiece[]> {
     const isName = lookup.scope === 'global-name';
     if (isName && this.#options.keeper.others.includes('global')) {
@@ -152,8 +156,8 @@ export class InstanceFinder {
   }
 
   /**
-   * Decides at random whether this request may go to a datacenter, which gets only a share of the
-   * requests while its recovered instances are ramped up.
+   * Decides at random whether this request may go to a datacenter. A datacenter whose instances
+   * have just recovered gets only a share of the requests at first.
    */
   #isDrawn(datacenter: string, lookup: GlobalLookup, isUsable: boolean): boolean {
     const { returns, server } = this.#options;
@@ -165,7 +169,7 @@ export class InstanceFinder {
 
 const NOTHING = new Uint8Array(0);
 
-/** The name of the service as summaries spell it. */
+/** The name of the service in the form that summaries use as their key. */
 function keyOf({ service }: GlobalLookup): string {
   return serviceIndexOf(service, 0).service;
 }

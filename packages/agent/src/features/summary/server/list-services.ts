@@ -8,9 +8,9 @@ import type { KnownSummaries } from '../known-summaries.js';
 import { summaryTagsCodec } from '../service-summary.js';
 
 /**
- * The names and tags of all services here and in other datacenters, by name.
+ * Lists the names and tags of all services in this and other datacenters, sorted by name.
  *
- * @param others undefined: list only those here.
+ * @param others if undefined, only this datacenter's services are listed.
  */
 export async function listServicesOf(
   { holder, clock }: { readonly holder: StateHolder; readonly clock: Clock },

@@ -19,9 +19,15 @@ export class OwnSummary {
   readonly #holder: StateHolder;
   readonly #clock: Clock;
   readonly #stopListening: () => void;
-  /** Undefined until it is asked for, and after the whole state was replaced. */
+  /**
+   * The summary. It is undefined until it is first requested, and is reset to undefined when the
+   * whole state is replaced.
+   */
   #log: SummaryLog | undefined;
-  /** The log indexes at which services changed since they were summarised. */
+  /**
+   * The services that have changed since they were last summarised, each with the log index of its
+   * change.
+   */
   #changed = new Map<string, number>();
   /** All changes up to this log index are summarised. */
   #index = 0;

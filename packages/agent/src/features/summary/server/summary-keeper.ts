@@ -12,7 +12,7 @@ const LOOK_INTERVAL_MS = 1000;
 /** A datacenter that is slower than this is asked again. */
 const ANSWER_MS_MAX = 2000;
 
-/** The subject of the proof of membership that a request for a summary carries. */
+/** The text for which a summary request's proof of federation membership is computed. */
 export const SUMMARY_SUBJECT = 'summary';
 
 /** Asks the other datacenters for their summaries, and keeps them in memory. */

@@ -22,7 +22,7 @@ const NEVER: Promise<never> = new Promise(() => undefined);
 interface Site {
   readonly holder: StateHolder;
   readonly half: ServerHalf;
-  /** Calls that this datacenter answered to others. */
+  /** The number of calls from other datacenters that this one has answered. */
   callCount: number;
   isDead: boolean;
 }

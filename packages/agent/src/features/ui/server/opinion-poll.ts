@@ -10,7 +10,10 @@ import { statusPing } from '../../operator/endpoints.js';
 import { type Opinion, type SeenServer, statusOpinion, uiOpinions } from '../opinions.js';
 
 const PING_TIMEOUT_MS = 1000;
-/** Longer than a ping, since the asked server pings the others first. */
+/**
+ * The timeout for asking a server for its view of the others. It is longer than a ping's, since
+ * that server pings the others first.
+ */
 const OPINION_TIMEOUT_MS = 2000;
 /** All callers within this time share one poll, since a poll makes a call for every pair of servers. */
 const SHARED_MS = 1000;
