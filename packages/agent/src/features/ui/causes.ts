@@ -7,14 +7,14 @@ import { CERTIFICATE_CHECK_ID, lateLinesOf } from './expiring-certificates.js';
 import type { CriticalCause } from './messages.js';
 import { outputOf } from './short-instances.js';
 
-/** The longest list of names in a cause. */
+/** The maximum number of names that one cause lists. */
 const NAME_COUNT_MAX = 8;
 /** The most causes that are listed. Those that affect the most instances come first. */
 const CAUSE_COUNT_MAX = 100;
 
 /**
- * The reasons for all critical checks, then for those with a warning. If a node fails, its services
- * are part of that reason and not reasons of their own.
+ * Groups the failing checks into causes: first the critical ones, then the warnings. A failed node
+ * counts as one cause, which includes the services on it.
  */
 export function causesOf(state: State, watch: WatchSet): QueryAnswer<readonly CriticalCause[]> {
   const critical = checksIn(state, 'critical', watch);
@@ -62,7 +62,8 @@ function causeOnNode(state: State, check: HealthCheck): CriticalCause {
 function sharedCauses(checks: readonly HealthCheck[]): CriticalCause[] {
   const groups = new Map<string, HealthCheck[]>();
   for (const check of checks) {
-    // Nodes share a warning about certificates only if these expire at the same time.
+    // Group the certificate warnings of different nodes only if their certificates expire at the
+    // same time.
     const expiry = check.checkId === CERTIFICATE_CHECK_ID ? lateLinesOf(check.output) : '';
     const key = tableKey(check.serviceName, check.name, expiry);
     const group = groups.get(key);

@@ -20,7 +20,10 @@ import {
 } from './messages.js';
 import { shortInstances } from './short-instances.js';
 
-/** Every service with the number of its instances by health. The answer is short however many there are. */
+/**
+ * Lists every service with the number of its instances in each health status. The size of the
+ * answer does not depend on the number of instances.
+ */
 export const uiServices: ReadEndpoint<NoRequest, readonly CountedService[]> = {
   name: 'Ui.Services',
   kind: 'read',
@@ -30,7 +33,7 @@ export const uiServices: ReadEndpoint<NoRequest, readonly CountedService[]> = {
   read: (state, _request, watch) => countServices(state, watch),
 };
 
-/** The instances of a service, without anything that a table of them does not show. */
+/** The instances of a service, with only the fields that the web interface's table needs. */
 export const uiInstances: ReadEndpoint<
   NameRequest,
   readonly ShortInstance[],
@@ -65,7 +68,10 @@ export const uiCauses: ReadEndpoint<NoRequest, readonly CriticalCause[]> = {
   read: (state, _request, watch) => causesOf(state, watch),
 };
 
-/** The cause with only those nodes and services that the caller may see; none without any node. */
+/**
+ * Filters a cause down to the nodes and services that the caller may see. Returns an empty list if
+ * no node is left.
+ */
 function visibleCause(cause: CriticalCause, may: AclVerdict): readonly CriticalCause[] {
   const maySee = (resource: 'node' | 'service') => (name: string) =>
     may({ resource, name, access: 'read' });
@@ -89,7 +95,7 @@ export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   isRepeatable: true,
 };
 
-/** The rights that a caller needs to learn of a change: those to read its subject. */
+/** The rights that a caller needs to see a change: the rights to read the changed object. */
 function demandsFor({ kind, subject, node, service }: Change): readonly AclDemand[] {
   const read = (resource: AclDemand['resource'], name: string): AclDemand => ({
     resource,

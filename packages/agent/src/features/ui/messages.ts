@@ -20,8 +20,8 @@ export const countedServicesCodec: Codec<readonly CountedService[]> = listCodec(
 );
 
 /**
- * One reason why something is critical or has a warning: a check of a node, which affects
- * everything on this node, or a check that fails for instances of one service.
+ * One reason why something is critical or has a warning. It is either a node check, which affects
+ * everything on that node, or a check that fails for instances of one service.
  */
 export interface CriticalCause {
   /** `critical` or `warning`. */
@@ -89,11 +89,17 @@ export interface Change {
   readonly atMs: number;
   /** `check`, `service`, `member`, `leader`, `link`, `key`, `entry` or `rollout`. */
   readonly kind: string;
-  /** The name of the check, service, member, leader, datacenter, key or rollout; the kind of a config entry. */
+  /**
+   * The name of the check, service, member, leader, datacenter, key or rollout that changed. For a
+   * config entry, this is the entry's kind.
+   */
   readonly subject: string;
-  /** The node of a check, or of a service's last instance. */
+  /** For a check, its node. For a service that is gone, the node of its last instance. */
   readonly node: string;
-  /** The service of a check, or the name of a config entry; empty: the check tests a node. */
+  /**
+   * For a check, its service, which is empty for a node check. For a config entry, the entry's
+   * name.
+   */
   readonly service: string;
   readonly before: string;
   readonly after: string;

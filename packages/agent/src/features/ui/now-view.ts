@@ -42,10 +42,12 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
       part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
       part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
       part(gateway.read(uiServices, {}, { ...options, consistency: 'stale' })),
-      // This agent gossips only with the members of its own datacenter.
+      // Members are available only for the local datacenter, because this agent gossips only with
+      // those.
       datacenter === config.datacenter ? part(membersView(context, request)) : null,
     ]);
-  // Let the servers call each other only if one that runs is unhealthy: a cut link may be the reason.
+  // Ask the servers to ping each other only if one of them is alive but unhealthy, since a broken
+  // link between servers may be the reason.
   const isPuzzling = servers.Value?.servers.some(
     ({ status, isHealthy }) => status === 'alive' && !isHealthy,
   );
