@@ -35,7 +35,7 @@ export function withLineEndsOf(original: string, text: string): string {
 
 /** The next state of a key. */
 export interface Wanted {
-  /** Undefined: the key is deleted. */
+  /** The new value; undefined deletes the key. */
   readonly text: string | undefined;
   /** The number that is stored with the value. Default: the present one. */
   readonly flags?: number | undefined;
@@ -44,8 +44,9 @@ export interface Wanted {
 /**
  * Writes or deletes a key, but only if it is unchanged since it was read (check-and-set).
  *
- * @param read - undefined: only if there is no such key.
- * @returns the id of the rollout that the write has started; null: none.
+ * @param read - the key as it was read. If undefined, the write only succeeds if the key does not
+ * exist.
+ * @returns the id of the rollout that the write has started, or null if it started none.
  * @throws Error if somebody else changed the key first.
  */
 export async function writeOver(
