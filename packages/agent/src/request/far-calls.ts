@@ -20,7 +20,10 @@ const PAUSE_MS = { min: 50, max: 500 };
 const NAMED_SERVER_COUNT_MAX = 3;
 
 export interface FarCallsOptions {
-  /** Absent: calls only go to linked datacenters, and never wait. */
+  /**
+   * The known relay routes. If absent, calls go only to directly linked datacenters, and never wait
+   * for a route.
+   */
   readonly relays?: Relays | undefined;
   /** Sends a call to one of the datacenter's servers that can take it. */
   readonly toServers: (
@@ -45,9 +48,9 @@ interface FailedWay {
  * relays.
  *
  * A call that has not run is retried on the next route. If the connection is lost and the call may
- * have run, only a read is retried: a write ends with `UNKNOWN_OUTCOME`. If no route works, but one
- * did a moment ago, the call waits unsent. Only the datacenter where the call began waits, so that
- * the waiting times of relays do not add up.
+ * have run, a read is retried, but a write fails with `UNKNOWN_OUTCOME`. If no route works but one
+ * worked a moment ago, the call waits for a new route. Only the datacenter where the call began
+ * waits, so that the waiting times of relays do not add up.
  */
 export class FarCalls {
   readonly #options: FarCallsOptions;
@@ -92,7 +95,8 @@ export class FarCalls {
 
   #noWay(call: Call, datacenter: string, found: readonly FailedWay[]): RequestError {
     const { advise } = this.#options;
-    // The datacenter where the call began gives the advice, not those that pass it on.
+    // Only the datacenter where the call began appends advice to the error; relaying datacenters do
+    // not.
     const isFirst = passedBy(call).length === 0;
     return noWay(call, found, isFirst ? advise?.(datacenter, found[0]?.error) : undefined);
   }
@@ -125,7 +129,8 @@ export class FarCalls {
     if (!isRouterError(error)) return { type, datacenter, reason: fromRpcError(error).detail };
     if (type === 'no-link')
       return { type, datacenter, reason: `No path to datacenter "${datacenter}"` };
-    // The router only says that no server takes calls. The failures of the servers say why.
+    // The router's error only says that no server is reachable. Add the failures of the individual
+    // servers, which say why.
     const causes = (this.#options.relays?.failuresOf(datacenter) ?? [])
       .slice(0, NAMED_SERVER_COUNT_MAX)
       .map(({ server = datacenter, reason }) => `${server}: ${reason}`);

@@ -34,7 +34,7 @@ export interface LocalServiceOptions {
   readonly authorizer: Authorizer;
   readonly parts: PartOptions;
   readonly tracer?: Tracer | undefined;
-  /** Makes the basis of an answer for a caller in this process. */
+  /** Creates the `AnswerBasis` with which a caller in this process can cache an answer. */
   readonly basisOf: (call: Call, watch: ReadWatch) => AnswerBasis;
 }
 
@@ -140,8 +140,9 @@ export class LocalService {
   }
 
   /**
-   * Reads for a caller that keeps the answer, and hands the watch on it to that caller or to the
-   * tracker. Undefined: the answer is not kept, and nothing was read.
+   * Reads on behalf of a caller that wants to cache the answer. The watch on the answer goes to a
+   * local caller, or to the tracker for a remote one. Returns undefined, without reading, if the
+   * answer is not to be cached.
    */
   #readToKeep(
     endpoint: ReadEndpoint<unknown, unknown>,

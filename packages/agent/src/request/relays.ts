@@ -26,6 +26,9 @@ export interface Relays {
    * @returns a function that removes the listener.
    */
   onChanged(listener: () => void): () => void;
-  /** Counts a call of a neighbour that was passed on, or the reason why it was not. */
+  /**
+   * Counts a neighbour's call in the metrics, either as relayed or under the reason for its
+   * refusal.
+   */
   noteCall(outcome: 'passed' | RelayRefusal): void;
 }

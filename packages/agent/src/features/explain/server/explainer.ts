@@ -28,7 +28,7 @@ import type { Door, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
 
-/** The longest wait for a datacenter that is reached through others. */
+/** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
 
 /** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
@@ -79,7 +79,10 @@ export class Explainer {
     return this.#relays.answer(request, asker);
   }
 
-  /** Why the primary of the federation takes no writes from here; empty: it does, or is this one. */
+  /**
+   * Explains why this datacenter cannot send writes to the federation's primary. Returns an empty
+   * list if the primary works, or if this datacenter is the primary.
+   */
   async #primaryCauses(token: string): Promise<readonly Cause[]> {
     const { holder, context } = this.#server;
     const own = context.config.datacenter;
@@ -91,7 +94,7 @@ export class Explainer {
     return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
   }
 
-  /** Probes a datacenter; undefined: there is neither a link nor a route to it. */
+  /** Probes a datacenter. Returns undefined if there is neither a link nor a route to it. */
   async #knownDatacenter(datacenter: string): Promise<Verdict | undefined> {
     const doors = this.#doorsTo(datacenter);
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
@@ -126,8 +129,8 @@ export class Explainer {
   }
 
   /**
-   * Adds to the finding about a server that does not answer whether it has announced a full disk by
-   * gossip.
+   * Sets `hasToldFullDisk` in the finding about an unresponsive server if that server has announced
+   * a full disk by gossip.
    */
   #withWords(finding: ServerFinding): ServerFinding {
     const { lan, widePools } = this.#server;
@@ -179,7 +182,10 @@ export class Explainer {
     return { isWorking: finding.condition !== undefined, causes: causesOfServer(finding) };
   }
 
-  /** Tries the server port of a server, and the gossip port of a client. */
+  /**
+   * Tests whether a member accepts connections: on its server port if it is a server, or on its
+   * gossip port if it is a client.
+   */
   #touch({ endpoint, status, tags }: PoolMember): ReturnType<Prober['touch']> {
     if (status === 'left') return Promise.resolve(undefined);
     const port = decodeServerTags(tags)?.rpcPort ?? endpoint.port;

@@ -36,8 +36,8 @@ const LOOK_TIMEOUT_MS = 4500;
 const TRIED_COUNT_MAX = 9;
 
 /**
- * The cause if a server ends a connection right after TLS has begun. It does that if it refuses our
- * certificate, and sends no reason.
+ * Finds the cause when a server closes the connection right after TLS has begun. A server does
+ * this, without giving a reason, when it refuses our certificate.
  */
 async function certificateFailure(
   { cause, detail }: LinkFailure,
@@ -56,7 +56,10 @@ async function certificateFailure(
   }
 }
 
-/** A gossip pool through which a datacenter can be joined; undefined: it does not run yet. */
+/**
+ * A gossip pool and the addresses through which a datacenter can be joined. `pool` is undefined
+ * while the pool is not running yet.
+ */
 export interface Door {
   readonly pool: Pick<Serf, 'join'> | undefined;
   readonly addresses: readonly string[];
@@ -104,7 +107,10 @@ export class Prober {
     return { datacenter, joins, gateways, servers: [...findings, ...(inside ?? [])] };
   }
 
-  /** Dials every server through each of its gateways, since one that works hides the others. */
+  /**
+   * Dials every server through each of its gateways separately, since a working gateway would
+   * otherwise hide a broken one.
+   */
   #tryGateways(servers: readonly RouterServer[]): Promise<readonly GatewayFinding[]> {
     const { connections } = this.#parts;
     const tries = new Map<string, Promise<LinkFailure | undefined>[]>();

@@ -23,10 +23,16 @@ export interface RelayOutcome {
   readonly isConfirmed: boolean;
 }
 
-/** Probes a datacenter that has a link or a route from here; undefined: it has neither. */
+/**
+ * Probes a datacenter. Resolves to undefined if there is neither a link nor a route to it from
+ * here.
+ */
 type Probe = (datacenter: string) => Promise<Verdict | undefined>;
 
-/** Asks the peers of the network areas why they relay no calls, and answers the same question. */
+/**
+ * Asks the neighbouring datacenters (the peers of the network areas) why they do not relay calls to
+ * a datacenter. Also answers that question when a neighbour asks.
+ */
 export class RelayInquiry {
   readonly #server: ServerParts;
   readonly #probe: Probe;
@@ -84,9 +90,10 @@ export class RelayInquiry {
   }
 
   /**
-   * A denial reveals that the datacenter exists, which a hub hides from unrelated neighbours. So
-   * it is only given if both are members of the federation, or if the neighbour's relay list has a
-   * name that is unknown here, and thus probably mistyped.
+   * Returns the cause `relay-denied` if the neighbour may be told it. The cause reveals that the
+   * target datacenter exists, which a hub hides from unrelated neighbours. So it is returned only
+   * if the neighbour and the target both belong to the federation, or if the neighbour's relay list
+   * has a name that is unknown here and thus probably mistyped.
    */
   #denial(neighbour: string, datacenter: string): readonly Cause[] {
     const { holder, use } = this.#server;

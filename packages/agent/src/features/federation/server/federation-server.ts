@@ -34,10 +34,10 @@ export function federationServer(server: ServerParts): FederationHalf {
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),
       bind(federationPreview, (datacenter, { neighbour }) => {
-        // The preview contains keys of the other datacenter. With access control, the caller needs
-        // a right on all tokens of this datacenter, so nothing more is checked here. Without access
-        // control, a caller from a third datacenter may only see the preview if its datacenter can
-        // reach the other one.
+        // The preview reveals keys of the other datacenter. With access control, the endpoint
+        // already demands `acl:write`, so nothing more is checked here. Without access control, a
+        // caller from a third datacenter sees the preview only if its own datacenter can reach the
+        // previewed one.
         if (acl.isEnabled === true || use(reachServer).mayLearn(neighbour, datacenter)) {
           return federation.preview(datacenter);
         }

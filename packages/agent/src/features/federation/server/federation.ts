@@ -54,13 +54,13 @@ export interface FederationOptions {
   readonly holder: StateHolder;
   /** Members of all gossip pools that contain other datacenters, failed members included. */
   readonly wideMembers: () => readonly PoolMember[];
-  /** Datacenters that calls reach now, also through others. */
+  /** Returns the datacenters that are currently reachable, directly or through relays. */
   readonly reached?: () => readonly string[];
 }
 
 /**
- * This datacenter's part in its federation. Its leader exchanges messages with the leaders of the
- * other datacenters, and sends global writes to the primary.
+ * Runs this datacenter's side of the federation. The datacenter's leader exchanges messages with
+ * the leaders of the other datacenters, and sends global writes to the primary.
  */
 export class Federation {
   readonly #options: FederationOptions;
@@ -83,7 +83,10 @@ export class Federation {
    * it.
    */
   #runBegun: Promise<void> = Promise.resolve();
-  /** All datacenters ever seen in a pool. Those that have left may still hold data that is nowhere else. */
+  /**
+   * All datacenters ever seen in a gossip pool. Those that have left are kept, because they may
+   * hold the only copy of some data.
+   */
   readonly #datacenters: Set<string> = new Set();
 
   constructor(options: FederationOptions) {
@@ -139,12 +142,15 @@ export class Federation {
     this.#gateway = gateway;
   }
 
-  /** Adds a gate that all global writes pass, after the gates that were added before. */
+  /** Adds a gate, which can refuse or rewrite any global write. It runs after earlier gates. */
   addGate(gate: WriteGate): void {
     this.#gates.push(gate);
   }
 
-  /** With access control, only an operator may join a federation: its primary decides on tokens. */
+  /**
+   * With access control, joining a federation needs an operator's decision, because the
+   * federation's primary decides which tokens are valid.
+   */
   get #isJoinExplicit(): boolean {
     return this.#options.context.config.acl.isEnabled === true;
   }
@@ -234,7 +240,10 @@ export class Federation {
     return { datacenter, isJoinExplicit: this.#isJoinExplicit, hindrance };
   }
 
-  /** Why this datacenter is not yet in the configured federation; undefined: nothing is wrong. */
+  /**
+   * The reason why this datacenter has not yet joined the configured federation. Undefined if
+   * nothing is wrong.
+   */
   get hindrance(): string | undefined {
     return this.#configured.hindrance;
   }
@@ -259,7 +268,10 @@ export class Federation {
     return this.report();
   }
 
-  /** Why {@link act} would refuse a request in the current state; empty: it would not. */
+  /**
+   * A dry run of {@link act}. Returns why the request would be refused in the current state, or an
+   * empty text if it would be accepted.
+   */
   tryOut(wish: FederationWish): string {
     const { context, holder } = this.#options;
     // Throws unless this server leads: only the leader knows the current state.
@@ -318,8 +330,8 @@ export class Federation {
   }
 
   /**
-   * Writes a decision of the primary's leader. No gate can refuse it, and it is never sent to another
-   * primary, which must decide by itself.
+   * Writes a decision that this server made as the primary's leader. Gates cannot refuse the write.
+   * It is never forwarded to another primary, because a new primary must make its own decisions.
    */
   writeAsPrimary(
     operations: readonly WriteOperation[],
@@ -334,7 +346,7 @@ export class Federation {
     return await this.#leading().propose(action);
   }
 
-  /** The time since this secondary last had all data of the primary; undefined: unknown. */
+  /** The time since this secondary was last in sync with the primary. Undefined if unknown. */
   get lagMs(): number | undefined {
     return this.#replicator?.status().lagMs;
   }

@@ -15,11 +15,11 @@ import type { FederationStore } from './federation-store.js';
 import { refusalText } from './refusal-texts.js';
 
 /**
- * How long the answer to a writer is delayed until the writer's own datacenter holds the written
- * data.
+ * The longest time for which the reply to a write waits for the data to be replicated to the
+ * writer's own datacenter.
  */
 const HELD_TIMEOUT_MS = 2000;
-/** Time between two attempts while the primary changes, or its leader. */
+/** Time between two attempts at a write while a new primary or a new leader takes over. */
 const RETRY_INTERVAL_MS = 250;
 
 /** A global write as it is sent to the primary, the same in each attempt. */
@@ -39,7 +39,8 @@ export interface GlobalWriterOptions {
   /** How long a write may wait until some primary accepts it. */
   readonly holdTimeoutMs: number;
   /**
-   * Sends a write to the leader of the primary that the claim names. Rejects with a RequestError.
+   * Sends a write to the leader of the primary that `write.claim` names. Rejects with a
+   * RequestError.
    */
   readonly send: (write: GlobalWriteRequest) => Promise<GlobalWriteResult>;
   /** Waits until this datacenter holds a version. @returns false after the timeout. */
@@ -64,7 +65,7 @@ export class GlobalWriter {
     const { clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
     const untilMs = clock.nowMs() + holdTimeoutMs;
-    /** The first attempt without an answer: the primary may have executed it. */
+    /** The first attempt that got no answer. The primary may or may not have executed it. */
     let doubt: { readonly claim: Claim; readonly error: unknown } | undefined;
     for (;;) {
       const claim = this.#claim();
@@ -112,7 +113,7 @@ interface Done {
 interface Failed {
   readonly type: 'failed';
   readonly error: unknown;
-  /** Whether another attempt cannot help. */
+  /** Whether the failure is permanent, so that a retry cannot help. */
   readonly isFinal: boolean;
   /** Whether the write may have happened in spite of the error. */
   readonly isUncertain: boolean;

@@ -12,7 +12,7 @@ import { writtenEverywhere } from '../global-writes.js';
 export interface GlobalLog {
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly holder: { readonly state: State };
-  /** Lets the primary write. Rejects with a RequestError. */
+  /** Sends a write to the primary. Rejects with a RequestError. */
   readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
 }
 
