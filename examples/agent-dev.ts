@@ -1,7 +1,7 @@
 import { createAgentLogger, loadConfig, startAgent } from '@konsul/agent';
 import { systemClock } from '@konsul/runtime';
 
-// One server in memory on an address of its own; nothing is kept.
+// A single server on its own loopback address. It keeps its data only in memory.
 const config = await loadConfig({
   isDev: true,
   flags: new Map([

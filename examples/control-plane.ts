@@ -60,7 +60,7 @@ async function openServer(datacenter: string, nodeName: string) {
     },
   });
 
-  // Only the leader accepts a version. The others say that they have not begun, so the call goes on.
+  // Only the leader accepts a version. The others report `isNotRun`, so the router tries another server.
   const deploy: RpcHandler = async (_, wanted) => {
     try {
       return encode(await raft.propose(wanted));
@@ -77,7 +77,7 @@ async function openServer(datacenter: string, nodeName: string) {
   const calls = createRpcServer({ methods });
   listener.handle({ protocol: 'rpc' }, calls.accept);
 
-  // Gossip knows the servers of two datacenters at a time, and the router follows it.
+  // Each area's gossip pool has the servers of two datacenters. The router uses these members.
   const router = createFederationRouter({ localDatacenter: datacenter, pool });
   const areas = new Map<string, Serf>();
   for (const peerDatacenter of DATACENTERS.filter((name) => name !== datacenter)) {
@@ -119,7 +119,7 @@ const [berlin = [], lima = [], oslo = []] = await Promise.all(DATACENTERS.map(st
 const everybody = [...berlin, ...lima, ...oslo];
 for (const { datacenter, areas } of everybody) {
   for (const [peerDatacenter, area] of areas) {
-    // One address of each side is enough: gossip tells the others.
+    // One address of each side is enough to join: gossip finds the other servers.
     const sides = [datacenter, peerDatacenter];
     const doors = everybody.filter(
       (server) => server.id === 'a' && sides.includes(server.datacenter),
@@ -155,7 +155,7 @@ const refusal = await deploy('oslo', 'v3').catch((error: unknown) => error);
 if (!isRouterError(refusal, 'DATACENTER_UNREACHABLE')) throw refusal;
 console.log(refusal.message);
 
-// The other datacenters do not depend on it. A read may be repeated at any time.
+// The other datacenters keep working without the lost one. A read is always safe to repeat.
 console.log(await deploy('lima', 'v3'));
 const options = { isRepeatable: true };
 const shown = await lima[1]?.router.call('berlin', 'show', new Uint8Array(0), options);

@@ -67,7 +67,7 @@ describe('the examples of earlier releases', () => {
   test('run unchanged', async () => {
     for (const { path, name } of programs) {
       const present = join(folder, name);
-      // The tests above have run the present program.
+      // An example whose code has not changed since the release was already run by the tests above.
       const isRun = existsSync(present) && (await codeOf(path)) === (await codeOf(present));
       if (!isRun) await import(/* @vite-ignore */ path);
     }

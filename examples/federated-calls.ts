@@ -15,7 +15,7 @@ async function startServer(name: string, datacenter: string, peerDatacenter: str
   const { port } = await listener.listen();
   const pool = createConnectionPool({ identity });
 
-  // Gossip finds the servers; their tags hold what a call needs to know.
+  // Gossip finds the servers; their tags hold the details that are needed to call them.
   const area = { datacenter, peerDatacenter };
   const serf = createSerf({
     name: `${name}.${datacenter}`,
@@ -24,7 +24,7 @@ async function startServer(name: string, datacenter: string, peerDatacenter: str
   });
   await serf.start();
 
-  // The router follows the members, and calls them over the pool.
+  // The router tracks the gossip members, and calls them over the connection pool.
   const router = createFederationRouter({ localDatacenter: datacenter, pool });
   const detach = attachPool({
     router,

@@ -22,7 +22,7 @@ await fetch(`http://${address}:8500/v1/agent/service/register`, {
   body: JSON.stringify(service),
 });
 
-// From here on, fetch knows the names of services.
+// From here on, fetch resolves the host names of services.
 const stop = useServiceNames({ agent: `${address}:8500` });
 const answer = await (await fetch('http://web.service.global/hello')).text();
 console.log(answer);

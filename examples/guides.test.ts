@@ -96,7 +96,7 @@ test.each([
     } else {
       const wanted = moved(step.text).trim().split('\n');
       await vi.waitFor(() => {
-        // A reader sees the newest state; the test repeats the commands until that state is there.
+        // The guide shows the final output, so the test repeats the commands until that output appears.
         const said = [...running.map((terminal) => terminal.said), typed === '' ? '' : type(typed)];
         expect(said).toContainEqual(expect.toSatisfy((text) => hasLines(text, wanted)));
       }, WAIT);

@@ -24,7 +24,7 @@ const [answer] = await once(socket.setEncoding('utf8'), 'data');
 console.log(answer);
 if (answer !== 'hello web') throw new Error('the caller must be known');
 
-// An intention forbids it. The next connection ends without an answer.
+// An intention denies calls from web to db. The next connection ends without an answer.
 const rule = 'source=web&destination=db';
 await fetch(`http://${agent}/v1/connect/intentions/exact?${rule}`, {
   method: 'PUT',

@@ -11,7 +11,7 @@ router.addArea('wan');
 router.serverJoined('wan', server('node-1', 8300));
 router.serverJoined('wan', server('node-2', 8301));
 
-// Gossip reports the server as failed. The router keeps it, and calls still find a way.
+// Gossip reports the server as failed. The router keeps it in its list, so calls still have a route.
 router.serverFailed('wan', server('node-1', 8300));
 const route = router.findRoute('dc2');
 console.log(`calls to dc2 go to ${route.server.name}`);

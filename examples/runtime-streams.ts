@@ -3,7 +3,7 @@ import { createTcpTransport } from '@konsul/runtime';
 const server = createTcpTransport({ host: '127.0.0.1', port: 0 });
 const client = createTcpTransport({ host: '127.0.0.1', port: 0 });
 
-// Handlers are set in the turn in which a stream arrives; bytes wait until then.
+// Set the handlers as soon as a stream arrives, before any await. Bytes are held until then.
 const endpoint = await server.listen((stream) => {
   stream.setHandlers({
     data: (bytes) => void stream.write(bytes),

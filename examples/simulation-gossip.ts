@@ -35,7 +35,7 @@ function simulate(seed: number): { hash: string; agreedAfterMs: number } {
   const names = ['ann', 'bob', 'cat', 'dan', 'eve'];
   const bidders = names.map((name, index) =>
     world.addCore<Input, Effect, BidCore>(name, (node, input) => {
-      // Send each bid with its complement, because the plan may flip bits. Try it without.
+      // Send each bid with its bitwise complement as a check, because the fault plan may flip bits.
       const send = node.openDatagrams(7000, (_from, [bid = 0, complement = 0]) => {
         if (bid + complement === 255) input({ type: 'heard', bid });
       });

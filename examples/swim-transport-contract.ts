@@ -15,7 +15,7 @@ function createCountingTransport(): SwimTransport {
   return { datagrams: { ...datagrams, send }, streams };
 }
 
-/** Provides a case with transports, an endpoint that never answers, and time. */
+/** Gives a contract case what it needs: transports, an endpoint that never answers, and time. */
 function makeSubject(): SwimTransportSubject {
   const made: { close(): Promise<void> }[] = [];
   return {

@@ -70,7 +70,7 @@ const { values: flags } = parseArgs({
   },
 });
 const { id, host } = flags;
-// A stale read skips the quorum round. It shows the reason for that round in linearizable reads.
+// A stale read skips the quorum round. This flag demonstrates why linearizable reads need it.
 const consistency = flags['unsafe-reads'] ? 'stale' : 'linearizable';
 const address = flags.address ?? `${host}:${flags['raft-port']}`;
 const own = { clusterId: 'raft-kv', nodeId: id };
@@ -116,7 +116,7 @@ async function serve(request: IncomingMessage): Promise<unknown> {
   }
 }
 
-/** Errors after which a command certainly had no effect. After others it may have, or may yet. */
+/** Errors that prove that a command had no effect. After any other error the outcome is unknown. */
 const outcomes: Record<string, readonly [status: number, outcome: string] | undefined> = {
   NOT_LEADER: [421, 'not-leader'],
   OVERLOADED: [503, 'overloaded'],

@@ -81,7 +81,7 @@ export function pageOf(results) {
     missed.map(([name]) => item(name, ROWS[name].missedBecause)).join('\n') || 'None.',
     '## Method',
     wrapped(
-      `The data is ${number(KEY_COUNT)} keys of ${VALUE_BYTES} bytes, and ${SERVICE_COUNT} services with ${INSTANCE_COUNT} instances that have a check each. ${CALLER_COUNT} callers on the same machine choose among them at random, and each sends its next request when it has a response. The sides take turns after a warm-up, and each figure is the median of its rounds. Microseconds are CPU time per request, in user and system mode, of the serving processes. Other work on the machine changes them less than it changes rates and delays.`,
+      `The data is ${number(KEY_COUNT)} keys of ${VALUE_BYTES} bytes, and ${SERVICE_COUNT} services with ${INSTANCE_COUNT} instances that have a check each. ${CALLER_COUNT} callers on the same machine choose among them at random, and each sends its next request when it has a response. The sides take turns after a warm-up, and each figure is the median of its rounds. Microseconds are CPU time per request, in user and system mode, of the serving processes. Other work on the machine changes these CPU times less than it changes rates and delays.`,
     ),
     results.map(([name]) => item(name, ROWS[name].method)).join('\n'),
     wrapped(

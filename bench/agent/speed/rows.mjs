@@ -20,7 +20,7 @@ export const ROWS = {
     method:
       'One server with a disk. The peer is a Node program that looks up the same headers and body in a map. With writes, every hundredth request changes a key or service that is being read, and the cost of these writes is included.',
     missedBecause:
-      "A kept answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each takes its way through Raft and the disk, and the next read of the changed answer is made anew. Together they cost as much as dozens of kept answers.",
+      "A kept answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each goes through Raft and the disk, and the next read must compute the changed answer again. A write and that read together cost as much as dozens of kept answers.",
   },
   token: {
     title: 'read with a token',
@@ -28,16 +28,16 @@ export const ROWS = {
     measure: measureToken,
     method: 'The same with access control that denies by default, and a token with one policy.',
     missedBecause:
-      'The profile has no single peak. Sending takes 30 % and the JavaScript of Node 27 %. The code of the agent takes a third: finding the kept answer, the writes, and making changed answers anew. No function that checks rights is among its largest parts.',
+      'The profile has no single peak. Sending takes 30 % and the JavaScript of Node 27 %. The code of the agent takes a third: finding the kept answer, the writes, and computing changed answers again. No function that checks rights is among its largest parts.',
   },
   client: {
     title: 'read at a client agent',
     peer: () => 'default read at the leader',
     measure: measureClient,
     method:
-      'Three servers and a client agent. Both sides count the CPU time of all four agents. Writes go through the agent that is read.',
+      'Three servers and a client agent. Both sides count the CPU time of all four agents. Writes go to the same agent as the reads.',
     missedBecause:
-      'A client agent sends the same kept bytes as the leader, so it can at best be equal. It pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent. The profile of the client agent has no peak but sending, at a sixth.',
+      'A client agent sends the same kept bytes as the leader, so at best it is as cheap as the leader. It also pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent. The profile of the client agent has only one peak: sending takes a sixth of the time.',
   },
   etcd: {
     title: 'key-value store',
@@ -53,9 +53,9 @@ export const ROWS = {
     peer: () => `unbound ${unboundVersion()}`,
     measure: measureDns,
     method:
-      'One server, and unbound with one thread and the same names as local data. dnsperf keeps 64 questions over UDP under way. There are no writes, since unbound takes none. Konsul sends three of the five instances, and for SRV their addresses; unbound sends all five, without addresses.',
+      'One server, and unbound with one thread and the same names as local data. dnsperf keeps 64 questions over UDP under way. There are no writes, since unbound accepts none. Konsul sends three of the five instances, and for SRV their addresses; unbound sends all five, without addresses.',
     missedBecause:
-      'Node makes one system call and one call into JavaScript for each datagram, and that is about half of the profile. unbound needs less for a whole answer than these calls alone. The rest is checks, metrics, and responses that are shuffled anew.',
+      'Node makes one system call and one call into JavaScript for each datagram, and that is about half of the profile. unbound needs less time for a whole answer than Node needs for these two calls alone. The rest is checks, metrics, and responses that are shuffled again.',
   },
   watches: {
     title: 'blocking queries',
@@ -64,7 +64,7 @@ export const ROWS = {
     method:
       'One server. Each watch has a connection, and waits for the health of one service. 100 registrations per second change the services in turn. A delay counts from the moment at which its write was due, so it includes the durable write.',
     missedBecause:
-      "The profile has no single peak: a quarter is the kernel's sending, and most of the rest is Node's handling of the next request of each watcher. The agent and the load need about one core together. If they do not get it, wakes queue up, and a watcher gets several changes in one response.",
+      "The profile has no single peak: a quarter is the kernel's sending, and most of the rest is Node's handling of the next request of each watcher. The agent and the load need about one core together. If they get less, wake-ups queue up, and a watcher gets several changes in one response.",
   },
   restart: {
     title: 'restart',

@@ -50,5 +50,5 @@ createServer(async (request, response) => {
   }
 }).listen(Number(httpPort), host, () => console.log(`${site} takes orders on port ${httpPort}`));
 
-// Both sites have the same list. The first one waits for the other.
+// Both sites use the same join list. The site that starts first waits for the other.
 await serf.retryJoin([`${host}:7101`, `${host}:7102`]);

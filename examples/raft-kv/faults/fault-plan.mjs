@@ -34,7 +34,7 @@ export function faultPlan({ seed, durationS }) {
 
 function fill(rng, { lane, types, durationS }) {
   for (;;) {
-    // The first fault of a process comes later, so that the first partition is undisturbed.
+    // Process faults begin later, so that none of them overlaps the first partition.
     const freeAtS = lane.at(-1)?.endS ?? QUIET_S + 3;
     const atS = freeAtS + randomBetween(rng, ...GAP_S);
     const endS = atS + randomBetween(rng, ...LENGTH_S);

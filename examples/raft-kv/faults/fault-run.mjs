@@ -103,7 +103,7 @@ export class FaultRun {
     return new ServerProcess({ id, host, httpPort, workplace: this.#workplace, words, onCrash });
   }
 
-  /** The server that reports to be the leader in the latest term. */
+  /** The server that reports itself as the leader of the latest term. */
   async #leader() {
     const all = await Promise.all(
       this.#servers.map(async (server) => ({ server, status: await server.status() })),

@@ -86,7 +86,7 @@ all timers start together. From seed ${options.firstSeed}, commit ${commit()}.`,
     `The votes of a round are split when no server gets a majority. Every message takes the same time l, given as a share
 of the range from which timeouts are drawn. If s of n servers are left, the first round is split when at least c =
 s - floor(n/2) + 1 of them time out before the first one's request arrives: P = sum over k from c - 1 to s of C(s,
-k) l^k (1 - l)^(s - k). This formula is exact, so it would reveal timeouts that are drawn unevenly or repeatedly.
+k) l^k (1 - l)^(s - k). This formula is exact, so a deviation would reveal timeouts that are not uniformly random, or are drawn repeatedly.
 Our servers ask for pre-votes first, which does not change the result: a server that times out early enough also
 becomes a candidate early enough.`,
     splitTable(found.measured),

@@ -82,11 +82,11 @@ function notes(): string {
   (\`datagrams-blocked\`): it stops gossiping, continues a probe up to its next send, and begins no other probe, but
   the time of suspicions keeps running. When the member is released, a probe whose time has passed accuses its
   target at once. Then the member reads its streams, and after them the waiting datagrams, one after the other.
-- So a false accusation comes from a member in trouble, and hits about one healthy member per anomaly. The accused member is declared failed only if the accuser is blocked again, and so does not read the refutation before the suspicion times out. Most
+- So false accusations come from members in trouble, and hit about one healthy member per anomaly. The accused member is declared failed only if the accuser is blocked again, and so does not read the refutation before the suspicion times out. Most
   often all other members have received the refutation, and ignore a late "failed".
 - When a member is released for only some milliseconds, it leaves most of the waiting messages unread, refutations
   among them. How many it reads depends on the machine. The paper's machine had ${processorCount} cores for 128
-  processes. Here the members share as many cores, and each message takes ${messageMs} ms of one core; memberlist
+  processes. Here the members also share 16 cores, and each message takes ${messageMs} ms of one core; memberlist
   takes 0.03 to 0.08 ms today.
 - In all rows except *Konsul defaults*, every extension is off that can be switched off, S = 8, and K = 3 at every α.
   Probe timeouts grow with the interval (\`isProbeTimeoutScaled\`), as in the paper. memberlist waits for α - 2
@@ -107,7 +107,7 @@ function notes(): string {
 - LHA-Probe avoids a third of the false positives (FP) in the paper, and fewer here. A member in trouble spends at
   most nine seconds on a probe. If the anomaly is shorter, the member often gets an answer after it and accuses
   nobody: after anomalies of 8 s, members with LHA-Probe make about half as many mistakes as those of SWIM. After longer anomalies, members with and without LHA-Probe accuse others equally often, and these anomalies cause most false positives in this grid.
-- Confirmations, which only LHA-Suspicion knows, are sent half as often as other news.
+- Confirmations, which only LHA-Suspicion uses, are sent half as often as other news.
   [ADR 0014](../../docs/adr/0014-confirmations-are-sent-less-often.md) gives the reason.
 - An accusation may reach only members in trouble before its sender is blocked again. Then the later "failed" is the
   first news that the others hear, and nearly all healthy members believe it (the paper calls such false positives FP-). memberlist behaves in

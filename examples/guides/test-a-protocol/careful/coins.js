@@ -1,4 +1,4 @@
-/** Ann pays Bob five coins, one at a time, and pays again what he has not confirmed within 50 ms. */
+/** Ann pays Bob five coins, one at a time, and resends a coin that he has not confirmed within 50 ms. */
 export function pay(world) {
   const taken = [];
   world.addNode('bob', (node) => {

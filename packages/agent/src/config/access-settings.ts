@@ -14,7 +14,7 @@ export const aclFields = {
   ],
   downPolicy: [
     'text',
-    'Decides about tokens on a client while no server can be reached.',
+    'How a client treats tokens while it can reach no server to check them.',
     { default: 'extend-cache', words: ['allow', 'deny', 'extend-cache', 'async-cache'] },
   ],
   enableTokenReplication: [
@@ -51,7 +51,7 @@ export const connectFields = {
   ],
   proxyDrainTimeMs: [
     'duration',
-    'Time for the open connections of such a proxy to end by themselves, after it was deregistered or the agent was told to stop.',
+    'How long a proxy that the agent runs waits for its open connections to end, after the proxy was deregistered or the agent was told to stop.',
     { default: '10s', isReloaded: true },
   ],
 } as const;
@@ -117,7 +117,7 @@ export const aclTokenFields = {
   ],
   dns: [
     'text',
-    'Used for questions by DNS.',
+    'Used for DNS queries.',
     { rule: 'secret', otherwise: '`default`', isReloaded: true },
   ],
   replication: [
@@ -127,7 +127,7 @@ export const aclTokenFields = {
   ],
   configFileServiceRegistration: [
     'text',
-    'Used to register services and checks of files that name no token.',
+    'Used to register services and checks from configuration files, if they name no token.',
     { rule: 'secret', isReloaded: true },
   ],
 } as const;

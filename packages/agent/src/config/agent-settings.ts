@@ -22,10 +22,14 @@ export const identityFields = {
   ],
   isServer: [
     'flag',
-    'Take part in consensus; a block also groups WAN settings.',
+    'Run as a server, which takes part in consensus. If given as a block, it also holds WAN settings.',
     { key: 'server' },
   ],
-  isBootstrap: ['flag', 'Found the cluster with this server alone.', { key: 'bootstrap' }],
+  isBootstrap: [
+    'flag',
+    'Create a new cluster with this server as its first and only voter.',
+    { key: 'bootstrap' },
+  ],
   bootstrapExpect: [
     'count',
     'Number of servers to wait for before the cluster is founded; 0 waits for none.',
@@ -34,7 +38,7 @@ export const identityFields = {
   isReadReplica: ['flag', 'A server that never votes.', { key: 'read_replica' }],
   isDialOnly: [
     'flag',
-    'A server that other datacenters cannot dial, for example because it is behind NAT. In network areas it keeps connections open by which they reach it.',
+    'A server that other datacenters cannot dial, for example because it is behind NAT. In network areas, the server keeps connections open, and the other datacenters call it over these.',
     { key: 'dial_only' },
   ],
   wanGateway: [
@@ -67,27 +71,27 @@ export const networkFields = {
   ],
   advertiseAddressIpv4: [
     'text',
-    "The node's IPv4 address in the catalogue; the advertised one where that is not given.",
+    "The node's IPv4 address in the catalogue; if not set, the advertised address is used.",
     { key: 'advertise_addr_ipv4', otherwise: '`advertise_addr`, if it is one' },
   ],
   advertiseAddressIpv6: [
     'text',
-    "The node's IPv6 address in the catalogue; the advertised one where that is not given.",
+    "The node's IPv6 address in the catalogue; if not set, the advertised address is used.",
     { key: 'advertise_addr_ipv6', otherwise: '`advertise_addr`, if it is one' },
   ],
   advertiseAddressWan: [
     'text',
-    'Address that other datacenters use: an IP address or a host name, with the port of WAN gossip if it differs from the outside. A name is looked up at the start.',
+    'Address that other datacenters use: an IP address or a host name, with the port of WAN gossip if other datacenters reach it at a different port. A name is looked up at the start.',
     { key: 'advertise_addr_wan', otherwise: '`advertise_addr`' },
   ],
   advertiseAddressWanIpv4: [
     'text',
-    'The same as an IPv4 address in the catalogue.',
+    'The IPv4 address for other datacenters, as the catalogue shows it.',
     { key: 'advertise_addr_wan_ipv4', otherwise: '`advertise_addr_wan`, if it is one' },
   ],
   advertiseAddressWanIpv6: [
     'text',
-    'The same as an IPv6 address in the catalogue.',
+    'The IPv6 address for other datacenters, as the catalogue shows it.',
     { key: 'advertise_addr_wan_ipv6', otherwise: '`advertise_addr_wan`, if it is one' },
   ],
   serfLanBindAddress: [
@@ -109,7 +113,11 @@ export const nameFields = {
     'Answer with the WAN addresses of nodes in other datacenters.',
     { key: 'translate_wan_addrs' },
   ],
-  domain: ['text', 'DNS names end with it.', { default: 'consul.', rule: 'domainName' }],
+  domain: [
+    'text',
+    'The domain in which the agent answers DNS names.',
+    { default: 'consul.', rule: 'domainName' },
+  ],
   altDomain: ['text', 'A second DNS domain.', { rule: 'domainName' }],
   recursors: ['texts', 'DNS servers that are asked for all other names.'],
 } as const;
@@ -120,7 +128,7 @@ export const poolFields = {
   startJoinWan: ['texts', 'Older spelling of `retry_join_wan`.'],
   retryJoin: [
     'texts',
-    'Members to join, tried until one answers; by a client again as long as it sees no server. An entry is an address, or [a query to a cloud](guides/joining-on-clouds.md).',
+    'Members to join, tried until one answers. A client tries them again whenever it sees no server. An entry is an address, or [a query to a cloud](guides/joining-on-clouds.md).',
     { isReloaded: true },
   ],
   retryJoinWan: [
@@ -129,11 +137,11 @@ export const poolFields = {
   ],
   retryIntervalMs: [
     'duration',
-    'The longest pause between two attempts.',
+    'The longest pause between two attempts to join.',
     { default: '30s', min: '1s' },
   ],
   retryIntervalWanMs: ['duration', 'The same for `retry_join_wan`.', { default: '30s', min: '1s' }],
-  retryMax: ['count', 'Attempts before the agent exits; 0 never gives up.'],
+  retryMax: ['count', 'Attempts to join before the agent exits; with 0 it never gives up.'],
   retryMaxWan: ['count', 'The same for `retry_join_wan`.'],
   rejoinAfterLeave: [
     'flag',
@@ -145,7 +153,7 @@ export const poolFields = {
     { key: 'encrypt', rule: 'gossipKey' },
   ],
   encryptVerifyIncoming: ['flag', 'Refuse plain gossip.', { default: true }],
-  encryptVerifyOutgoing: ['flag', 'Send no plain gossip.', { default: true }],
+  encryptVerifyOutgoing: ['flag', 'Send no unencrypted gossip.', { default: true }],
   disableKeyringFile: ['flag', 'Do not write gossip keys into the data directory.'],
   segment: ['text', 'The segment of a client; empty for the default one.', { default: '' }],
   serfLanAllowedCidrs: [
@@ -163,7 +171,7 @@ export const poolFields = {
   ],
   reconnectTimeoutWanMs: [
     'duration',
-    'The same for other datacenters.',
+    'How long a failed server of another datacenter is remembered.',
     { default: '72h', min: '8h' },
   ],
   disableCoordinates: [
@@ -181,7 +189,7 @@ export const serverFields = {
   ],
   raftSnapshotThreshold: [
     'count',
-    'Entries of the log between two snapshots, at most. Entries that are slow to replay cause one sooner.',
+    'Largest number of log entries between two snapshots. A snapshot is taken sooner if the entries are slow to replay.',
     { default: 16_384, min: 1 },
   ],
   raftSnapshotIntervalMs: [
@@ -191,12 +199,12 @@ export const serverFields = {
   ],
   raftTrailingLogCount: [
     'count',
-    'Entries kept behind a snapshot.',
+    'Number of log entries that are kept although a snapshot covers them.',
     { key: 'raft_trailing_logs', default: 10_240, min: 1 },
   ],
   tombstoneTtlMs: [
     'duration',
-    'How long deleted keys are remembered, so that waiting reads and other datacenters learn of it. A datacenter that was unreachable for longer compares all its data.',
+    'How long deleted keys are remembered, so that waiting reads and other datacenters learn of the deletion. A datacenter that was unreachable for longer compares all its data.',
     { default: '15m', min: '5s' },
   ],
   securityFile: [
@@ -214,7 +222,7 @@ export const serverFields = {
   ],
   failoverReturnMs: [
     'duration',
-    'Time over which callers that were sent to another datacenter come back once instances here are healthy again: 10%, 25%, 50% and 75% of them for a quarter of the time each, then all. 0 brings all back at once. Servers use it.',
+    'Time over which callers that were sent to another datacenter come back once instances here are healthy again: 10%, 25%, 50% and 75% of them for a quarter of the time each, then all. 0 brings all back at once. Only servers use this setting.',
     { key: 'failover_return_time', default: '30s' },
   ],
   maxQueryTimeMs: [
@@ -266,7 +274,10 @@ export const machineFields = {
     'count',
     'Length at which the log file is renamed, with the time in its name, and a new one begun; 0: no limit.',
   ],
-  logRotateDurationMs: ['duration', 'The same by the age of the file; 0: no limit.'],
+  logRotateDurationMs: [
+    'duration',
+    'Age at which the log file is renamed and a new one begun; 0: no limit.',
+  ],
   logRotateMaxFiles: [
     'count',
     'Number of renamed files that are kept; 0: all, -1: none.',

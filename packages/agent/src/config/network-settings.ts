@@ -88,7 +88,7 @@ export const dnsFields = {
   allowStale: ['flag', 'Let any server answer.', { default: true }],
   maxStaleMs: [
     'duration',
-    'Longest time since the last contact with the leader for such an answer.',
+    'A server answers a stale DNS query only if it has heard from the leader within this time.',
     { default: '87600h' },
   ],
   nodeTtlMs: ['duration', 'TTL of answers about nodes.'],
@@ -147,7 +147,7 @@ export type SoaSettings = SettingsOf<typeof soaFields>;
 
 /** `http_config`. */
 export const httpFields = {
-  blockEndpoints: ['texts', 'Beginnings of paths that are refused.'],
+  blockEndpoints: ['texts', 'Path prefixes whose requests are refused.'],
   responseHeaders: ['textMap', 'Headers added to every answer.'],
   allowWriteHttpFrom: [
     'texts',
@@ -180,7 +180,7 @@ export interface UnixSocketSettings {
 
 /** `ui_config`. */
 export const uiFields = {
-  isEnabled: ['flag', 'Serve it. On with `-dev`.', { key: 'enabled' }],
+  isEnabled: ['flag', 'Serve the web interface. On with `-dev`.', { key: 'enabled' }],
   directory: [
     'text',
     'Files that are served in its place.',

@@ -130,13 +130,13 @@ export const limitFields = {
   ],
   rpcMaxBurst: [
     'count',
-    'Largest number of these requests at one moment.',
+    'Largest burst of requests that a client agent sends to servers.',
     { default: 1000, min: 1, isReloaded: true },
   ],
   // Each value or transaction is one entry of the Raft log, so 64 MiB is the most.
   kvMaxValueBytes: [
     'count',
-    'Bytes of the largest value of a key. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, in other datacenters too where the key is global.',
+    'Bytes of the largest value of a key. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',
     { key: 'kv_max_value_size', default: 524_288, min: 1, max: 67_108_864, isReloaded: true },
   ],
   txnMaxRequestBytes: [
@@ -159,12 +159,12 @@ export const requestLimitFields = {
   ],
   readRate: [
     'count',
-    'Reads per second, ten times as many at once.',
+    'Reads per second; a burst may have ten times as many.',
     { default: -1, rule: 'rate', isReloaded: true },
   ],
   writeRate: [
     'count',
-    'Writes per second, ten times as many at once.',
+    'Writes per second; a burst may have ten times as many.',
     { default: -1, rule: 'rate', isReloaded: true },
   ],
 } as const;
@@ -193,13 +193,13 @@ export const telemetryFields = {
   ],
   dogstatsdAddress: [
     'text',
-    "A DogStatsD server, by UDP. Labels become tags, and names of gauges go without the host's.",
+    'A DogStatsD server, by UDP. Labels become tags, and names of gauges do not contain the name of the host.',
     { key: 'dogstatsd_addr' },
   ],
   dogstatsdTags: ['texts', 'Tags that are added to all these measurements, each as `name:value`.'],
   otlpEndpoint: [
     'text',
-    'An OpenTelemetry collector that takes traces by OTLP over HTTP, as a URL, `host` or `host:port` (4318).',
+    'An OpenTelemetry collector that accepts traces by OTLP over HTTP, as a URL, `host` or `host:port` (4318).',
   ],
   otlpHeaders: ['textMap', 'Headers for the collector, such as its API key.'],
   traceEvery: [

@@ -19,7 +19,7 @@ export const clusterParameters: Readonly<Record<string, string>> = {
 /** All other parameters. */
 export const ownParameters: Readonly<Record<string, string>> = {
   'dry-run': 'Only check the request, and report which datacenters each wave would reach.',
-  overwrite: 'Also replace values that were written since.',
+  overwrite: 'Also replace values that were written after the item was set aside.',
   plan: 'Only report what would happen to each item.',
   pem: 'Return the certificates as a PEM file.',
   to: 'The number of the revision to restore.',
@@ -30,13 +30,13 @@ export const ownParameters: Readonly<Record<string, string>> = {
   by: '`source` or `destination`: the end of an intention that the names refer to.',
   authmethod: 'Only objects that belong to this auth method.',
   cas: 'Change it only if its `ModifyIndex` is this; 0: only if it does not exist. For an undo: only if this is the current revision.',
-  connect: 'Only instances that take part in the service mesh, which none does.',
+  connect: 'Only instances that take part in the service mesh.',
   destination: 'The service that is called; `*` stands for all.',
   enable: '`true` begins the maintenance, `false` ends it.',
   epoch: 'Make the change only if the federation is at this epoch.',
   expanded: 'Also return the policies and roles that give the token its rights.',
   failover:
-    'Datacenters, separated by commas. If the own one has no healthy instance, the first of them that has any answers. Empty: those that the service itself names.',
+    'Datacenters, separated by commas. If the local datacenter has no healthy instance, the answer comes from the first listed one that has. If empty, the datacenters that the service itself names are used.',
   filter: 'Only items that match this expression.',
   flags: 'A number that is stored with the key.',
   force: 'Also accept a security file that would cut the agent off from its cluster.',
@@ -70,14 +70,14 @@ export const ownParameters: Readonly<Record<string, string>> = {
   search: 'Only keys that contain this text, in any letter case.',
   segment: 'Only this network segment.',
   separator:
-    'Cut each key after the first such text below the prefix, and list equal results once.',
+    'Cut each key after the first occurrence of this text that follows the prefix, and list equal results once.',
   seperator: 'The same as `separator`.',
   service: 'Only nodes with a service whose id matches this regular expression.',
   source: 'The service that calls; `*` stands for all.',
   servicename: 'Only tokens with the service identity of this name.',
   tag: 'Only instances with this tag; repeatable. For events, a regular expression.',
-  'up-to': 'The last index to forget.',
+  'up-to': 'Forget the set-aside items up to and including this index.',
   values: 'Search the first 512 KiB of each value, too.',
   wan: 'Use the WAN pool instead of the LAN pool.',
-  without: 'Members that the promotion may go on without: `nobody`, `silent` or `unmerged`.',
+  without: 'The members that the promotion need not wait for: `nobody`, `silent` or `unmerged`.',
 };

@@ -72,7 +72,11 @@ const sink: ValueKind<Fragment<AuditSinkSettings>> = section<AuditSinkSettings>(
     whole(0),
     'Length at which the file is renamed and a new one begun; 0: no limit.',
   ],
-  rotate_duration: ['rotateDurationMs', durationMs(), 'The same by the age of the file.'],
+  rotate_duration: [
+    'rotateDurationMs',
+    durationMs(),
+    'Age at which the file is renamed and a new one begun.',
+  ],
   rotate_max_files: ['rotateMaxFiles', whole(0), 'Number of renamed files that are kept; 0: all.'],
   type: { meaning: 'What it is.', idle: 'every sink is a file', same: 'file' },
   format: { meaning: 'How lines are written.', idle: 'they are JSON', same: 'json' },
@@ -119,6 +123,6 @@ export const configEntriesSection: ValueKind<Fragment<ConfigEntrySettings>> =
     bootstrap: [
       'bootstrap',
       blocks(exactMap()),
-      'Entries that a new leader writes if none of their kind and name exist.',
+      'Config entries that a new leader writes, unless an entry of the same kind and name exists.',
     ],
   });

@@ -50,7 +50,11 @@ const identity: KeyTable<AgentSettings> = {
 
 const network: KeyTable<AgentSettings> = {
   ...plainKeys(networkFields),
-  addresses: ['addresses', addresses, 'Addresses of single listeners, instead of `client_addr`.'],
+  addresses: [
+    'addresses',
+    addresses,
+    'Addresses of individual listeners, which override `client_addr`.',
+  ],
   unix_sockets: [
     'unixSockets',
     unixSockets,
@@ -58,7 +62,7 @@ const network: KeyTable<AgentSettings> = {
   ],
   ports: ['ports', ports, '-1 turns a listener off, 0 lets the system choose.'],
   ...plainKeys(nameFields),
-  dns_config: ['dns', dns, 'How names are answered.'],
+  dns_config: ['dns', dns, 'Settings for DNS answers.'],
   http_config: ['http', http, 'The HTTP API.'],
   ui_config: ['ui', ui, 'The web interface.'],
   tls: ['tls', tls, 'Certificates, by kind of listener.'],
@@ -117,7 +121,7 @@ const localKeys: KeyTable<AgentSettings> = {
   global_data: [
     'globalData',
     globalData,
-    'The quota and the history of global data. Give all servers of all datacenters the same values, since each may lead the primary.',
+    'The quota and the history of global data. Give all servers of all datacenters the same values, since any of them may become the leader of the primary.',
   ],
   telemetry: ['telemetry', telemetry, 'Measurements.'],
 };

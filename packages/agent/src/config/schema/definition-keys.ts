@@ -76,7 +76,7 @@ const failoverTarget: ValueKind<ConfiguredFailover> = section<ConfiguredFailover
   targets: [
     'instanceCount',
     whole(0, 65_535),
-    'Largest number of its instances in an answer; 0: all that are known.',
+    'Largest number of instances from a failover datacenter in an answer; 0: all that are known.',
     { otherwise: '0' },
   ],
 });
@@ -130,13 +130,13 @@ const connect: ValueKind<Fragment<ConfiguredConnect>> = section<ConfiguredConnec
   sidecar_service: [
     'sidecar',
     section<NonNullable<ConfiguredConnect['sidecar']>>(commonKeys),
-    'Registers a proxy beside it. Missing settings follow from the service. The agent runs it if `connect.run_proxies` is on; otherwise start it with `konsul connect proxy -sidecar-for ID`.',
+    'Registers a proxy beside the service. Missing settings are derived from the service. The agent runs the proxy if `connect.run_proxies` is on; otherwise start it with `konsul connect proxy -sidecar-for ID`.',
   ],
 });
 
 const anyService: ValueKind<Fragment<ConfiguredService>> = section<ConfiguredService>({
   ...commonKeys,
-  connect: ['connect', connect, 'Its part in the service mesh.'],
+  connect: ['connect', connect, 'How the service takes part in the service mesh.'],
 });
 
 const service: ValueKind<ConfiguredService> = refined(anyService, (schema) =>

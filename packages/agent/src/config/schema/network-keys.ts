@@ -155,7 +155,7 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
   content_path: [
     'contentPath',
     textLike(/^\/?([A-Za-z0-9_-]+\/)*[A-Za-z0-9_-]*$/, 'a path'),
-    'Where it is served.',
+    'The URL path at which the web interface is served.',
   ],
   ...idle(NO_DASHBOARDS, {
     dashboard_url_templates: 'Links to dashboards.',

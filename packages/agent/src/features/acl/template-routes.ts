@@ -33,7 +33,7 @@ export function templateRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/acl/templated-policy/preview/*',
-      summary: 'Shows the policy that a template makes of a name.',
+      summary: 'Shows the policy that a template produces for a name.',
       methods: {
         POST: (request) =>
           withTemplate(context, request, async (template) => {

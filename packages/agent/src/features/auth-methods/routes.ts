@@ -58,7 +58,8 @@ function methodRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/acl/auth-method/*',
-      summary: 'Reads, replaces or deletes an auth method; its rules and tokens go with it.',
+      summary:
+        'Reads, replaces or deletes an auth method; a deletion also removes its rules and tokens.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {

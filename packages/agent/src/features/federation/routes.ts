@@ -26,11 +26,11 @@ const ACTIONS = ['found', 'join', 'remove', 'promote', 'switch'] as const;
 type Action = (typeof ACTIONS)[number];
 
 const summaries: Readonly<Record<Action, string>> = {
-  found: 'Founds a federation with this datacenter as the primary.',
+  found: 'Creates a federation with this datacenter as the primary.',
   join: 'Makes this datacenter a member of the federation of `name`.',
   remove: 'Takes the datacenter `name` out of the federation.',
   promote: 'Makes this datacenter the primary, when the old one is gone.',
-  switch: 'Hands the part of the primary to the datacenter `name`.',
+  switch: 'Hands the role of the primary to the datacenter `name`.',
 };
 
 /** The federation of datacenters, as operators see and change it. */
@@ -38,7 +38,7 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: PATH,
-      summary: 'The datacenters of the federation and how level they are.',
+      summary: 'The datacenters of the federation, and how far each is behind the primary.',
       methods: {
         GET: async ({ serveOptions }) =>
           json(federationView(await context.gateway.serve(federationStatus, {}, serveOptions))),
@@ -59,13 +59,13 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
     {
       path: `${PATH}/check`,
       summary:
-        'Tells in `Refusal` why `action` would be refused with the same parameters; empty: it would not. Changes nothing.',
+        'Tells in `Refusal` why `action` would be refused with the same parameters; the field is empty if the action would be accepted. Changes nothing.',
       methods: { GET: (request) => tryOut(context, request) },
     },
     {
       path: `${PATH}/set-aside`,
       summary:
-        'Global items that replication gave up, each with the reason. PUT writes those again that the body lists by `Index` and `Key`, and says what became of each. DELETE forgets those whose `Index` is at most `up-to`.',
+        'Global items that replication removed and set aside, each with the reason. PUT writes back the items that the body lists by `Index` and `Key`, and reports the result for each. DELETE forgets those whose `Index` is at most `up-to`.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {

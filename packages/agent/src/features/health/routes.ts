@@ -35,7 +35,7 @@ export function healthRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/health/connect/*',
-      summary: 'The proxies that stand for a service, and its instances that need none.',
+      summary: 'The proxies of a service, and its instances that need no proxy.',
       methods: {
         GET: (request) =>
           listInstances(context, request, {

@@ -61,7 +61,7 @@ export function operatorRaftRoutes(context: RouteContext): readonly Route[] {
     {
       path: '/v1/operator/raft/recover',
       summary:
-        'Tells the consequences if this server goes on alone after the loss of the quorum; PUT makes it do so.',
+        'GET reports what would happen if this server continued alone after the loss of the quorum; PUT makes it continue alone.',
       rights: { GET: ['operator:read'], PUT: ['operator:write'] },
       methods: {
         GET: async (request) => {

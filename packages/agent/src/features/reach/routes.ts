@@ -10,7 +10,7 @@ export function reachRoutes({ gateway }: RouteContext): readonly Route[] {
     {
       path: '/v1/operator/reach',
       summary:
-        'The other datacenters that a server knows, each with the datacenters that calls go through, or the reasons why there is no way.',
+        'The other datacenters that a server knows, each with the datacenters that calls go through, or the reasons why there is no route.',
       methods: {
         GET: async ({ options }) =>
           json((await gateway.serve(reachList, {}, options)).map(reachedDatacenterView)),

@@ -24,8 +24,8 @@ import { datacentersView, prefixView, rolloutView } from './views.js';
 
 const steering: Readonly<Record<SteerAction, string>> = {
   pause: 'Opens no further wave of a rollout. The open waves stay open and watched.',
-  continue: 'Lets a paused rollout go on. Its hold time begins anew.',
-  abort: 'Takes a rollout back in all datacenters, also one that is done.',
+  continue: 'Lets a paused rollout go on. Its hold time starts again.',
+  abort: 'Rolls a rollout back in all datacenters, even if it is done.',
 };
 
 /** The routes of rollouts and rollout prefixes. */
@@ -52,7 +52,7 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
     {
       path: '/v1/rollout/:id',
       summary:
-        'Reads a rollout with its old and new values. One that was taken back keeps them if they fit into 64 KiB.',
+        'Reads a rollout with its old and new values. A rollout that was rolled back keeps the values only if they fit into 64 KiB.',
       methods: {
         GET: (request) =>
           answerRead(context, request, {
@@ -67,7 +67,8 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/rollout/:id/datacenters',
-      summary: 'Asks each datacenter whether it shows the values of a rollout, and is healthy.',
+      summary:
+        'Asks each datacenter whether it serves the values of a rollout, and whether it is healthy.',
       methods: {
         GET: async (request) => {
           const id = request.parameter('id');

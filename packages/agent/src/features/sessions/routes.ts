@@ -41,7 +41,7 @@ export function sessionRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/session/renew/*',
-      summary: 'Begins the TTL of a session anew.',
+      summary: 'Restarts the TTL of a session.',
       methods: {
         PUT: async (request) => {
           const name = request.requiredTail(MISSING);

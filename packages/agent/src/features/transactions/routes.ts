@@ -25,7 +25,8 @@ export function transactionRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/txn',
-      summary: 'Does up to 128 operations on keys, nodes, services, checks and sessions, or none.',
+      summary:
+        'Runs up to 128 operations on keys, nodes, services, checks and sessions: either all of them take effect, or none.',
       methods: { PUT: (request) => runTransaction(context, request) },
     },
   ];
