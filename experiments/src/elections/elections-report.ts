@@ -99,7 +99,7 @@ a thousand elections takes several rounds, so it ends later by as many round tri
     wanTable(found.wans),
     show('elections', 'wan', 'Time until somebody leads'),
     `## Bounds\n\nSplit votes must be within three standard errors of the formula. Where fewer than 30 are expected, they must be
-within the exact binomial limits of the same probability. By chance, one of 50 cells is outside in about one seed of
+within the exact binomial limits of the same probability. By chance alone, one of the 50 cells is outside these limits for about one seed in
 eight. Without the time for pre-votes, the mean must be within a tenth of the published mean, which is approximate;
 with that time, it may be up to two round trips later. Not more than 0.1 % of the elections may end later than the
 published limit, within the same binomial limits.\n\n${checkTable(found.checks)}`,

@@ -114,7 +114,7 @@ function notes(): string {
   the same way.
 - Packets are not compressed here, so bytes compare only as ratios.
 - *Konsul defaults* is Lifeguard with Konsul's additions. New updates leave at once, and no member gets one twice. A
-  refused stream leads to an accusation at once. Members also try to reach dead members. Helpers that are asked late
+  refused stream leads to an accusation at once. Members also try to reach dead members. Members that are asked late for an indirect probe
   still get their full time. A member that was declared dead asks another one for the full state.`;
 }
 

@@ -112,7 +112,7 @@ export function healthyTable(rows: readonly IntervalRow[]): string {
 Gossip chooses its receivers at random, and sometimes misses a member. A member that hears of an accusation but not
 of the refutation is the only one that wrongly declares the accused member failed. If the accused member itself does not hear of the accusation, it refutes
 nothing, and all members make that mistake together. Both cases are equally likely for each member, so half of these
-mistakes should be shared ones. The Buddy System prevents the shared ones: every ping to an accused member tells it
+mistakes should be shared by all members. The Buddy System prevents the shared ones: every ping to an accused member tells it
 of the accusation.
 
 In the paper's cluster this is rare: one mistake in ten runs of this grid. To get enough mistakes, news is sent half

@@ -76,7 +76,7 @@ All values are averages over the seeds ${firstSeed} to ${firstSeed + SEED_COUNT 
       `## Bounds\n\n${checkTable(checks)}`,
       `## Median relative error, %\n\n${errorTable(results)}`,
       `The figures in brackets are those of an independent implementation of the same formulas on the same matrix. The mean
-error would say nothing: pairs with a round trip below a millisecond raise it to hundreds of percent. Published for
+error would say nothing: pairs with a round trip below a millisecond raise it to hundreds of percent. The published errors for
 other sets of hosts are 11 % (2 dimensions and height, 1,740 hosts, SIGCOMM 2004) and 14 % (750 hosts, CCR 2004).`,
       show('vivaldi', 'convergence', 'Median relative error by cycle'),
       show('vivaldi', 'errors', 'Relative errors after the last cycle'),
