@@ -84,8 +84,8 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
         },
         DELETE: async (request) => {
           const upToIndex = wholeOf(request, 'up-to');
-          // Require the index: otherwise items that were set aside after the caller looked would be
-          // forgotten unseen.
+          // Require the index. Otherwise items that were set aside after the caller listed them
+          // would be dropped without anybody having seen them.
           if (upToIndex === 0)
             throw new HttpError(400, 'Missing ?up-to= of the last Index to forget');
           const command = { type: 'forget-set-aside', upToIndex } as const;
@@ -98,8 +98,8 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
       summary: 'Makes this datacenter compare all its global data with the primary at once.',
       methods: {
         PUT: async ({ options }) => {
-          // Compare also in a datacenter without access control, where the other actions are
-          // refused: a comparison only does earlier what replication does anyway.
+          // Unlike the other actions, `compare` is allowed even in a datacenter without access
+          // control: it only triggers a comparison that replication would do later anyway.
           const wish = { action: 'compare', datacenter: '', epoch: 0, without: 'nobody' };
           return json(federationView(await context.gateway.serve(federationAct, wish, options)));
         },
@@ -125,7 +125,7 @@ async function act(
   return json(federationView(await context.gateway.serve(federationAct, wish, request.options)));
 }
 
-/** Answers as {@link act} would answer the same request, but changes nothing. */
+/** A dry run of {@link act}: gives the same answer, but changes nothing. */
 async function tryOut(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const text = request.text('action');
   const action = ACTIONS.find((one) => one === text);

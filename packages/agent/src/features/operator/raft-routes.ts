@@ -91,8 +91,8 @@ async function removePeer({ gateway }: RouteContext, request: ApiRequest): Promi
 }
 
 /**
- * The recovery of the agent that received the request. Without a leader, the request cannot be
- * forwarded.
+ * Returns the quorum recovery of the agent that received the request. Recovery is always local,
+ * since a request cannot be forwarded without a leader.
  */
 function recoveryOf({ local, config }: RouteContext, request: ApiRequest): Recovery {
   const datacenter = request.options.datacenter || config.datacenter;

@@ -4,7 +4,7 @@ import type { RouteContext } from '../route-context.js';
 import { reachList } from './endpoints.js';
 import { reachedDatacenterView } from './views.js';
 
-/** The route that tells which datacenters are reached. */
+/** The HTTP route that lists the other datacenters and how they are reached. */
 export function reachRoutes({ gateway }: RouteContext): readonly Route[] {
   return [
     {

@@ -28,8 +28,8 @@ export function sessionRoutes(context: RouteContext): readonly Route[] {
       methods: {
         PUT: async (request) => {
           const id = request.requiredTail(MISSING);
-          // Ending a session that does not exist is no error, but a mistyped id is: the lock would
-          // stay held.
+          // Refuse a malformed id. Ending an unknown session succeeds, so a typing error would go
+          // unnoticed while the lock stays held.
           const objection = uuidObjection(id);
           if (objection !== undefined) {
             throw new HttpError(500, `failed session lookup: index error: ${objection}`);
