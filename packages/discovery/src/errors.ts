@@ -10,10 +10,17 @@ export type DiscoveryErrorCode = 'INVALID_CONFIG' | 'AGENT_UNREACHABLE' | 'NO_IN
 export class DiscoveryError extends Error {
   override readonly name = 'DiscoveryError';
   readonly code: DiscoveryErrorCode;
+  /** The HTTP status with which the agent refused the request, if it answered at all. */
+  readonly status: number | undefined;
 
-  constructor(code: DiscoveryErrorCode, message: string, options?: ErrorOptions) {
+  constructor(
+    code: DiscoveryErrorCode,
+    message: string,
+    options?: ErrorOptions & { readonly status?: number },
+  ) {
     super(`[${code}] ${message}`, options);
     this.code = code;
+    this.status = options?.status;
   }
 }
 

@@ -181,7 +181,13 @@ export class AgentProcess {
   startCommand(...args: readonly string[]): ChildProcess {
     const env = { ...process.env, CONSUL_HTTP_ADDR: `${this.host}:${HTTP_PORT}` };
     const program = ['--import', preloadUrl, konsulPath, ...args];
-    return spawn(process.execPath, program, { env, stdio: ['pipe', 'ignore', 'ignore'] });
+    // Write to the agent's log, so that a failing test shows why a command ended.
+    const output = openSync(this.logPath, 'a');
+    try {
+      return spawn(process.execPath, program, { env, stdio: ['pipe', output, output] });
+    } finally {
+      closeSync(output);
+    }
   }
 
   /** Pauses the process until `resume`. To other agents this looks like a cut network link. */

@@ -158,6 +158,7 @@ export class FollowedValue {
       throw new DiscoveryError(
         'AGENT_UNREACHABLE',
         `the agent at ${api.address} answers ${answer}`,
+        { status },
       );
     }
     if (isPatient && index === this.#index && hash === this.#hash) return;

@@ -48,6 +48,43 @@ test("connect proxy takes the service from Consul's variable", async () => {
   expect((await host.run('connect', 'proxy')).stderr).toContain('for service ID "web"');
 });
 
+/** A host whose agent answers the requests for a certificate in turn, and calls `onLast` at the last. */
+function hostWithLeaves(leaves: readonly object[], onLast = (_: FakeHost): void => undefined) {
+  const left = [...leaves];
+  const host: FakeHost = new FakeHost({
+    ...ANSWERS,
+    'GET /v1/config/service-resolver': [],
+    get 'GET /v1/agent/connect/ca/leaf/me'() {
+      if (left.length === 1) onLast(host);
+      return left.shift() ?? { status: 403, text: 'asked too often' };
+    },
+  });
+  return host;
+}
+
+const PROXY = ['connect', 'proxy', '-service=me', '-upstream=db:9191'];
+const NO_LEADER = { status: 500, text: 'No cluster leader' };
+
+test('connect proxy waits while the cluster is not ready, and logs each reason once', async () => {
+  const busy = { status: 429, text: 'Rate limit reached' };
+  const denied = { status: 403, text: 'Permission denied' };
+  const host = hostWithLeaves([NO_LEADER, NO_LEADER, busy, denied]);
+  const { code, stdout, stderr } = await host.run(...PROXY);
+  expect(stdout.match(/answers \d+/g)).toEqual(['answers 500', 'answers 429']);
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(denied.text) });
+});
+
+test('connect proxy does not wait for a mesh that is switched off', async () => {
+  const off = { status: 500, text: 'Connect must be enabled in order to use this endpoint' };
+  const { code, stderr } = await hostWithLeaves([off]).run(...PROXY);
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(off.text) });
+});
+
+test('a signal ends a proxy that waits for the cluster', async () => {
+  const host = hostWithLeaves([NO_LEADER, NO_LEADER], (own) => own.signal('SIGTERM'));
+  expect(await host.run(...PROXY)).toMatchObject({ code: 0, stderr: '' });
+});
+
 test('a gateway whose port is taken names the port, and registers nothing', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');

@@ -1,5 +1,5 @@
 import { FollowedValue } from '@konsul/discovery';
-import { ownDatacenterOf, SidecarProxy } from '@konsul/mesh';
+import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh';
 import {
   listenerFields,
   type ProxyPlan,
@@ -14,6 +14,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
 import { proxyFlags, wishOf } from './proxy-flags.js';
+import { startProxy } from './start-proxy.js';
 
 /** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
 const LEAVE_MS_MAX = 5000;
@@ -46,8 +47,10 @@ async function runPlan(
   plan: ProxyPlan,
   registerId: string | undefined,
 ): Promise<number> {
-  const proxy = new SidecarProxy(world, plan.service, await ownDatacenterOf(world));
-  await withPortAdvice(proxy.start(plan), (error) => proxyFlagOf(plan, error));
+  const datacenter = await ownDatacenterOf(world);
+  const starting = startProxy(context.host, world, { plan, datacenter });
+  const proxy = await withPortAdvice(starting, (error) => proxyFlagOf(plan, error));
+  if (proxy === undefined) return 0;
   try {
     const opened = withPort(plan, proxy.inboundPort);
     const leave =
@@ -112,12 +115,12 @@ async function runRegistered(context: CommandContext, world: World, id: string):
   try {
     const first = plan;
     if (typeof first === 'string') throw new AgentError('INVALID_USAGE', first);
-    const started = new SidecarProxy(world, first.service, datacenter);
-    await withPortAdvice(started.start(first), (error) => proxySettingOf(first, error));
-    proxy = started;
+    const starting = startProxy(context.host, world, { plan: first, datacenter });
+    proxy = await withPortAdvice(starting, (error) => proxySettingOf(first, error));
+    if (proxy === undefined) return 0;
     if (plan !== first) apply();
     context.say(describe(first));
-    return await runUntilSignal(context, world, started);
+    return await runUntilSignal(context, world, proxy);
   } finally {
     // Stop following the registration: its open blocking query would keep the process running.
     registration.stop();
