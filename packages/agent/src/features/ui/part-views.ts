@@ -29,6 +29,12 @@ export function mapPart<From, To>(given: Part<From>, convert: (value: From) => T
 }
 
 /** The options for the requests that fetch parts: those of the caller, with a timeout. */
-export function partOptions({ options, signal }: ApiRequest): RequestOptions {
-  return { ...options, signal: AbortSignal.any([signal, AbortSignal.timeout(PART_TIMEOUT_MS)]) };
+export function partOptions(
+  { options, signal }: Pick<ApiRequest, 'options' | 'signal'>,
+  timeoutMs: number = PART_TIMEOUT_MS,
+): RequestOptions {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  // Add a listener, because Node 20 garbage-collects a timeout that only `AbortSignal.any` refers to.
+  timeout.addEventListener('abort', () => undefined, { once: true });
+  return { ...options, signal: AbortSignal.any([signal, timeout]) };
 }

@@ -1,0 +1,18 @@
+import { once } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { expect, test } from 'vitest';
+import { partOptions } from './part-views.js';
+
+test('the timeout of a part survives a garbage collection', async () => {
+  setFlagsFromString('--expose-gc');
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const caller = new AbortController();
+  const { signal = caller.signal } = partOptions({ options: {}, signal: caller.signal }, 50);
+  const ended = once(signal, 'abort');
+  await nextTurn();
+  collectGarbage();
+  await ended;
+  expect(signal.reason).toMatchObject({ name: 'TimeoutError' });
+});
