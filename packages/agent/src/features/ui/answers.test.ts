@@ -6,10 +6,10 @@ import { tableKey } from '../../store/byte-string.js';
 import { allOf } from '../../store/sifted.js';
 import { ignoredWatches } from '../../store/watch-set.js';
 import { certificateHealth } from '../authority/server/certificate-health.js';
-import { causesOf } from './causes.js';
 import { countServices } from './counted-services.js';
-import { uiChanges } from './endpoints.js';
+import { uiCauses, uiChanges } from './endpoints.js';
 import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
+import type { CriticalCause } from './messages.js';
 import { uiNode, uiNodes } from './nodes.js';
 import {
   changeOf,
@@ -55,12 +55,38 @@ function troubledState(): StateLog {
   return log;
 }
 
+function causesIn({ state }: StateLog, may: AclVerdict = () => true): readonly CriticalCause[] {
+  return uiCauses.rule.show(uiCauses.read(state, {}, ignoredWatches).value, may).value.causes;
+}
+
 test('a dead node is one cause with all its services, and instances that fail alike share one', () => {
-  const { value } = causesOf(troubledState().state, ignoredWatches);
-  expect(value).toMatchObject([
+  expect(causesIn(troubledState())).toMatchObject([
     { service: '', nodes: ['c'], services: ['api', 'web'], instanceCount: 2 },
     { service: 'api', nodes: ['a', 'b'], checkName: 'HTTP', instanceCount: 2 },
     { service: 'web', nodes: ['a'], status: 'warning' },
+  ]);
+});
+
+test('a cause shows all of the failures that the caller may read, and nothing of the others', () => {
+  const log = new StateLog();
+  for (const node of 'abcdefghij') {
+    log.apply({
+      type: 'register',
+      node: { node, id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+      skipNodeUpdate: false,
+      service: serviceWith({ id: 'web', service: 'web' }),
+      checks: ['one', 'two'].map((checkId) =>
+        checkWith({ checkId, name: 'HTTP', serviceId: 'web', status: 'critical', output: node }),
+      ),
+    });
+  }
+  for (const own of ['b', 'j']) {
+    const may: AclVerdict = ({ resource, name }) => resource === 'service' || name === own;
+    expect(causesIn(log, may)).toMatchObject([{ nodes: [own], output: own, instanceCount: 1 }]);
+  }
+  expect(causesIn(troubledState(), mayReadWeb)).toMatchObject([
+    { nodes: ['c'], services: ['web'], instanceCount: 1 },
+    { service: 'web', status: 'warning' },
   ]);
 });
 
@@ -158,7 +184,7 @@ test('expiring certificates are found in the output of their check, behind many 
     skipNodeUpdate: false,
     checks: [checkWith({ checkId: CERTIFICATE_CHECK_ID, ...report })],
   });
-  expect(causesOf(log.state, ignoredWatches).value.flatMap(certificatesOf)).toEqual([
+  expect(causesIn(log).flatMap(certificatesOf)).toEqual([
     { name: late.name, expires: '1970-01-01T00:01:40.000Z', nodes: ['a'] },
     { name: expired.name, expires: '1970-01-01T00:00:01.000Z', nodes: ['a'] },
   ]);

@@ -1,17 +1,17 @@
 import { type NoRequest, noRequestCodec } from '../../kit/plain-codecs.js';
-import { type AclDemand, type AclVerdict, listOf } from '../../request/access-rule.js';
+import { type AclDemand, listOf } from '../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../request/endpoint.js';
 import { toByteString } from '../../store/byte-string.js';
 import { listCodec } from '../../store/message.js';
 import type { Sifted } from '../../store/sifted.js';
 import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
 import { kindNamed } from '../config-entries/kinds.js';
-import { causesOf } from './causes.js';
+import { showCauses, singleCauses } from './causes.js';
 import { countServices } from './counted-services.js';
 import {
+  type Causes,
   type Change,
   type CountedService,
-  type CriticalCause,
   causesCodec,
   changesCodec,
   countedServicesCodec,
@@ -52,36 +52,14 @@ export const uiInstances: ReadEndpoint<
 };
 
 /** The reasons why checks are critical. */
-export const uiCauses: ReadEndpoint<NoRequest, readonly CriticalCause[]> = {
+export const uiCauses: ReadEndpoint<NoRequest, Causes> = {
   name: 'Ui.Causes',
   kind: 'read',
-  rule: {
-    authorise: () => undefined,
-    show(causes, may) {
-      const value = causes.flatMap((cause) => visibleCause(cause, may));
-      const isWhole = value.every((cause, at) => cause === causes[at]);
-      return { value, isTrimmed: !isWhole || value.length < causes.length };
-    },
-  },
+  rule: { authorise: () => undefined, show: showCauses },
   request: noRequestCodec,
   response: causesCodec,
-  read: (state, _request, watch) => causesOf(state, watch),
+  read: (state, _request, watch) => singleCauses(state, watch),
 };
-
-/**
- * Filters a cause down to the nodes and services that the caller may see. Returns an empty list if
- * no node is left.
- */
-function visibleCause(cause: CriticalCause, may: AclVerdict): readonly CriticalCause[] {
-  const maySee = (resource: 'node' | 'service') => (name: string) =>
-    may({ resource, name, access: 'read' });
-  if (cause.service !== '' && !maySee('service')(cause.service)) return [];
-  const nodes = cause.nodes.filter(maySee('node'));
-  if (nodes.length === 0) return [];
-  const services = cause.services.filter(maySee('service'));
-  const isWhole = nodes.length === cause.nodes.length && services.length === cause.services.length;
-  return [isWhole ? cause : { ...cause, nodes, services }];
-}
 
 /** The latest changes. The leader answers, so that all callers get the same list. */
 export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {

@@ -1,5 +1,5 @@
 import type { Codec } from '../../store/codec.js';
-import { count, flag, listCodec, messageCodec, text, texts } from '../../store/message.js';
+import { count, flag, listCodec, many, messageCodec, text, texts } from '../../store/message.js';
 
 /** A service and the number of its instances by health. */
 export interface CountedService {
@@ -40,19 +40,27 @@ export interface CriticalCause {
   readonly instanceCount: number;
 }
 
-/** Codec of a list of {@link CriticalCause}. */
-export const causesCodec: Codec<readonly CriticalCause[]> = listCodec(
-  messageCodec<CriticalCause>({
-    service: text(1),
-    checkId: text(2),
-    checkName: text(3),
-    output: text(4),
-    nodes: texts(5),
-    services: texts(6),
-    instanceCount: count(7),
-    status: text(8),
-  }),
-);
+/** All causes. This is an object because lists are shown in parts, and causes are grouped as a whole. */
+export interface Causes {
+  readonly causes: readonly CriticalCause[];
+}
+
+/** Codec of {@link Causes}. */
+export const causesCodec: Codec<Causes> = messageCodec<Causes>({
+  causes: many(
+    1,
+    messageCodec<CriticalCause>({
+      service: text(1),
+      checkId: text(2),
+      checkName: text(3),
+      output: text(4),
+      nodes: texts(5),
+      services: texts(6),
+      instanceCount: count(7),
+      status: text(8),
+    }),
+  ),
+});
 
 /** An instance of a service, with the check that decides its health. */
 export interface ShortInstance {

@@ -67,11 +67,11 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
       .map(({ service }) => service),
     Members: members,
     Causes: mapPart(causes, ({ value }) =>
-      value
+      value.causes
         .filter((cause) => certificatesOf(cause).length === 0)
         .map((cause) => causeView(cause, changes.Value ?? [])),
     ),
-    Certificates: (causes.Value?.value ?? []).flatMap(certificatesOf).map(certificateView),
+    Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf).map(certificateView),
     Reached: mapPart(reached, (all) => all.map(wayView)),
     GlobalData: globalData,
     Rollouts: mapPart(rollouts, ({ value }) =>
