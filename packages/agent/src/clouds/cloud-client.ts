@@ -2,6 +2,8 @@ import type { ConnectionOptions } from 'node:tls';
 import type { ProxyEnvironment } from '../outgoing/proxy-rule.js';
 
 const REASON_LENGTH_MAX = 300;
+/** The limit for all responses of a search together. It bounds the memory if an API offers pages for ever. */
+const SEARCH_LENGTH_MAX = 256 * 1024 * 1024;
 
 /** A request to a cloud. */
 export interface CloudCall {
@@ -38,6 +40,7 @@ export class CloudClient {
   readonly signal: AbortSignal;
   readonly #machine: CloudMachine;
   readonly #secrets: string[] = [];
+  #receivedLength = 0;
 
   constructor(machine: CloudMachine, signal: AbortSignal) {
     this.env = machine.env;
@@ -52,7 +55,9 @@ export class CloudClient {
    */
   secret(value: string): string {
     const bare = value.trim();
-    if (bare !== '') this.#secrets.push(bare, encodeURIComponent(bare));
+    // A form escapes more characters than a URL, such as the `~` in the secrets of Azure.
+    const inForm = String(new URLSearchParams({ '': bare })).slice(1);
+    if (bare !== '') this.#secrets.push(bare, encodeURIComponent(bare), inForm);
     return bare;
   }
 
@@ -85,6 +90,10 @@ export class CloudClient {
     const { status, text } = await this.#machine.send(call, this.signal).catch((error: Error) => {
       throw new Error(`${place}: ${error.message}`);
     });
+    this.#receivedLength += text.length;
+    if (this.#receivedLength > SEARCH_LENGTH_MAX) {
+      throw new Error(`${place}: the answers of this search are above 256 MiB`);
+    }
     if (status === 200) return text;
     // Hide secrets before truncating the text, since truncation could leave half of a secret
     // visible.

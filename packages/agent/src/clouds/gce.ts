@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { compileWholePattern } from '@konsul/runtime/core';
 import type { JoinParameters } from '../config/join-query.js';
 import { baseUrl, type CloudCall, type CloudClient, jsonOf } from './cloud-client.js';
 
@@ -59,7 +60,8 @@ export async function findOnGce(
     (await client.text(metadataCall(client, 'project/project-id')));
   const api = baseUrl(given['endpoint'] ?? 'compute.googleapis.com');
   const list = `${api}/compute/v1/projects/${encodeURIComponent(project)}/aggregated/instances`;
-  const zones = new RegExp(`^zones/(?:${pattern.replace(/^\^/, '')})$`);
+  const zones = compileWholePattern(pattern);
+  if (zones.type === 'failure') throw new Error(`zone_pattern: ${zones.message}`);
   const isWanted = ({ status, tags, labels }: Instance): boolean =>
     status === 'RUNNING' &&
     (!tag || tags?.items?.includes(tag) === true) &&
@@ -70,8 +72,8 @@ export async function findOnGce(
     const query = new URLSearchParams({ fields: FIELDS, returnPartialSuccess: 'true' });
     if (page.nextPageToken) query.set('pageToken', page.nextPageToken);
     page = await client.json<Page>({ url: `${list}?${query}`, headers });
-    for (const [zone, { instances = [] }] of Object.entries(page.items ?? {})) {
-      const wanted = zones.test(zone) ? instances.filter(isWanted) : [];
+    for (const [scope, { instances = [] }] of Object.entries(page.items ?? {})) {
+      const wanted = zones.test(scope.replace(/^zones\//, '')) ? instances.filter(isWanted) : [];
       found.push(
         ...wanted.flatMap(({ networkInterfaces }) => networkInterfaces?.[0]?.networkIP ?? []),
       );

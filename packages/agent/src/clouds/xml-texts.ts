@@ -6,6 +6,9 @@ const ENTITIES: Readonly<Record<string, string>> = {
   quot: '"',
 };
 
+/** A tag and the text behind it. The lookahead keeps the time linear for a name without a closing `>`. */
+const TAG = /<(\/?)([\w:]+)(?![\w:])([^<>]*)>([^<]*)/g;
+
 /**
  * The texts of the elements at a path, such as `reservationSet/item/reservationId`, below the root element. It reads
  * the plain XML of AWS: elements and text, without comments or CDATA.
@@ -14,9 +17,7 @@ export function xmlTexts(xml: string, path: string): readonly string[] {
   const wanted = path.split('/');
   const open: string[] = [];
   const texts: string[] = [];
-  for (const [, closing, name = '', rest = '', text = ''] of xml.matchAll(
-    /<(\/?)([\w:]+)([^<>]*)>([^<]*)/g,
-  )) {
+  for (const [, closing, name = '', rest = '', text = ''] of xml.matchAll(TAG)) {
     if (closing) open.pop();
     if (closing || rest.endsWith('/')) continue;
     open.push(name);

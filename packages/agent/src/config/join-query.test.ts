@@ -33,6 +33,7 @@ test.each([
   ['provider=aws tag_key=a tag_value=b addr_type=v4', 'private_v4, public_v4 or public_v6'],
   ['provider=aws tag_key=a tag_value=b region=a.example/', 'as its region'],
   ['provider=aws tag_key=a tag_value=b ecs_family=c', 'needs service=ecs for ecs_family'],
+  ['provider=aws tag_key=a tag_value=b session_token=c', 'secret_access_key for session_token'],
   ['provider=azure tag_name=a tag_value=b resource_group=c vm_scale_set=d', 'needs either'],
   ['provider=gce tag_value=a zone_pattern=(', 'a regular expression'],
   ['provider=k8s labels=a', 'has no parameter labels; there are field_selector'],

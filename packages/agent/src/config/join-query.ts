@@ -1,3 +1,5 @@
+import { compileWholePattern } from '@konsul/runtime/core';
+
 /** The parameters of each provider besides `provider` and `port`. Source: HashiCorp's go-discover. */
 const PARAMETERS = {
   aws: 'access_key_id addr_type ecs_cluster ecs_family endpoint region secret_access_key service session_token tag_key tag_value',
@@ -164,10 +166,12 @@ function malformedIn({ parameters }: JoinQuery): string | undefined {
   if (service === 'ecs' && type !== 'private_v4') return 'finds only private_v4 with service=ecs';
   const ofEcs = ['ecs_cluster', 'ecs_family'].find((key) => key in parameters);
   if (ofEcs !== undefined && service !== 'ecs') return `needs service=ecs for ${ofEcs}`;
-  try {
-    new RegExp(zones ?? '');
-    return undefined;
-  } catch {
-    return 'needs a regular expression as its zone_pattern';
+  if ('session_token' in parameters && !('access_key_id' in parameters)) {
+    return 'needs access_key_id and secret_access_key for session_token';
   }
+  // An area stores its query, and every server runs it: no pattern may take exponential time.
+  const pattern = compileWholePattern(zones ?? '');
+  return pattern.type === 'failure'
+    ? `needs a regular expression as its zone_pattern: ${pattern.message}`
+    : undefined;
 }

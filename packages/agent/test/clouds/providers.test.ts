@@ -102,6 +102,22 @@ describe('aws', () => {
     );
   });
 
+  test('a tag without an end does not block the agent', async () => {
+    const url = await mockCloud(() => `<${'a'.repeat(300_000)}`);
+    await expect(find(`${TAG} ${KEYS} endpoint=${url}`)).rejects.toThrow('nothing matches');
+  });
+
+  test('a search that is offered pages for ever ends at a limit of bytes', async () => {
+    const text = JSON.stringify({ nextToken: 'more' }).padEnd(15 * 2 ** 20);
+    let pageCount = 0;
+    const send = async () => ({ status: ++pageCount > 30 ? 500 : 200, text });
+    const search = findAddresses(`${TAG} ${KEYS} service=ecs endpoint=127.0.0.1`, {
+      ...ownMachine({}),
+      send,
+    });
+    await expect(search).rejects.toThrow('above 256 MiB');
+  });
+
   test('a search ends when it is stopped, although the cloud is silent', async () => {
     const stopping = new AbortController();
     const url = await mockCloud(() => new Promise(() => stopping.abort()));
@@ -169,6 +185,11 @@ describe('gce', () => {
       find(`provider=gce credentials_file=/key endpoint=${url} ${words}`, {}, { '/key': text });
     expect(await findBy('tag_value=konsul')).toEqual(['10.1.0.1', '10.1.0.2']);
     expect(await findBy('tag_value=konsul zone_pattern=us-west1-.*')).toEqual(['10.1.0.1']);
+    expect(await findBy('tag_value=konsul zone_pattern=^us-east1-b$')).toEqual(['10.1.0.2']);
+    // A backtracking engine needs hours for this pattern.
+    expect(await findBy('tag_value=konsul zone_pattern=(((((((.*)*)*)*)*)*)*)*!|.*-a')).toEqual([
+      '10.1.0.1',
+    ]);
     expect(await findBy('label_key=a label_value=b')).toEqual(['10.1.0.2']);
     await expect(findBy('tag_value=other')).rejects.toThrow('provider=gce: nothing matches');
     await expect(findBy('tag_value=konsul', key.slice(1))).rejects.toThrow(/\/key is no JSON$/);
@@ -232,6 +253,14 @@ describe('azure', () => {
     expect(await find(`${query} resource_group=g vm_scale_set=s`, env)).toEqual(['10.2.1.1']);
     const wrong = find(`${query} ${TAG} ${IDS}`, { ...env, ARM_CLIENT_SECRET: 'other' });
     await expect(wrong).rejects.toThrow('answers 403: hidden is wrong');
+  });
+
+  test('a refusal that quotes the request is shown without the secret', async () => {
+    const url = await mockCloud(({ body }) => new Error(body));
+    const login = `tenant_id=t client_id=c secret_access_key=8Q~secret endpoint=${url}`;
+    await expect(
+      find(`provider=azure tag_name=a tag_value=b ${login}`, { AZURE_AUTHORITY_HOST: url }),
+    ).rejects.toThrow(/client_secret=hidden$/);
   });
 
   test('sends its token to no other server that a page names', async () => {
