@@ -46,7 +46,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   certificates: [],
   outgoing: [],
   clouds: ['config', 'outgoing'],
-  telemetry: ['config', 'request'],
+  telemetry: ['config', 'request', 'outgoing'],
   request: ['store', 'config'],
   kit: ['store', 'request', 'config'],
   features: [

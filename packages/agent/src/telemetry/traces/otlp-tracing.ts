@@ -1,3 +1,5 @@
+import { Agent } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
 import { createOccasionalLog, type Logger, systemClock } from '@konsul/runtime';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
@@ -9,6 +11,7 @@ import {
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { machineContext } from '../../outgoing/machine-trust.js';
 import type { Tracer } from '../../request/tracer.js';
 import { VERSION } from '../../version.js';
 import { SpanTracer } from './span-tracer.js';
@@ -38,7 +41,15 @@ export function startTracing(
   }: { readonly url: string; readonly nodeId: string; readonly logger: Logger },
 ): Tracing {
   const { otlpHeaders: headers, traceEvery } = config.telemetry;
-  const otlp = new OTLPTraceExporter({ url, headers, timeoutMillis: EXPORT_TIMEOUT_MS });
+  const connections = url.startsWith('https:')
+    ? new TlsAgent({ keepAlive: true, secureContext: machineContext(process.env, logger) })
+    : new Agent({ keepAlive: true });
+  const otlp = new OTLPTraceExporter({
+    url,
+    headers,
+    timeoutMillis: EXPORT_TIMEOUT_MS,
+    httpAgentOptions: () => connections,
+  });
   const exporter = loggingFailures(otlp, logger);
   const provider = new TracerProvider({
     resource: resourceFromAttributes({
@@ -51,15 +62,30 @@ export function startTracing(
     sampler: new ParentBasedSampler({
       root: new TraceIdRatioBasedSampler(traceEvery === 0 ? 0 : 1 / traceEvery),
     }),
-    spanProcessors: [new BatchSpanProcessor({ exporter, scheduledDelayMillis: BATCH_DELAY_MS })],
+    spanProcessors: [
+      new BatchSpanProcessor({
+        exporter,
+        scheduledDelayMillis: BATCH_DELAY_MS,
+        exportTimeoutMillis: EXPORT_TIMEOUT_MS,
+      }),
+    ],
   });
   const tracer = new SpanTracer(provider.getTracer('konsul', VERSION), config);
   return {
     tracer,
     async stop(): Promise<void> {
       tracer.close();
-      // Ignore a failed export: the exporter has logged it.
-      await provider.shutdown().catch(() => undefined);
+      // The exporter's timeout only limits silence, so a collector that keeps sending needs this one.
+      await new Promise<void>((resolve) => {
+        const cancel = systemClock.schedule(systemClock.nowMs() + EXPORT_TIMEOUT_MS, resolve);
+        const finish = (): void => {
+          cancel();
+          resolve();
+        };
+        // Ignore a failed export: the exporter has logged it.
+        provider.shutdown().then(finish, finish);
+      });
+      connections.destroy();
     },
   };
 }
