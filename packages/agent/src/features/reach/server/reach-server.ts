@@ -1,3 +1,4 @@
+import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { tableKey } from '../../../store/byte-string.js';
@@ -5,8 +6,11 @@ import { treeOf } from '../../../store/state.js';
 import { areaTable } from '../../areas/table.js';
 import { reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
+import { HopsGauge } from './hops-gauge.js';
 import { areLinked } from './linked-datacenters.js';
 import { REACH_METHOD, Reach } from './reach.js';
+
+const HOPS_INTERVAL_MS = 5000;
 
 /** The server half of reach. Other features ask it which datacenters there are. */
 export interface ReachHalf extends ServerHalf {
@@ -50,6 +54,7 @@ export function reachServer({ context, router, connections, holder }: ServerPart
     const names = reached.map(({ datacenter }) => datacenter);
     return [...new Set([...router.datacentersByDistance(), ...names])];
   };
+  const hops = hopsReporter({ context, router }, reach);
   return {
     reach,
     datacenters,
@@ -60,7 +65,34 @@ export function reachServer({ context, router, connections, holder }: ServerPart
       ),
     ],
     methods: [[REACH_METHOD, async ({ peer }, body) => reach.answer(peer, body)]],
-    start: () => reach.start(),
-    stop: () => reach.stop(),
+    start() {
+      reach.start();
+      hops.trigger();
+    },
+    stop() {
+      hops.stop();
+      reach.stop();
+    },
   };
+}
+
+/** Updates the gauge when a route changes, and at intervals: removing a broken link changes no route. */
+function hopsReporter(
+  { context, router }: Pick<ServerParts, 'context' | 'router'>,
+  reach: Reach,
+): Repeater {
+  const { clock, rng, config, logger, metrics } = context;
+  const gauge = new HopsGauge(metrics);
+  const repeater = createRepeater({
+    intervalMs: HOPS_INTERVAL_MS,
+    clock,
+    rng,
+    async task() {
+      const linked = router.datacentersByDistance().filter((name) => name !== config.datacenter);
+      gauge.update(linked, reach.ways, clock.nowMs());
+    },
+    onError: (error) => logger.warn('the gauge reach.hops is not updated', { error }),
+  });
+  reach.onChanged(() => repeater.trigger());
+  return repeater;
 }

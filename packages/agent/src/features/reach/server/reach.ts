@@ -185,9 +185,6 @@ export class Reach implements Relays {
           datacenter: effect.datacenter,
           route: effect.path?.join(' ') ?? 'none',
         });
-        this.#metrics.gauge('reach.hops', effect.path?.length ?? 0, {
-          datacenter: effect.datacenter,
-        });
         this.#tellChanged();
         return;
       default:

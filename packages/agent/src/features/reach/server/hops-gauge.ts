@@ -1,0 +1,42 @@
+import type { Metrics } from '@konsul/runtime';
+
+/** A datacenter behind a relay is reported as lost for this long: nothing tells whether it still exists. */
+const RELAYED_LOST_MS = 3_600_000;
+
+/**
+ * Keeps the gauge `reach.hops`, on which an alert rests. A linked datacenter has it even if it never
+ * answered, and loses it when its link is removed.
+ */
+export class HopsGauge {
+  readonly #metrics: Pick<Metrics, 'gauge'>;
+  /** When each datacenter was last reached through a relay. */
+  readonly #relayedAtMs = new Map<string, number>();
+  #reported: readonly string[] = [];
+
+  constructor(metrics: Pick<Metrics, 'gauge'>) {
+    this.#metrics = metrics;
+  }
+
+  /** @param linked - the other datacenters that share a pool with this one. */
+  update(
+    linked: readonly string[],
+    ways: readonly { readonly datacenter: string; readonly path: readonly string[] }[],
+    nowMs: number,
+  ): void {
+    const hops = new Map(linked.map((datacenter) => [datacenter, 0]));
+    for (const [datacenter, atMs] of this.#relayedAtMs) {
+      if (nowMs - atMs < RELAYED_LOST_MS) hops.set(datacenter, 0);
+      else this.#relayedAtMs.delete(datacenter);
+    }
+    for (const { datacenter, path } of ways) {
+      hops.set(datacenter, path.length);
+      if (path.length > 1) this.#relayedAtMs.set(datacenter, nowMs);
+      else this.#relayedAtMs.delete(datacenter);
+    }
+    for (const datacenter of new Set([...this.#reported, ...hops.keys()])) {
+      // NaN removes a gauge.
+      this.#metrics.gauge('reach.hops', hops.get(datacenter) ?? Number.NaN, { datacenter });
+    }
+    this.#reported = [...hops.keys()];
+  }
+}
