@@ -94,8 +94,11 @@ function Decision({ intentions }: { readonly intentions: readonly Intention[] })
     const { Allowed } = await askJson<{ Allowed: boolean }>(`connect/intentions/check?${query}`);
     setAnswer({ query, Allowed });
   };
+  const present = intentions.find((one) => queryOf(one) === query);
+  const loss =
+    present !== undefined && !present.Action && ' This deletes the rules for single HTTP requests.';
   const set = async (Action: string): Promise<void> => {
-    const { Description, Meta } = intentions.find((one) => queryOf(one) === query) ?? {};
+    const { Description, Meta } = present ?? {};
     const body = JSON.stringify({ Action, Description, Meta });
     await ask(`connect/intentions/exact?${query}`, { method: 'PUT', body });
     await check();
@@ -124,11 +127,11 @@ function Decision({ intentions }: { readonly intentions: readonly Intention[] })
           {answer.Allowed ? (
             <Confirmed label="Deny" onConfirm={() => action.run(() => set('deny'))}>
               Deny connections from {ends.SourceName} to {ends.DestinationName}? Open ones are
-              closed.
+              closed.{loss}
             </Confirmed>
           ) : (
             <Confirmed label="Allow" onConfirm={() => action.run(() => set('allow'))}>
-              Allow all connections from {ends.SourceName} to {ends.DestinationName}?
+              Allow all connections from {ends.SourceName} to {ends.DestinationName}?{loss}
             </Confirmed>
           )}
         </div>

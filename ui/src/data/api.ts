@@ -40,6 +40,8 @@ export async function ask(path: string, options: AskOptions = {}): Promise<Respo
   const { method = 'GET', body, signal, token = storedToken() } = options;
   const answer = await fetch(urlOf(path, options.datacenter ?? chosenDatacenter()), {
     method,
+    // Browsers would otherwise write responses to their disk, the secrets of tokens included.
+    cache: 'no-store',
     headers: token === '' ? {} : { 'X-Consul-Token': token },
     ...(body === undefined ? {} : { body }),
     ...(signal === undefined ? {} : { signal }),

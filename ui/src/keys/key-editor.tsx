@@ -66,18 +66,21 @@ function Value({ name, present }: ValueProps): JSX.Element {
   if (text === undefined) {
     return <Empty>The value is no text, so it is neither shown nor edited here.</Empty>;
   }
-  const write = (
+  const write = async (
     before: Pair | undefined,
     next: string | undefined,
     flags?: number,
-  ): Promise<void> =>
-    action.run(async () => {
+  ): Promise<void> => {
+    // A double click would send a second write, which fails because of the first.
+    if (action.isBusy) return;
+    await action.run(async () => {
       const rolloutId = await writeOver(name, before, { text: next, flags });
       setDraft(undefined);
       setLast({ before, text: next });
       // Below some prefixes a write starts a rollout, which has its own way back.
       if (rolloutId !== null) location.hash = linkTo('rollouts', rolloutId);
     });
+  };
   // Undo is offered only while the key holds our own value: it must not discard a later change.
   const undoable = last !== undefined && last.text === (present && text) ? last : undefined;
   const isAwaited =

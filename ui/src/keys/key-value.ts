@@ -54,8 +54,10 @@ export async function writeOver(
   read: Pair | undefined,
   { text, flags = read?.Flags ?? 0 }: Wanted,
 ): Promise<string | null> {
-  if (text !== undefined && !Number.isSafeInteger(flags)) {
-    throw new Error('The flags of this key are too large for a browser. Use `konsul kv put`.');
+  // Refuse to delete such a key, too: the undo could not restore its flags.
+  if (!Number.isSafeInteger(flags)) {
+    const command = `konsul kv ${text === undefined ? 'delete' : 'put'}`;
+    throw new Error(`The flags of this key are too large for a browser. Use \`${command}\`.`);
   }
   const path = `${pathOfKey(name)}?cas=${read?.ModifyIndex ?? 0}`;
   const answer = await (text === undefined
