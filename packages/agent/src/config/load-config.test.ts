@@ -303,6 +303,10 @@ describe('errors', () => {
     ['bootstrap_expect = 3', 'flag -hcl: bootstrap_expect: needs server = true'],
     ['dial_only = true', 'flag -hcl: dial_only: needs server = true'],
     [
+      'ui_config { content_path = "/v1/kv/" }',
+      'flag -hcl: ui_config.content_path: must be a path outside /v1/, got "/v1/kv/"',
+    ],
+    [
       'server = true bootstrap = true bootstrap_expect = 3',
       'flag -hcl: bootstrap: cannot be used with bootstrap_expect',
     ],

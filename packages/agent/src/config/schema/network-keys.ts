@@ -154,7 +154,7 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
   ...plainKeys(uiFields),
   content_path: [
     'contentPath',
-    textLike(/^\/?([A-Za-z0-9_-]+\/)*[A-Za-z0-9_-]*$/, 'a path'),
+    textLike(/^\/?(?!v1(\/|$))([A-Za-z0-9_-]+\/)*[A-Za-z0-9_-]*$/, 'a path outside /v1/'),
     'The URL path at which the web interface is served.',
   ],
   ...idle(NO_DASHBOARDS, {
