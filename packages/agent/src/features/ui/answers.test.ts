@@ -24,8 +24,8 @@ const mayReadWeb: AclVerdict = ({ resource, name }) =>
   resource === 'node' || (resource === 'service' && name === 'web');
 
 /**
- * Three nodes with an instance of `web` and `api` each. Node `c` is down, `api` fails on `a` and
- * `b`, and `web` is in a poor state on `a`.
+ * Three nodes, each with an instance of `web` and of `api`. Node `c` is down, `api` fails on `a`
+ * and `b`, and `web` is degraded on `a`.
  */
 function troubledState(): StateLog {
   const log = new StateLog();

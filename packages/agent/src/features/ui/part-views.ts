@@ -2,7 +2,10 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { toHttpError } from '../../kit/http/http-error.js';
 import type { RequestOptions } from '../../request/gateway.js';
 
-/** A part that takes longer is reported as missing: the page must work in an outage. */
+/**
+ * The timeout for each part of an answer. A slower part is reported as missing, because the page
+ * must still work during an outage.
+ */
 const PART_TIMEOUT_MS = 2500;
 
 /** A part of an answer, or the reason why it is missing. */
@@ -23,7 +26,7 @@ export async function part<Value>(reading: Promise<Value>): Promise<Part<Value>>
   }
 }
 
-/** The part with its value in another form. */
+/** Converts the value of a part with `convert`. */
 export function mapPart<From, To>(given: Part<From>, convert: (value: From) => To): Part<To> {
   return { ...given, Value: given.Value === null ? null : convert(given.Value) };
 }
