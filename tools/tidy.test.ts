@@ -105,7 +105,8 @@ const packageSources = files.filter(
 const isTest = (path: string): boolean => path.endsWith('.test.ts') || path.includes('/test/');
 
 function importsOf(path: string): string[] {
-  // Ignore a word in quotes: it is the name of a message's field.
+  // Skip `from` or `import` directly after a quote: there it is the name of a message's field, not
+  // an import.
   const pattern = /(?<!')\b(?:from|import)\s*\(?\s*'([^']+)'/g;
   return [...readText(path).matchAll(pattern)].map((match) => match[1] ?? '');
 }
@@ -295,7 +296,7 @@ describe('size and shape', () => {
   });
 
   test('nothing is unfinished or switched off', () => {
-    // Spell the words in parts, so that this file does not match.
+    // Split each word in two, so that the search does not find this file itself.
     const marks = new RegExp(['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X\\b', 'HA' + 'CK\\b'].join('|'));
     const off = /\b(it|test|describe)\.(skip|only|todo)\b/;
     const code = files.filter((path) => /\.(ts|mjs)$/.test(path) && !path.includes('/gen/'));

@@ -15,7 +15,7 @@ interface Ends {
 }
 
 interface Intention extends Ends {
-  /** Absent: the intention has permissions for single HTTP requests. */
+  /** Absent if the intention has per-request HTTP permissions instead of one action. */
   readonly Action?: string;
   readonly Description?: string;
   readonly Meta?: Readonly<Record<string, string>>;
@@ -25,7 +25,10 @@ function queryOf({ SourceName, DestinationName }: Ends): string {
   return `source=${encodeURIComponent(SourceName)}&destination=${encodeURIComponent(DestinationName)}`;
 }
 
-/** The rules for calls between services, in the order in which they apply. `name` begins the search. */
+/**
+ * The page of intentions: the rules for calls between services, in the order in which they apply.
+ * `name` is the initial search text.
+ */
 export function Intentions({ name }: { readonly name: string }): JSX.Element {
   const live = useLive<readonly Intention[]>('connect/intentions?stale');
   const [sought, setSought] = useState(name);
@@ -82,7 +85,10 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
   );
 }
 
-/** Tells whether one service may connect to another, and offers the opposite. */
+/**
+ * A form that checks whether one service may connect to another, and offers to reverse that
+ * decision.
+ */
 function Decision({ intentions }: { readonly intentions: readonly Intention[] }): JSX.Element {
   const [source, setSource] = useState('');
   const [destination, setDestination] = useState('');

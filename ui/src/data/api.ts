@@ -31,7 +31,7 @@ export interface AskOptions {
   readonly signal?: AbortSignal;
   /** Default: the token of this tab. */
   readonly token?: string;
-  /** Empty: that of the agent. Default: the one that the address names. */
+  /** The datacenter to ask; empty for the agent's own. Default: the one in the page's URL. */
   readonly datacenter?: string;
 }
 
@@ -71,7 +71,10 @@ export function reasonOf(error: Error): string {
   return error instanceof TypeError ? 'The agent cannot be reached.' : error.message;
 }
 
-/** @param path - below `/v1/`; the page of the agent says where that is. */
+/**
+ * @param path - relative to the API's root `/v1/`. The agent names that root in the page's `<meta
+ * name=api>`.
+ */
 function urlOf(path: string, datacenter: string): string {
   const root = document.querySelector<HTMLMetaElement>('meta[name=api]')?.content ?? '';
   const url = new URL(`${root.includes('%') ? '/v1/' : root}${path}`, document.baseURI);

@@ -9,9 +9,12 @@ import { Empty, Head } from '../parts/page';
 import { Difference } from './difference-list';
 import { type Pair, pathOfKey, textOf, withLineEndsOf, writeOver } from './key-value';
 
-/** One key: its value, and a way to change it that overwrites nobody's work. */
+/**
+ * The page of one key: shows its value, and edits it without overwriting somebody else's change.
+ */
 export function KeyEditor({ name }: { readonly name: string }): JSX.Element {
-  // Browsers remove these from an address, so that a request would go to another route.
+  // Browsers remove `.` and `..` from a URL's path, so a request for such a key would go to another
+  // route.
   if (name === '.' || name === '..') {
     return <Empty command={`konsul kv get ${name}`}>A browser cannot read this key. Run:</Empty>;
   }
@@ -19,7 +22,8 @@ export function KeyEditor({ name }: { readonly name: string }): JSX.Element {
 }
 
 function Key({ name }: { readonly name: string }): JSX.Element {
-  // A stale read also works without a leader, and the servers refuse a write over an old value.
+  // Use a stale read, which also works without a leader. That is safe, because the servers refuse a
+  // write that is based on an outdated value.
   const live = useLive<readonly Pair[]>(`${pathOfKey(name)}?stale`);
   const [pair] = live.value ?? [];
   return (
@@ -46,7 +50,10 @@ interface Draft {
   readonly text: string;
 }
 
-/** A write on this page: the entry before it, and the text that it wrote; undefined: no entry. */
+/**
+ * A write made on this page: the entry before the write, and the text that was written. In both
+ * fields, undefined means that the key does not exist.
+ */
 interface Step {
   readonly before: Pair | undefined;
   readonly text: string | undefined;
@@ -77,7 +84,8 @@ function Value({ name, present }: ValueProps): JSX.Element {
       const rolloutId = await writeOver(name, before, { text: next, flags });
       setDraft(undefined);
       setLast({ before, text: next });
-      // Below some prefixes a write starts a rollout, which has its own way back.
+      // Under some prefixes a write starts a rollout. Go to its page, because a rollout has its own
+      // way of being undone.
       if (rolloutId !== null) location.hash = linkTo('rollouts', rolloutId);
     });
   };
