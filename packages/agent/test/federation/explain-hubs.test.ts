@@ -3,6 +3,8 @@ import { eventually, start, stopAgentsAfterEach, type TestAgent } from './agents
 
 stopAgentsAfterEach();
 
+const CHANGES = '/v1/internal/ui/changes';
+
 interface Explained {
   readonly Causes: readonly { Cause: string; Subject: string; Evidence: readonly string[] }[];
 }
@@ -40,12 +42,17 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
 
   // A hub that is not meant to relay does not reveal its other neighbours.
   await expectCauses(dc1, 'dc3', 'unknown dc3');
+  expect(await expectCauses(dc1, 'dc3?dc=hub', 'unknown dc3')).toMatch(/from here: hub, dc1$/);
+  await expectCauses(dc1, 'c.dc3?dc=hub', 'unknown c.dc3');
+  await eventually(async () => expect((await hub.ask(CHANGES)).text).toContain('dc3'));
+  expect(JSON.stringify(await dc1.get(`${CHANGES}?dc=hub`))).not.toContain('dc3');
   await relayTo('dc4');
   expect(await expectCauses(dc1, 'dc3', 'relay-denied dc3')).toContain('-relay-to=dc4');
   await expectCauses(dc1, 'dc9', 'unknown dc9');
 
   await relayTo('dc3');
   await expectCauses(dc1, 'dc3');
+  await expectCauses(dc1, 'dc3?dc=hub');
   await hub.put('/v1/operator/federation/found');
   await eventually(async () =>
     expect(await dc1.put('/v1/operator/federation/join?name=hub')).toMatchObject({ status: 200 }),

@@ -1,6 +1,7 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { VERSION } from '../../../version.js';
+import { reachServer } from '../../reach/server/reach-server.js';
 import { explainName, explainRelay, statusCondition } from '../endpoints.js';
 import type { ServerCondition } from '../findings.js';
 import type { ConditionRequest } from '../messages.js';
@@ -8,6 +9,8 @@ import { isDiskFull } from './disk-space.js';
 import { Explainer } from './explainer.js';
 import { Prober } from './prober.js';
 import { watchSelf } from './self-watch.js';
+
+const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
 
 /**
  * Diagnoses why datacenters, services and nodes do not work, and reports this server's own status.
@@ -22,8 +25,11 @@ export function explainServer(server: ServerParts): ServerHalf {
     },
     stop: () => stopWatching(),
     answers: [
-      bind(statusCondition, (request) => conditionOf(server, prober, request)),
-      bind(explainName, ({ name }, { token }) => explainer.explain(name, token)),
+      bind(statusCondition, (request, { neighbour }) => {
+        const isVisible = server.use(reachServer).mayLearn(neighbour, request.backDatacenter);
+        return conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
+      }),
+      bind(explainName, ({ name }, asker) => explainer.explain(name, asker)),
       bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
     ],
   };

@@ -45,23 +45,24 @@ export class Explainer {
 
   /**
    * @param asked a datacenter, a service or a node; empty: the datacenter of this server.
-   * @param token the caller's token, with which neighbouring datacenters are asked.
+   * @param asker the caller. Neighbouring datacenters are asked with its token. A caller in another
+   * datacenter learns nothing of the datacenters that are hidden from it.
    */
-  async explain(asked: string, token: string): Promise<Explanation> {
+  async explain(asked: string, asker: Asker): Promise<Explanation> {
     const { holder, context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
     const service = explainService(holder.state, name);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
     const [node, place, ofPrimary] = await Promise.all([
-      this.#node(name),
-      this.#knownDatacenter(datacenter),
-      needsPrimary ? this.#primaryCauses(token) : [],
+      this.#node(name, asker),
+      this.#mayLearn(asker, datacenter) ? this.#knownDatacenter(datacenter) : undefined,
+      needsPrimary ? this.#primaryCauses(asker) : [],
     ]);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
     if (kinds.length === 0 && ofPrimary.length === 0) {
-      const { isDatacenter, ...verdict } = await this.#unknown(name, token);
+      const { isDatacenter, ...verdict } = await this.#unknown(name, asker);
       return explanationOf(name, isDatacenter ? ['datacenter'] : [], [verdict]);
     }
     const verdicts = kinds.flatMap(([, verdict]) => verdict ?? []);
@@ -79,17 +80,25 @@ export class Explainer {
     return this.#relays.answer(request, asker);
   }
 
+  #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
+    return this.#server.use(reachServer).mayLearn(neighbour, datacenter);
+  }
+
   /**
    * Explains why this datacenter cannot send writes to the federation's primary. Returns an empty
    * list if the primary works, or if this datacenter is the primary.
    */
-  async #primaryCauses(token: string): Promise<readonly Cause[]> {
+  async #primaryCauses(asker: Asker): Promise<readonly Cause[]> {
     const { holder, context } = this.#server;
     const own = context.config.datacenter;
     const primary = roleOf(holder.state).record?.primary ?? own;
     if (primary === own) return [];
-    const verdict = (await this.#knownDatacenter(primary)) ?? (await this.#unknown(primary, token));
+    const verdict = (await this.#knownDatacenter(primary)) ?? (await this.#unknown(primary, asker));
     if (verdict.isWorking) return [];
+    if (!this.#mayLearn(asker, primary)) {
+      const evidence = [`an agent of ${own} tells more`];
+      return [{ cause: 'primary-unreachable', subject: 'another datacenter', evidence }];
+    }
     const evidence = [`${own} is a secondary of ${primary}`];
     return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
   }
@@ -156,13 +165,14 @@ export class Explainer {
     return explainDatacenter({ datacenter, servers: [finding], joins: [] });
   }
 
-  async #node(name: string): Promise<Verdict | undefined> {
+  async #node(name: string, asker: Asker): Promise<Verdict | undefined> {
     const { holder, lanMembers, router } = this.#server;
     const { state } = holder;
     const key = tableKey(name);
     const member = lanMembers().find((one) => tableKey(one.name) === key);
     const far = router
       .datacenters()
+      .filter(({ datacenter }) => this.#mayLearn(asker, datacenter))
       .flatMap(({ servers }) => servers)
       .find((server) => tableKey(server.name) === key);
     const known = treeOf(state, nodeTable).get(key);
@@ -198,13 +208,19 @@ export class Explainer {
    */
   async #unknown(
     name: string,
-    token: string,
+    asker: Asker,
   ): Promise<Verdict & { readonly isDatacenter: boolean }> {
     const datacenter = name.toLowerCase();
-    const { holder, context, use } = this.#server;
+    if (!this.#mayLearn(asker, datacenter)) {
+      // Probe nothing, so that a hidden datacenter looks like one that does not exist.
+      const evidence = [this.#reachedText(asker)];
+      const causes = [{ cause: 'unknown', subject: name, evidence }] as const;
+      return { isWorking: false, causes, isDatacenter: false };
+    }
+    const { holder } = this.#server;
     const [findings, relays] = await Promise.all([
       this.#prober.lookAt(datacenter),
-      this.#relays.ask({ datacenter, asked: [] }, { token, neighbour: undefined }),
+      this.#relays.ask({ datacenter, asked: [] }, asker),
     ]);
     const verdict = explainDatacenter(findings);
     if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
@@ -212,13 +228,19 @@ export class Explainer {
     const isDatacenter = isMember || relays.isConfirmed;
     const causes = [...verdict.causes, ...relays.causes];
     if (isDatacenter && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
-    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
-    const known = [context.config.datacenter, ...reached].join(', ');
     const cause: Cause = {
       cause: isMember ? 'no-way' : 'unknown',
       subject: name,
-      evidence: [`datacenters with a way from here: ${known}`, ...relays.notes],
+      evidence: [this.#reachedText(asker), ...relays.notes],
     };
     return { isWorking: false, causes: [...causes, cause], isDatacenter };
+  }
+
+  /** Lists the reachable datacenters that the caller may learn of. */
+  #reachedText(asker: Asker): string {
+    const { context, use } = this.#server;
+    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const shown = reached.filter((datacenter) => this.#mayLearn(asker, datacenter));
+    return `datacenters with a way from here: ${[context.config.datacenter, ...shown].join(', ')}`;
   }
 }

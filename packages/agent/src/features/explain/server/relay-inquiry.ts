@@ -52,8 +52,8 @@ export class RelayInquiry {
     const notes: string[] = [];
     let isConfirmed = false;
     const findings = neighbours.map(async (neighbour): Promise<RelayFinding> => {
+      const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
       if (!reached.includes(neighbour)) {
-        const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
         const verdict = isVisible ? await this.#probe(neighbour) : undefined;
         const causes = verdict?.isWorking === false ? verdict.causes : [];
         return { neighbour, state: 'down', causes };
@@ -65,7 +65,7 @@ export class RelayInquiry {
         isConfirmed ||= kinds.includes('datacenter');
         return { neighbour, state: 'answered', causes: causes.map(receivedCause) };
       } catch (error) {
-        notes.push(`${neighbour} could not be asked: ${linkFailure(error).detail}`);
+        if (isVisible) notes.push(`${neighbour} could not be asked: ${linkFailure(error).detail}`);
         return { neighbour, state: 'answered', causes: [] };
       }
     });

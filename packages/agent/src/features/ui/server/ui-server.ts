@@ -1,5 +1,12 @@
-import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
+import {
+  type Asker,
+  bind,
+  type ServerHalf,
+  type ServerParts,
+} from '../../../cluster/server-half.js';
+import { reachServer } from '../../reach/server/reach-server.js';
 import { uiChanges } from '../endpoints.js';
+import type { Change } from '../messages.js';
 import { RecentChanges } from '../recent-changes.js';
 import { watchChanges } from './change-watch.js';
 import { opinionAnswers } from './opinion-poll.js';
@@ -9,5 +16,13 @@ export function uiServer(server: ServerParts): ServerHalf {
   const { clock } = server.context;
   const recent = new RecentChanges();
   const stop = watchChanges(server, (changes) => recent.add(changes, clock.wallMs()));
-  return { answers: [bind(uiChanges, () => recent.newestFirst), ...opinionAnswers(server)], stop };
+  const changesFor = ({ neighbour }: Asker): readonly Change[] =>
+    recent.newestFirst.filter(
+      ({ kind, subject }) =>
+        kind !== 'link' || server.use(reachServer).mayLearn(neighbour, subject),
+    );
+  return {
+    answers: [bind(uiChanges, (_, asker) => changesFor(asker)), ...opinionAnswers(server)],
+    stop,
+  };
 }
