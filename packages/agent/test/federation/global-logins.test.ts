@@ -35,7 +35,7 @@ async function logIn(datacenter: 'dc1' | 'dc2'): Promise<AclToken> {
     datacenter,
     holder,
     consensus: { propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1) },
-    writeGlobally: (operations) => federation.write(operations),
+    writeGlobally: (operations) => federation.writeOwn(operations),
     clock: systemClock,
     logger: { ...silentLogger, warn },
     metrics: silentMetrics,

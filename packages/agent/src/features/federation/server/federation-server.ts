@@ -63,6 +63,6 @@ export function globalLogOf({ consensus, holder, use }: ServerParts): GlobalLog 
   return {
     consensus,
     holder,
-    writeGlobally: (operations) => use(federationServer).federation.write(operations),
+    writeGlobally: (operations) => use(federationServer).federation.writeOwn(operations),
   };
 }

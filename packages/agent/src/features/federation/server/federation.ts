@@ -330,6 +330,20 @@ export class Federation {
   }
 
   /**
+   * Writes global data in this server's own name, which only the primary's leader may do. The write
+   * is never forwarded: it has no token, so another server would refuse it as anonymous. The error
+   * `NO_LEADER` makes the request path repeat the whole request at the next leader instead.
+   */
+  async writeOwn(operations: readonly WriteOperation[]): Promise<GlobalWriteReceipt> {
+    for (const gate of this.#gates) gate.beforeSend?.({ operations, token: '' });
+    return await this.#writer.write(operations, '', ({ primary }) => {
+      if (this.#replicator === undefined) return new RequestError('NO_LEADER', 'No cluster leader');
+      if (primary === this.#options.context.config.datacenter) return undefined;
+      return new RequestError('NOT_READY', `"${primary}" has become the primary datacenter`);
+    });
+  }
+
+  /**
    * Writes a decision that this server made as the primary's leader. Gates cannot refuse the write.
    * It is never forwarded to another primary, because a new primary must make its own decisions.
    */

@@ -57,10 +57,13 @@ export class GlobalWriter {
 
   /**
    * Writes global data. Rejects with a RequestError that says whether the write may have happened.
+   *
+   * @param objectionTo called before each attempt. An error that it returns ends the write.
    */
   async write(
     operations: readonly WriteOperation[],
     token: string = '',
+    objectionTo?: (claim: Claim) => RequestError | undefined,
   ): Promise<GlobalWriteReceipt> {
     const { clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
@@ -72,6 +75,8 @@ export class GlobalWriter {
       // Do not repeat the write at another primary: only the first one recognises its id, and
       // another one would execute it a second time.
       if (doubt !== undefined && !isSameClaim(doubt.claim, claim)) throw doubt.error;
+      const objection = objectionTo?.(claim);
+      if (objection !== undefined) throw doubt?.error ?? objection;
       const verdict = await this.#attempt({ claim, id, operations, token });
       if (verdict.type === 'done') return await this.#whenHeld(verdict);
       if (verdict.isUncertain) doubt ??= { claim, error: verdict.error };

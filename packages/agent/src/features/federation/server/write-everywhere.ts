@@ -12,7 +12,7 @@ import { writtenEverywhere } from '../global-writes.js';
 export interface GlobalLog {
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly holder: { readonly state: State };
-  /** Sends a write to the primary. Rejects with a RequestError. */
+  /** Writes in this server's own name. Rejects with a RequestError unless it leads the primary. */
   readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
 }
 
