@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { runCommand, TestAgent } from './support/command-line.js';
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZg==';
@@ -204,6 +206,28 @@ describe('one agent', () => {
     b.line.signal('SIGINT');
     expect([await a.line.exitCode, await b.line.exitCode]).toEqual([1, 1]);
     expect(b.line.stdout).toContain('Gracefully');
+  });
+
+  test('handles the signals that arrive while it starts', async () => {
+    const agent = new TestAgent('a');
+    running.push(agent);
+    agent.line.signal('SIGHUP');
+    await agent.line.printed('Starting Serf agent');
+    agent.line.signal('SIGTERM');
+    await agent.ready().catch(() => undefined);
+    expect(agent.line.stdout).toMatch(/Reloading configuration.*Caught signal: terminated/s);
+    expect(await agent.line.exitCode).toBe(1);
+  });
+
+  test('leaves on SIGINT while it waits for the answer to its join', async () => {
+    const silent = createServer((socket) => socket.resume()).listen(0, '127.0.0.1');
+    onTestFinished(() => void silent.close());
+    await once(silent, 'listening');
+    const { port } = silent.address() as AddressInfo;
+    const { line } = new TestAgent('a', { args: [`-join=127.0.0.1:${port}`] });
+    await once(silent, 'connection');
+    line.signal('SIGINT');
+    expect({ code: await line.exitCode, stderr: line.stderr }).toEqual({ code: 0, stderr: '' });
   });
 
   test('loads tags, scripts and log level on SIGHUP, unless they are invalid', async () => {

@@ -22,9 +22,12 @@ export class CommandLine {
       clock: systemClock,
       rng: seededRng(7),
       agentHost: { ...machineHost, ...options.host },
-      onSignal: (listener) => {
-        this.#listeners.add(listener);
-        return () => this.#listeners.delete(listener);
+      onSignal: (listener, { only } = {}) => {
+        const chosen = (signal: ProcessSignal): void => {
+          if (only?.includes(signal) !== false) listener(signal);
+        };
+        this.#listeners.add(chosen);
+        return () => this.#listeners.delete(chosen);
       },
     };
     this.exitCode = runCli(argv, host);

@@ -85,6 +85,22 @@ test('a signal ends a proxy that waits for the cluster', async () => {
   expect(await host.run(...PROXY)).toMatchObject({ code: 0, stderr: '' });
 });
 
+test('a gateway that is stopped while it opens its metrics port deregisters', async () => {
+  const host = new FakeHost({ ...ANSWERS, 'PUT /v1/agent/service/register': {} });
+  const print = host.stdout;
+  host.stdout = (text) => {
+    print(text);
+    if (String(text).startsWith('Gateway of')) queueMicrotask(() => host.signal('SIGTERM'));
+  };
+  const { code, requests } = await host.run(
+    'gateway',
+    '-address=127.0.0.1:0',
+    '-metrics=127.0.0.1:0',
+  );
+  expect(code).toBe(0);
+  expect(requests).toContainEqual(expect.stringContaining('/v1/agent/service/deregister/'));
+});
+
 test('a gateway whose port is taken names the port, and registers nothing', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');

@@ -4,6 +4,7 @@ import { LogBook } from '../../ipc/log-book.js';
 import { isShown, type LogLevel, type LogLine } from '../../ipc/log-level.js';
 import { reasonOf } from '../../ipc/reason-of.js';
 import type { AgentSettings } from '../agent/agent-settings.js';
+import { HeldSignals } from '../agent/held-signals.js';
 import { agentFlags, readSettings } from '../agent/read-settings.js';
 import { SerfAgent } from '../agent/serf-agent.js';
 import { attempt, requireWords } from '../attempt.js';
@@ -22,27 +23,46 @@ export const agent: CliCommand = {
   flags: agentFlags,
   async run(context) {
     requireWords(context.positionals, { min: 0, max: 0, complaint: 'No arguments are wanted.' });
-    const { host, say } = context;
-    const settings = await load(context);
-    const logBook = new LogBook(() => host.clock.wallMs());
-    const running = await SerfAgent.prepare({
-      settings,
-      host: host.agentHost,
-      clock: host.clock,
-      logBook,
-    });
-    const printer = new LogPrinter(settings.logLevel, say);
-    say('==> Starting Serf agent...');
+    const signals = new HeldSignals(context.host);
+    // SIGINT and SIGTERM keep their default effect until the member starts: there is nothing to leave
+    // yet, and they must be able to end a process that hangs while it reads its files.
+    signals.catch(['SIGHUP']);
     try {
-      await start(context, running, settings);
-      for (const line of logBook.recent()) printer.print(line);
-      logBook.listen((line) => printer.print(line));
-      return await untilStopped(context, { running, settings, printer });
+      return await runAgent(context, signals);
     } finally {
-      await running.stop();
+      signals.close();
     }
   },
 };
+
+async function runAgent(context: CommandContext, signals: HeldSignals): Promise<number> {
+  const { host, say } = context;
+  const settings = await load(context);
+  const logBook = new LogBook(() => host.clock.wallMs());
+  const running = await SerfAgent.prepare({
+    settings,
+    host: host.agentHost,
+    clock: host.clock,
+    logBook,
+  });
+  const printer = new LogPrinter(settings.logLevel, say);
+  const parts = { running, settings, printer, logBook };
+  signals.catch(['SIGINT', 'SIGTERM']);
+  say('==> Starting Serf agent...');
+  try {
+    await start(context, running);
+    const ending = new AbortController();
+    const signalled = untilSignalled(context, parts, { signals, ending });
+    const stopped = joinAndRun(context, parts, ending.signal).catch((error: unknown) => {
+      // A signal interrupts the join, and then decides the exit code.
+      if (ending.signal.aborted) return signalled;
+      throw error;
+    });
+    return await Promise.race([signalled, stopped]);
+  } finally {
+    await running.stop();
+  }
+}
 
 /** Prints log lines of at least a minimum level. */
 class LogPrinter {
@@ -80,23 +100,35 @@ function atLeastOneSecond(valueMs: number, name: string, say: (line: string) => 
   return INTERVAL_MS_MIN;
 }
 
-async function start(
-  { say }: CommandContext,
-  running: SerfAgent,
-  settings: AgentSettings,
-): Promise<void> {
+async function start({ say }: CommandContext, running: SerfAgent): Promise<void> {
   const rpc = await startListening(running);
   say('==> Serf agent running!');
   for (const [label, text] of running.describe(rpc)) {
     say(`    ${label.padStart(LABEL_WIDTH)}: ${text}`);
   }
+}
+
+/**
+ * Joins the cluster, and prints the log until the agent stops. Rejects if the join fails, or if
+ * `ending` is aborted before it is complete.
+ */
+async function joinAndRun(
+  { say }: CommandContext,
+  { running, settings, printer, logBook }: Running,
+  ending: AbortSignal,
+): Promise<number> {
+  ending.throwIfAborted();
   if (settings.startJoin.length > 0) {
     say(`==> Joining cluster...(replay: ${settings.isReplayingOnJoin})`);
     const count = await running.join(settings.startJoin);
+    ending.throwIfAborted();
     say(`    Join completed. Synced with ${count} initial agents`);
   }
   say('\n==> Log data will now stream in as it occurs:\n');
   running.retryJoin();
+  for (const line of logBook.recent()) printer.print(line);
+  logBook.listen((line) => printer.print(line));
+  return await running.stopped;
 }
 
 /** Reports errors of sockets and files as a message, without a stack trace. */
@@ -114,18 +146,23 @@ interface Running {
   readonly running: SerfAgent;
   readonly settings: AgentSettings;
   readonly printer: LogPrinter;
+  readonly logBook: LogBook;
 }
 
 /**
- * Waits until the agent stops or a signal ends it. A second signal ends the process
- * without waiting for the leave.
+ * Handles signals until one ends the agent; that one aborts `ending`. A second signal ends the
+ * process without waiting for the leave.
  */
-async function untilStopped(context: CommandContext, parts: Running): Promise<number> {
+async function untilSignalled(
+  context: CommandContext,
+  parts: Running,
+  { signals, ending }: { readonly signals: HeldSignals; readonly ending: AbortController },
+): Promise<number> {
   const { host, say, complain } = context;
   let { settings } = parts;
   return await new Promise<number>((resolve) => {
     let isLeaving = false;
-    const cancel = host.onSignal((signal) => {
+    signals.deliverTo((signal) => {
       say(`==> Caught signal: ${wordOf(signal)}`);
       if (signal === 'SIGHUP') {
         void reload(context, { ...parts, settings }).then((reloaded) => {
@@ -133,6 +170,7 @@ async function untilStopped(context: CommandContext, parts: Running): Promise<nu
         });
         return;
       }
+      ending.abort();
       if (isLeaving || !leavesOn(signal, settings)) {
         resolve(1);
         return;
@@ -145,7 +183,6 @@ async function untilStopped(context: CommandContext, parts: Running): Promise<nu
         (error: unknown) => complain(`==> Error: ${reasonOf(error)}`),
       );
     });
-    void parts.running.stopped.then(resolve).finally(cancel);
   });
 }
 

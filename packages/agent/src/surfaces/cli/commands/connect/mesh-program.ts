@@ -77,18 +77,12 @@ export async function runUntilSignal(
   const drainMs = drainTimeOf(flags);
   const tryToLeave = (): Promise<void> =>
     leave().catch((error: unknown) => logger.warn('the registration stays', { error }));
-  const serving = withPortAdvice(serveMetrics(flags.text('metrics'), metrics), () => '-metrics');
-  const server = await serving.catch(async (error: unknown) => {
-    // Stop the listeners before the command fails: open ports would keep the process running.
-    part.stop();
-    await tryToLeave();
-    throw error;
-  });
+  // Listen before the metrics port is opened: an uncaught signal would leave the registration behind.
   let onSecond: () => void = () => undefined;
   const second = new Promise<void>((resolve) => {
     onSecond = resolve;
   });
-  await new Promise<void>((resolve) => {
+  const first = new Promise<void>((resolve) => {
     let count = 0;
     host.onSignal((signal) => {
       if (signal === 'SIGHUP') return;
@@ -97,6 +91,14 @@ export async function runUntilSignal(
       else onSecond();
     });
   });
+  const serving = withPortAdvice(serveMetrics(flags.text('metrics'), metrics), () => '-metrics');
+  const server = await serving.catch(async (error: unknown) => {
+    // Stop the listeners before the command fails: open ports would keep the process running.
+    part.stop();
+    await tryToLeave();
+    throw error;
+  });
+  await first;
   say('No new connections are taken; open ones may end.');
   // Cancel the pause once `Promise.race` has settled, or its timer would keep the process running.
   const ended = new AbortController();
