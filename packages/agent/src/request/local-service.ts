@@ -25,6 +25,7 @@ const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   NODE_MISSING: 'INTERNAL',
   SERVICE_MISSING: 'INTERNAL',
   NODE_CONFLICT: 'INTERNAL',
+  ENTRY_INVALID: 'INVALID',
   AREA_INVALID: 'INVALID',
   AREA_CONFLICT: 'INVALID',
   AREA_MISSING: 'NOT_FOUND',

@@ -6,6 +6,7 @@
  * - `INVALID`: a field is missing or out of bounds.
  * - `NODE_MISSING`, `SERVICE_MISSING`: the object's node or service is not in the catalogue.
  * - `NODE_CONFLICT`: another, living node has that name.
+ * - `ENTRY_INVALID`: a config entry is invalid.
  * - `AREA_INVALID`: the description of an area is invalid.
  * - `AREA_CONFLICT`: an area with that peer or id exists already.
  * - `AREA_MISSING`: no area has that id.
@@ -16,6 +17,7 @@ export type CommandFailureCode =
   | 'NODE_MISSING'
   | 'SERVICE_MISSING'
   | 'NODE_CONFLICT'
+  | 'ENTRY_INVALID'
   | 'AREA_INVALID'
   | 'AREA_CONFLICT'
   | 'AREA_MISSING';

@@ -103,7 +103,7 @@ test.each([
   [[], 'a config entry must be an object'],
 ])('%j is refused', async (entry, text) => {
   const answer = await api.put('/v1/config', entry);
-  expect(answer.status).toBeGreaterThanOrEqual(400);
+  expect(answer.status).toBe(400);
   expect(answer.body).toContain(text);
 });
 
@@ -132,7 +132,7 @@ test.each([
   [{ Kind: 'service-defaults', Name: 'a', Protocol: {} }, 'Protocol must be a plain value'],
 ])('%j is refused because of an unknown field', async (entry, text) => {
   const answer = await api.put('/v1/config', entry);
-  expect(answer.status).toBe(500);
+  expect(answer.status).toBe(400);
   expect(answer.body).toContain(text);
 });
 
@@ -220,7 +220,7 @@ test('an entry with a misspelled field is refused, and the old intentions stay',
   const entry = { Kind: 'service-intentions', Name: 'db' };
   await api.put('/v1/config', { ...entry, Sources: sources });
   const refused = await api.put('/v1/config', { ...entry, Source: sources });
-  expect(refused.status).toBe(500);
+  expect(refused.status).toBe(400);
   expect(refused.body).toContain('invalid config key "Source"; there are JWT, ');
   expect(parse(await api.get('/v1/config/service-intentions/db'))).toMatchObject({
     Sources: sources,

@@ -46,7 +46,7 @@ export function canonicalContent(kind: string, content: JsonObject): JsonObject 
 /** The error for an unknown kind of entries; undefined: the kind exists. */
 export function kindProblem(kind: string): CommandFailure | undefined {
   if (kindNamed(kind) !== undefined) return undefined;
-  return commandFailure('INVALID', `invalid config entry kind: ${kind}`);
+  return commandFailure('ENTRY_INVALID', `invalid config entry kind: ${kind}`);
 }
 
 /**
@@ -62,10 +62,10 @@ export function entryProblem(
   const found = kindNamed(kind);
   if (found === undefined) return kindProblem(kind);
   const { onlyName, fields } = found;
-  if (name === '') return commandFailure('INVALID', 'Name is required');
+  if (name === '') return commandFailure('ENTRY_INVALID', 'Name is required');
   if (onlyName !== undefined && name !== onlyName) {
     return commandFailure(
-      'INVALID',
+      'ENTRY_INVALID',
       `invalid name (${JSON.stringify(name)}), only "${onlyName}" is supported`,
     );
   }
@@ -77,5 +77,5 @@ export function entryProblem(
     objectionToValue(fields, checked) ??
     (kind === 'service-intentions' ? intentionsProblem(checked) : undefined) ??
     (kind === 'service-resolver' ? resolverProblem(name, checked) : undefined);
-  return objection === undefined ? undefined : commandFailure('INVALID', objection);
+  return objection === undefined ? undefined : commandFailure('ENTRY_INVALID', objection);
 }
