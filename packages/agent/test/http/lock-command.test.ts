@@ -57,6 +57,13 @@ const hasChild = (host: LockHost): Promise<void> => until(() => host.children.le
 const keys = async (): Promise<unknown> => parse(await api.get('/v1/kv/?keys'));
 
 describe('konsul lock', () => {
+  test('warns that a lock below Global/ is local', async () => {
+    const { host, result } = begin('Global/job', 'backup');
+    await hasChild(host);
+    host.children[0]?.end(0);
+    expect((await result).stderr).toContain('Global/job/.lock stays in this datacenter');
+  });
+
   test("runs a program under the lock with the program's own flags, and leaves no key behind", async () => {
     const { host, result } = begin('/jobs/nightly/', 'backup', '-help', '--all');
     await hasChild(host);

@@ -168,6 +168,8 @@ describe('kv', () => {
     'GET /v1/kv/a/?recurse=': [pair, { ...pair, Key: 'a/c', Value: null }],
     'GET /v1/kv/?keys=&separator=%2F': ['a/', 'z'],
     'PUT /v1/kv/a/b': true,
+    'PUT /v1/kv/Global/x': true,
+    'PUT /v1/kv/global/X': true,
     'PUT /v1/kv/k%20%3F?flags=3304740253564472344': true,
     'PUT /v1/kv/c?cas=3': false,
     'PUT /v1/kv/l?acquire=s1': true,
@@ -201,6 +203,13 @@ describe('kv', () => {
     [['kv', 'get', '-recurse', 'none/'], 0, '', ''],
     [['kv', 'get', '-keys'], 0, 'a/\nz\n', ''],
     [['kv', 'put', 'a/b', 'hello'], 0, 'Success! Data written to: a/b\n', ''],
+    [['kv', 'put', 'global/X'], 0, 'Success! Data written to: global/X\n', ''],
+    [
+      ['kv', 'put', 'Global/x'],
+      0,
+      'Success! Data written to: Global/x\n',
+      'Warning: Global/x stays in this datacenter; only keys below global/ in lower case are global\n',
+    ],
     [['kv', 'put', '-flags=3304740253564472344', 'k ?'], 0, 'Success! Data written to: k ?\n', ''],
     [
       ['kv', 'put', '-cas', '-modify-index=3', 'c'],

@@ -10,6 +10,7 @@ import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import type { ProgramCall, RunningProgram } from '../run-program.js';
+import { letterCaseWarning } from './kv/pair.js';
 import { LockKeys } from './lock/lock-keys.js';
 import { LockSession, type LockWorld } from './lock/lock-session.js';
 import { createMutex } from './lock/mutex.js';
@@ -43,6 +44,8 @@ export const lock: CliCommand = {
   ],
   async run(context) {
     const wish = readWish(context);
+    const warning = letterCaseWarning([wish.key]);
+    if (warning !== undefined) context.complain(warning);
     const ending = new AbortController();
     const world: LockWorld = { ...context, signal: ending.signal };
     const interruption = new AbortController();

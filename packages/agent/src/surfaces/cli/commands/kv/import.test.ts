@@ -18,6 +18,13 @@ test('keys are written together, and printed in the order of the file', async ()
   });
 });
 
+test('keys below global/ in another letter case give one warning', async () => {
+  const host = new FakeHost({ 'PUT /v1/txn': {} });
+  const { code, stderr } = await host.run('kv', 'import', '-prefix=GLOBAL', DATA);
+  expect(code).toBe(0);
+  expect(stderr).toMatch(/^Warning: GLOBAL\/b stays in this datacenter.*\n$/);
+});
+
 test("a refused key is printed with the server's reason and the present state", async () => {
   const result = await importing({
     'PUT /v1/txn': { status: 409, text: '{}' },

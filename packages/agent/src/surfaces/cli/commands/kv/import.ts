@@ -8,13 +8,14 @@ import type { CliCommand, CliHost } from '../../command.js';
 import { decodeBase64, readData, textOf } from '../../given-data.js';
 import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
+import { letterCaseWarning } from './pair.js';
 
 /** `kv import`. Source: Consul's command of that name. */
 export const kvImport: CliCommand = {
   usage: '[options] DATA',
   help: 'Writes keys from the output of export: as given, from a file as @FILE, or from standard input as -. Keys are written in the order given, up to 128 at once. When one fails, the keys written before it stay.',
   flags: [...serverFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
-  async run({ client, flags, host, positionals, say }) {
+  async run({ client, flags, host, positionals, say, complain }) {
     refuseMore(positionals, 1);
     const [data] = positionals;
     if (data === undefined) throw new AgentError('INVALID_USAGE', 'Error! Missing DATA argument');
@@ -27,6 +28,8 @@ export const kvImport: CliCommand = {
       ...entry,
       key: prefix === '' ? entry.key : `${prefix}/${entry.key}`,
     }));
+    const warning = letterCaseWarning(writes.map(({ key }) => key));
+    if (warning !== undefined) complain(warning);
     await writeAll(writes, new KeyWriter(client), say);
     return 0;
   },

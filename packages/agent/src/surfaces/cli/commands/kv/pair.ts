@@ -67,3 +67,13 @@ export function isGlobalKey(key: string): boolean {
 export function globalKey(key: string): string {
   return isGlobalKey(key) ? key : GLOBAL_PREFIX + key;
 }
+
+/**
+ * A warning if one of the keys begins with `global/` in another letter case, and is therefore local;
+ * undefined: none does.
+ */
+export function letterCaseWarning(keys: readonly string[]): string | undefined {
+  const key = keys.find((one) => !isGlobalKey(one) && isGlobalKey(one.toLowerCase()));
+  if (key === undefined) return undefined;
+  return `Warning: ${key} stays in this datacenter; only keys below ${GLOBAL_PREFIX} in lower case are global`;
+}

@@ -6,7 +6,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { decodeBase64, readData, refuseReplaced, textOf } from '../../given-data.js';
 import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
-import { globalKey, kvPath, readKey, requireKey, rolloutNote } from './pair.js';
+import { globalKey, kvPath, letterCaseWarning, readKey, requireKey, rolloutNote } from './pair.js';
 
 /** `kv put`. Source: Consul's command of that name. */
 export const kvPut: CliCommand = {
@@ -55,7 +55,7 @@ export const kvPut: CliCommand = {
     if (response.headers['x-konsul-global-write'] === 'pending') {
       context.complain('It is written; this datacenter does not hold it yet.');
     }
-    const note = rolloutNote(response);
+    const note = rolloutNote(response) ?? letterCaseWarning([key]);
     if (note !== undefined) context.complain(note);
     return report(context, key, new JsonView(readJson(response)).isTrue());
   },
