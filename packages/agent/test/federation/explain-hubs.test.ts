@@ -63,3 +63,15 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   expect(await expectCauses(dc1, 'dc3', 'refused b.hub', 'unknown dc3')).not.toContain('dc1, hub');
   await expectCauses(dc1, '', 'refused b.hub', 'primary-unreachable hub');
 }, 60_000);
+
+test("explain suggests the gateway's port for an area's address without a port", async () => {
+  const dc1 = await start({ host: '127.0.178.4' });
+  await link(dc1, { PeerDatacenter: 'dc2', RetryJoin: ['127.0.178.5', '127.0.178.6:8300'] });
+  const evidence = await expectCauses(
+    dc1,
+    'dc2',
+    'refused 127.0.178.5',
+    'refused 127.0.178.6:8300',
+  );
+  expect(evidence.match(/[\d.]+:8443/g)).toEqual(['127.0.178.5:8443']);
+});

@@ -1,5 +1,6 @@
-import { type Endpoint, formatEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { isSerfError } from '@konsul/serf';
+import { GATEWAY_PORT } from '../../config/gateway-addresses.js';
 
 /** The error codes of gossip that mean that one side has a key which the other one lacks. */
 const KEY_TROUBLE = /\b(?:not-encrypted|decrypt-failed|encrypted-without-key)\b/;
@@ -92,4 +93,15 @@ export function withPortHint(reason: string, { port }: Endpoint): string {
   const purpose = OTHER_PORTS[port];
   if (purpose === undefined) return reason;
   return `${reason} (${port} is usually the port for ${purpose}; a network area uses the server port, by default 8300)`;
+}
+
+/**
+ * Adds advice to the reason of a failed area join if the address has no port. The server port was
+ * dialled then, which is closed if the other datacenter is behind a gateway.
+ */
+export function withGatewayHint(reason: string, address: string): string {
+  const endpoint = parseEndpoint(address, 0);
+  if (endpoint?.port !== 0) return reason;
+  const gateway = formatEndpoint({ host: endpoint.host, port: GATEWAY_PORT });
+  return `${reason} (an address without a port means the server port; if the servers there use wan_gateway, name the gateway's port: ${gateway})`;
 }

@@ -1,5 +1,11 @@
 import { createFederationRouter, type FederationRouter } from '@konsul/federation-router';
-import { createEventHub, type EventHub, seededRng, silentLogger } from '@konsul/runtime';
+import {
+  createEventHub,
+  type Endpoint,
+  type EventHub,
+  seededRng,
+  silentLogger,
+} from '@konsul/runtime';
 import type { Serf, SerfEvents, SerfMember } from '@konsul/serf';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
@@ -73,7 +79,7 @@ interface Rig {
   prepare: (pool: FakePool, area: Area) => void;
 }
 
-function rig(): Rig {
+function rig(wanGateways: readonly Endpoint[] = []): Rig {
   const clock = new VirtualClock();
   const rng = seededRng(1);
   const wanted: Area[] = [];
@@ -92,7 +98,7 @@ function rig(): Rig {
     clock,
     rng,
   });
-  const config = { datacenter: 'dc1', ports: { server: 8300 } };
+  const config = { datacenter: 'dc1', ports: { server: 8300 }, wanGateways };
   const pools = new AreaPools({
     context: { config, clock, rng, logger: silentLogger } as unknown as PoolContext,
     router,
@@ -255,6 +261,16 @@ describe('network areas', () => {
     const [wrong, right] = await world.pools.join('x', ['10.2.0.1:8302', OTHER_SIDE]);
     expect(wrong?.error).toContain('a network area uses the server port, by default 8300');
     expect(right?.error).toBe('refused');
+  });
+
+  test("a failed join without a port names the gateway's port if this server uses a gateway", async () => {
+    const world = rig([{ host: 'gw.dc1.test', port: 8443 }]);
+    world.wanted.push(area('x'));
+    world.prepare = (pool) => pool.refused.add(OTHER_SIDE);
+    await changed(world);
+    const [without, withPort] = await world.pools.join('x', ['10.2.0.1', OTHER_SIDE]);
+    expect(without?.error).toContain("name the gateway's port: 10.2.0.1:8443");
+    expect(withPort?.error).toBe('refused');
   });
 
   test('a stop also stops the pool that is just being started', async () => {

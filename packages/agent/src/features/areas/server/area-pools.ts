@@ -3,7 +3,12 @@ import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import { distanceSeconds, type Serf, type SerfMember } from '@konsul/serf';
 import { allDone } from '../../../cluster/all-done.js';
 import { findingPool } from '../../../cluster/finding-pool.js';
-import { joinReason, missingAreaHint, withPortHint } from '../../../cluster/gossip/join-reason.js';
+import {
+  joinReason,
+  missingAreaHint,
+  withGatewayHint,
+  withPortHint,
+} from '../../../cluster/gossip/join-reason.js';
 import { buildOf, decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import { type PoolContext, routeThrough } from '../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
@@ -269,10 +274,11 @@ export class AreaPools {
       return { address, isJoined: true, error: '' };
     } catch (error) {
       const reason = joinReason(error);
-      const { datacenter } = this.#options.context.config;
+      const { datacenter, wanGateways } = this.#options.context.config;
       const wasJoined = this.#wasJoined(area, pool);
       const hint = missingAreaHint(reason, { ...area, datacenter, wasJoined });
-      return { address, isJoined: false, error: hint ?? withPortHint(reason, endpoint) };
+      const told = wanGateways.length > 0 ? withGatewayHint(reason, address) : reason;
+      return { address, isJoined: false, error: hint ?? withPortHint(told, endpoint) };
     }
   }
 

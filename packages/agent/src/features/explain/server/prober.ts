@@ -6,6 +6,7 @@ import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { answerWithin } from '../../../cluster/answer-within.js';
 import { findingPool } from '../../../cluster/finding-pool.js';
+import { withGatewayHint } from '../../../cluster/gossip/join-reason.js';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import { isJoinQuery, withoutSecrets } from '../../../config/join-query.js';
 import { askServer } from '../../../request/ask-server.js';
@@ -259,18 +260,20 @@ export class Prober {
       ? [...config.startJoin, ...config.retryJoin]
       : [...config.startJoinWan, ...config.retryJoinWan];
     const tries = [{ pool, addresses }, ...doors]
-      .flatMap((door) =>
-        [...new Set(door.addresses)].map((address) => [door.pool, address] as const),
-      )
+      .flatMap((door) => [...new Set(door.addresses)].map((address) => [door, address] as const))
       .slice(0, TRIED_COUNT_MAX);
-    const joins = tries.map(async ([through, address]) => {
+    const joins = tries.map(async ([door, address]) => {
+      const through = door.pool;
       try {
         const finding =
           through && findingPool(through, context, AbortSignal.timeout(JOIN_TIMEOUT_MS));
         await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
         return [];
       } catch (error) {
-        return [{ address: withoutSecrets(address), ...linkFailure(error) }];
+        const failure = linkFailure(error);
+        const mayBeGateway = doors.includes(door) && isOfAddress(failure) && !isJoinQuery(address);
+        const detail = mayBeGateway ? withGatewayHint(failure.detail, address) : failure.detail;
+        return [{ address: withoutSecrets(address), ...failure, detail }];
       }
     });
     return (await Promise.all(joins)).flat();
