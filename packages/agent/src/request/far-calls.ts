@@ -10,8 +10,8 @@ import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
 import type { WayFailure } from './way-failure.js';
 
-/** How long a call waits for a datacenter that was reachable a moment ago. */
-const PATIENCE_MS = 4000;
+/** The longest time that a call waits for a route to a datacenter. */
+export const PATIENCE_MS = 4000;
 /**
  * The first and the longest pause between two attempts. A change of routes ends the pause early.
  */
@@ -49,7 +49,7 @@ interface FailedWay {
  *
  * A call that has not run is retried on the next route. If the connection is lost and the call may
  * have run, a read is retried, but a write fails with `UNKNOWN_OUTCOME`. If no route works but one
- * worked a moment ago, the call waits for a new route. Only the datacenter where the call began
+ * is expected in a moment, the call waits for it. Only the datacenter where the call began
  * waits, so that the waiting times of relays do not add up.
  */
 export class FarCalls {

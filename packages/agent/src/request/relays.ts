@@ -17,7 +17,10 @@ export interface Relays {
   relaysTo(datacenter: string, passed: readonly string[]): readonly Relay[];
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   mayRelay(neighbour: string, datacenter: string): boolean;
-  /** Whether the datacenter was reachable a moment ago, so that a call may wait for a new route. */
+  /**
+   * Whether a call may wait for a route: the datacenter was reachable a moment ago, or this server is
+   * about to join an area with it.
+   */
   isExpected(datacenter: string): boolean;
   /** Why servers of a linked datacenter cannot be called. */
   failuresOf(datacenter: string): readonly Pick<WayFailure, 'server' | 'reason'>[];

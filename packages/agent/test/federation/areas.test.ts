@@ -58,7 +58,7 @@ async function startBoth(specs: readonly AgentSpec[]): Promise<[TestAgent, TestA
 }
 
 describe('a network area', () => {
-  test('that was joined by hand is connected again after both sides were down', async () => {
+  test('that was joined by hand is connected again after one side or both were down', async () => {
     const specs = [
       { host: '127.0.77.21', name: 'alpha', directory: await temporaryDirectory() },
       {
@@ -80,6 +80,11 @@ describe('a network area', () => {
     await Promise.all([alpha.stop(), beta.stop()]);
     const [again] = await startBoth(specs);
     await eventually(async () => expect(await alive(again, id)).toEqual(BOTH));
+
+    // A request that arrives before a restarted server has joined the area waits for the join.
+    await again.stop();
+    const restarted = await start(specs[0] as AgentSpec);
+    expect(await restarted.put('/v1/kv/a?dc=dc2', 1)).toEqual({ status: 200, text: 'true' });
   });
 
   test('uses TLS if it is configured, and keeps its members when that changes', async () => {

@@ -14,6 +14,7 @@ import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import type { Area } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
+import { FirstJoins } from './first-joins.js';
 
 const OTHER_SIDE = '10.2.0.1:8300';
 
@@ -70,6 +71,7 @@ class FakePool {
 interface Rig {
   readonly clock: VirtualClock;
   readonly pools: AreaPools;
+  readonly firstJoins: FirstJoins;
   readonly router: FederationRouter;
   readonly wanted: Area[];
   readonly lan: SerfMember[];
@@ -85,7 +87,7 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
   const wanted: Area[] = [];
   const lan: SerfMember[] = [];
   const made = new Map<string, FakePool[]>();
-  const world: Omit<Rig, 'pools' | 'router'> = {
+  const world: Omit<Rig, 'pools' | 'router' | 'firstJoins'> = {
     clock,
     wanted,
     lan,
@@ -99,6 +101,9 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
     rng,
   });
   const config = { datacenter: 'dc1', ports: { server: 8300 }, wanGateways };
+  const log = () => ({ appliedIndex: 1, lastIndex: 1 });
+  const firstJoins = new FirstJoins({ clock, waitMs: 4000, wantedAreas: () => wanted, log });
+  firstJoins.start();
   const pools = new AreaPools({
     context: { config, clock, rng, logger: silentLogger } as unknown as PoolContext,
     router,
@@ -111,9 +116,10 @@ function rig(wanGateways: readonly Endpoint[] = []): Rig {
     wantedAreas: () => wanted,
     lan: { members: () => lan } as unknown as Serf,
     memory: createAreaMemory({ directory: undefined, logger: silentLogger }),
+    firstJoins,
     openWays: () => () => undefined,
   });
-  return Object.assign(world, { pools, router });
+  return Object.assign(world, { pools, router, firstJoins });
 }
 
 function area(id: string, retryJoin: readonly string[] = []): Area {
@@ -154,6 +160,15 @@ describe('network areas', () => {
     await advance(world, 60_000);
     expect(pool?.joins.length).toBe(joined);
     expect(pool?.members().map(({ name }) => name)).toContain('b.dc2');
+  });
+
+  test('requests stop waiting for a datacenter as soon as its join is refused', async () => {
+    const world = rig();
+    world.wanted.push({ ...area('x', [OTHER_SIDE]), peerDatacenter: 'dc2' });
+    world.prepare = (pool) => pool.refused.add(OTHER_SIDE);
+    expect(world.firstJoins.isAwaited('dc2')).toBe(true);
+    await changed(world);
+    expect(world.firstJoins.isAwaited('dc2')).toBe(false);
   });
 
   test('a refusal by a server of this side does not prevent the join of the other side', async () => {

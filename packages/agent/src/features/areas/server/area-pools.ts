@@ -19,6 +19,7 @@ import { createAreaJoins } from './area-joins.js';
 import type { AreaMemory } from './area-memory.js';
 import { planAreas } from './area-rule.js';
 import { Arrivals } from './arrivals.js';
+import type { FirstJoins } from './first-joins.js';
 import { joinOtherSide } from './join-other-side.js';
 
 /** How often the running pools are compared with the areas in the state, even if no watch fires. */
@@ -58,6 +59,7 @@ export interface AreaPoolsOptions {
   readonly wantedAreas: () => readonly Area[];
   readonly lan: Serf;
   readonly memory: AreaMemory;
+  readonly firstJoins: Pick<FirstJoins, 'begin' | 'fail' | 'forget'>;
   /**
    * Sets up gateways and reverse connections, so that both datacenters reach each other even if
    * servers cannot be dialled. Called once the pool runs.
@@ -156,15 +158,18 @@ export class AreaPools {
     const wanted = this.#options.wantedAreas();
     const plan = planAreas(wanted, running);
     await allDone(plan.stop.map((id) => this.#leavePool(id)));
+    for (const id of plan.stop) this.#options.firstJoins.forget(id);
     const ids = new Set(wanted.map(({ id }) => id));
     for (const id of plan.stop) if (!ids.has(id)) this.#options.memory.forget(id);
     await allDone(plan.start.map((area) => this.#startPool(area)));
   }
 
   async #startPool(area: Area): Promise<void> {
-    const { context, router, createPool, openWays, lan, memory, wantedAreas } = this.#options;
+    const { context, router, createPool, openWays, lan, memory, firstJoins, wantedAreas } =
+      this.#options;
     const { config, clock, rng, logger } = context;
     const { id, peerDatacenter } = area;
+    firstJoins.begin(id);
     const pool = createPool(area);
     try {
       await pool.start();
@@ -196,7 +201,10 @@ export class AreaPools {
         datacenter: config.datacenter,
         logger,
       }),
-      onError: (error) => logger.debug('network area is not complete yet', { area: id, error }),
+      onError: (error) => {
+        firstJoins.fail(id);
+        logger.debug('network area is not complete yet', { area: id, error });
+      },
     });
     const detach = routeThrough(router, id, pool, {
       except: config.datacenter,

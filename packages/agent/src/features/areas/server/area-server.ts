@@ -1,12 +1,14 @@
 import type { Serf } from '@konsul/serf';
 import { createAreaPool } from '../../../cluster/gossip/pools.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
+import { PATIENCE_MS } from '../../../request/far-calls.js';
 import { readValues } from '../../../store/read-table.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { areaJoin, areaMembers } from '../endpoints.js';
 import { type Area, areaTable } from '../table.js';
 import { createAreaMemory } from './area-memory.js';
 import { AreaPools } from './area-pools.js';
+import { FirstJoins } from './first-joins.js';
 import { gatewayFinder } from './ways/gateway-finder.js';
 import { leaveWays } from './ways/leave-ways.js';
 import { takeWays } from './ways/take-ways.js';
@@ -14,19 +16,30 @@ import { takeWays } from './ways/take-ways.js';
 /** The server half of network areas. The coordinates feature uses its pools. */
 export interface AreaHalf extends ServerHalf {
   readonly pools: AreaPools;
+  /** Whether this server is about to join an area with a datacenter; see {@link FirstJoins}. */
+  isJoining(datacenter: string): boolean;
 }
 
 /** Runs a gossip pool for each network area in the state. */
 export function areaServer(server: ServerParts): AreaHalf {
   const { context, holder, lan, router, dataDirectory: directory } = server;
   const memory = createAreaMemory({ directory, logger: context.logger });
+  const wantedAreas = (): readonly Area[] =>
+    readValues(holder.state, areaTable, ignoredWatches).value;
+  const firstJoins = new FirstJoins({
+    clock: context.clock,
+    waitMs: Math.min(PATIENCE_MS, context.config.performance.rpcHoldTimeoutMs),
+    wantedAreas,
+    log: () => server.group.raft.status(),
+  });
   const pools = new AreaPools({
     context,
     router,
     createPool: (area) => poolFor(server, area),
-    wantedAreas: () => readValues(holder.state, areaTable, ignoredWatches).value,
+    wantedAreas,
     lan,
     memory,
+    firstJoins,
     openWays: (area, pool) => {
       const options = { ...server, area, pool, memory };
       const stopFinding = server.connections.gateways.use(gatewayFinder(area, pool, memory));
@@ -54,6 +67,7 @@ export function areaServer(server: ServerParts): AreaHalf {
   };
   return {
     pools,
+    isJoining: (datacenter) => firstJoins.isAwaited(datacenter),
     answers: [
       bind(areaJoin, ({ areaId, addresses }) => pools.join(areaId, addresses)),
       bind(areaMembers, ({ areaId }) => pools.members(areaId)),
@@ -62,6 +76,7 @@ export function areaServer(server: ServerParts): AreaHalf {
       return [...pools.byId.values()];
     },
     async start() {
+      firstJoins.start();
       await memory.load();
       watch();
       pools.changed();

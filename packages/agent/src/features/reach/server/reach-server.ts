@@ -3,6 +3,7 @@ import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { treeOf } from '../../../store/state.js';
+import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
 import { reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
@@ -22,7 +23,7 @@ export interface ReachHalf extends ServerHalf {
 }
 
 /** Exchanges adverts of reachable datacenters with the servers of linked datacenters. */
-export function reachServer({ context, router, connections, holder }: ServerParts): ReachHalf {
+export function reachServer({ context, router, connections, holder, use }: ServerParts): ReachHalf {
   const { datacenter: own } = context.config;
   const mayRelay = (neighbour: string, datacenter: string): boolean => {
     const area = treeOf(holder.state, areaTable, 'peer').get(tableKey(neighbour));
@@ -30,7 +31,8 @@ export function reachServer({ context, router, connections, holder }: ServerPart
     return relayTo.includes('*') || relayTo.includes(datacenter);
   };
   const usesTls = dialsWithTls(context.config);
-  const reach = new Reach({ context, router, connections, usesTls, mayRelay });
+  const isJoining = (datacenter: string): boolean => use(areaServer).isJoining(datacenter);
+  const reach = new Reach({ context, router, connections, usesTls, mayRelay, isJoining });
   const mayLearn = (neighbour: string | undefined, datacenter: string): boolean =>
     neighbour === undefined ||
     datacenter === own ||

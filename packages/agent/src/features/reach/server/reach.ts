@@ -31,6 +31,8 @@ export interface ReachParts {
   readonly usesTls: boolean;
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
+  /** Whether this server is about to join an area with a datacenter. Default: never. */
+  readonly isJoining?: (datacenter: string) => boolean;
 }
 
 /** The server that sends a heartbeat, as its hello message and its certificate name it. */
@@ -105,7 +107,10 @@ export class Reach implements Relays {
   }
 
   isExpected(datacenter: string): boolean {
-    return this.#core.isExpected(datacenter, this.#parts.context.clock.nowMs());
+    const { context, isJoining } = this.#parts;
+    return (
+      this.#core.isExpected(datacenter, context.clock.nowMs()) || isJoining?.(datacenter) === true
+    );
   }
 
   onChanged(listener: () => void): () => void {

@@ -1,0 +1,60 @@
+import type { Clock } from '@konsul/runtime';
+import type { Area } from '../table.js';
+
+export interface FirstJoinsOptions {
+  readonly clock: Clock;
+  /** The longest time for which the log, or the first join of an area, is awaited. */
+  readonly waitMs: number;
+  /** The areas in the state. */
+  readonly wantedAreas: () => readonly Area[];
+  /** The progress of this server in its Raft log. */
+  readonly log: () => { readonly appliedIndex: number; readonly lastIndex: number };
+}
+
+/**
+ * Knows the datacenters that this server will probably reach in a moment, because it has just
+ * started, or has just learned of an area. Requests for them wait instead of failing.
+ */
+export class FirstJoins {
+  readonly #options: FirstJoinsOptions;
+  /** The end of the log at the start, and until when it is awaited; undefined: not started yet. */
+  #start: { readonly lastIndex: number; readonly untilMs: number } | undefined;
+  /** Until when each area is awaited, by its id. An area is missing until its pool is started. */
+  readonly #untilMs = new Map<string, number>();
+
+  constructor(options: FirstJoinsOptions) {
+    this.#options = options;
+  }
+
+  /** Call when the server has opened its log. */
+  start(): void {
+    const { clock, waitMs, log } = this.#options;
+    this.#start = { lastIndex: log().lastIndex, untilMs: clock.nowMs() + waitMs };
+  }
+
+  /** Call when the pool of an area is started. A repeated start does not prolong the wait. */
+  begin(areaId: string): void {
+    const { clock, waitMs } = this.#options;
+    if (!this.#untilMs.has(areaId)) this.#untilMs.set(areaId, clock.nowMs() + waitMs);
+  }
+
+  /** Call when a join has failed: the other datacenter may be dead, so requests must not wait. */
+  fail(areaId: string): void {
+    if (this.#untilMs.has(areaId)) this.#untilMs.set(areaId, Number.NEGATIVE_INFINITY);
+  }
+
+  forget(areaId: string): void {
+    this.#untilMs.delete(areaId);
+  }
+
+  /** Whether a request for a datacenter without a route should wait. */
+  isAwaited(datacenter: string): boolean {
+    const { clock, wantedAreas, log } = this.#options;
+    if (this.#start === undefined) return true;
+    const nowMs = clock.nowMs();
+    const area = wantedAreas().find(({ peerDatacenter }) => peerDatacenter === datacenter);
+    if (area !== undefined) return nowMs < (this.#untilMs.get(area.id) ?? Number.POSITIVE_INFINITY);
+    // A restarted server does not know its areas until it has applied its log.
+    return nowMs < this.#start.untilMs && log().appliedIndex < this.#start.lastIndex;
+  }
+}
