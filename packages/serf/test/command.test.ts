@@ -209,9 +209,14 @@ describe('one agent', () => {
   });
 
   test('handles the signals that arrive while it starts', async () => {
-    const agent = new TestAgent('a');
+    const readSettings = vi.fn(async () => '{}');
+    const host = { list: async () => undefined, readFile: readSettings };
+    const agent = new TestAgent('a', { args: ['-config-file=c.json'], host });
     running.push(agent);
-    agent.line.signal('SIGHUP');
+    readSettings.mockImplementationOnce(async () => {
+      agent.line.signal('SIGHUP');
+      return '{}';
+    });
     await agent.line.printed('Starting Serf agent');
     agent.line.signal('SIGTERM');
     await agent.ready().catch(() => undefined);
