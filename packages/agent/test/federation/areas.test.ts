@@ -1,4 +1,6 @@
-import { beforeAll, describe, expect, test } from 'vitest';
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import {
   type AgentSpec,
@@ -58,7 +60,7 @@ async function startBoth(specs: readonly AgentSpec[]): Promise<[TestAgent, TestA
 }
 
 describe('a network area', () => {
-  test('that was joined by hand is connected again after one side or both were down', async () => {
+  test('that was joined by hand is connected again after both sides were down', async () => {
     const specs = [
       { host: '127.0.77.21', name: 'alpha', directory: await temporaryDirectory() },
       {
@@ -80,11 +82,27 @@ describe('a network area', () => {
     await Promise.all([alpha.stop(), beta.stop()]);
     const [again] = await startBoth(specs);
     await eventually(async () => expect(await alive(again, id)).toEqual(BOTH));
+  });
 
-    // A request that arrives before a restarted server has joined the area waits for the join.
-    await again.stop();
-    const restarted = await start(specs[0] as AgentSpec);
-    expect(await restarted.put('/v1/kv/a?dc=dc2', 1)).toEqual({ status: 200, text: 'true' });
+  test('that is being joined holds the requests for its peer, and no others', async () => {
+    const [alpha, beta] = await startBoth([
+      { host: '127.0.77.27', name: 'alpha' },
+      { host: '127.0.77.28', name: 'beta', datacenter: 'dc2' },
+    ]);
+    await alive(beta, await createArea(beta, { PeerDatacenter: 'dc1' }));
+    // The join goes through this proxy, which delays it until the request has been sent.
+    const proxy = createServer().listen(9300, beta.host);
+    onTestFinished(() => void proxy.close());
+    const dialled = once(proxy, 'connection');
+    await createArea(alpha, { PeerDatacenter: 'dc2', RetryJoin: [`${beta.host}:9300`] });
+    const [near] = (await dialled) as [Socket];
+
+    const held = alpha.put('/v1/kv/a?dc=dc2', 1);
+    expect((await alpha.put('/v1/kv/a?dc=dc9', 1)).text).toContain('No path to datacenter');
+    const far = connect(8300, beta.host);
+    for (const socket of [near, far]) socket.on('error', () => undefined);
+    near.pipe(far).pipe(near);
+    expect(await held).toEqual({ status: 200, text: 'true' });
   });
 
   test('uses TLS if it is configured, and keeps its members when that changes', async () => {
