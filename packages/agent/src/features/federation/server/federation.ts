@@ -38,7 +38,8 @@ import { FederationStore } from './federation-store.js';
 import { objectionToWish } from './federation-trial.js';
 import { FederationUpkeep } from './federation-upkeep.js';
 import { GlobalWriter } from './global-writer.js';
-import { joinRefusal } from './join-refusal.js';
+import { reasoned } from './join-refusal.js';
+import { objectionToOwnWrite } from './own-write.js';
 import { refusalText } from './refusal-texts.js';
 import { WriteExchange } from './write-exchange.js';
 import type { Author, WriteGate } from './write-gate.js';
@@ -329,18 +330,13 @@ export class Federation {
     return await this.#writer.write(operations, token);
   }
 
-  /**
-   * Writes global data in this server's own name, which only the primary's leader may do. The write
-   * is never forwarded: it has no token, so another server would refuse it as anonymous. The error
-   * `NO_LEADER` makes the request path repeat the whole request at the next leader instead.
-   */
+  /** Writes global data in this server's own name; see {@link objectionToOwnWrite}. */
   async writeOwn(operations: readonly WriteOperation[]): Promise<GlobalWriteReceipt> {
+    const { datacenter } = this.#options.context.config;
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token: '' });
-    return await this.#writer.write(operations, '', ({ primary }) => {
-      if (this.#replicator === undefined) return new RequestError('NO_LEADER', 'No cluster leader');
-      if (primary === this.#options.context.config.datacenter) return undefined;
-      return new RequestError('NOT_READY', `"${primary}" has become the primary datacenter`);
-    });
+    return await this.#writer.write(operations, '', ({ primary }) =>
+      objectionToOwnWrite({ datacenter, primary, isLeading: this.#replicator !== undefined }),
+    );
   }
 
   /**
@@ -400,14 +396,5 @@ export class Federation {
   #reach(): RequestGateway {
     if (this.#gateway === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
     return this.#gateway;
-  }
-}
-
-/** Converts the failure of a call to another datacenter into an error text for operators. */
-async function reasoned<T>(datacenter: string, work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    throw new RequestError('INVALID', joinRefusal(error, datacenter), { cause: error });
   }
 }

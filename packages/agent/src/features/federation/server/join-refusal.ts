@@ -22,3 +22,12 @@ function denialIn(error: unknown): string | undefined {
   const token = 'the token acl.tokens.replication of the servers here needs acl:write there';
   return `the other datacenter refuses: ${cause.detail}; ${token}`;
 }
+
+/** Converts the failure of a call to another datacenter into an error text for operators. */
+export async function reasoned<T>(datacenter: string, work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    throw new RequestError('INVALID', joinRefusal(error, datacenter), { cause: error });
+  }
+}
