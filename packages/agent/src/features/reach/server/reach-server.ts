@@ -13,12 +13,15 @@ import { REACH_METHOD, Reach } from './reach.js';
 
 const HOPS_INTERVAL_MS = 5000;
 
-/** The server half of reach. Other features ask it which datacenters there are. */
+/** The server part of the `reach` feature. Other features ask it which datacenters exist. */
 export interface ReachHalf extends ServerHalf {
   readonly reach: Reach;
-  /** All known datacenters, nearest first, beginning with the own one. */
+  /** All known datacenters, nearest first, beginning with the local one. */
   datacenters(): readonly string[];
-  /** Whether a caller may learn of a datacenter. `neighbour`: the other datacenter that asks, if any. */
+  /**
+   * Whether a caller may learn that a datacenter exists. `neighbour` is the caller's datacenter, or
+   * undefined for a local caller.
+   */
   mayLearn(neighbour: string | undefined, datacenter: string): boolean;
 }
 

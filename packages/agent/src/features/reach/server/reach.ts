@@ -27,7 +27,7 @@ export interface ReachParts {
   };
   readonly router: FederationRouter;
   readonly connections: Pick<ConnectionPool, 'call' | 'renew'>;
-  /** Whether servers are dialled with TLS if their area does not say so. */
+  /** Whether to dial servers with TLS even if their area does not demand it. */
   readonly usesTls: boolean;
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
   readonly mayRelay: (neighbour: string, datacenter: string) => boolean;
@@ -35,7 +35,7 @@ export interface ReachParts {
   readonly isJoining?: (datacenter: string) => boolean;
 }
 
-/** The server that sends a heartbeat, as its hello message and its certificate name it. */
+/** The server that sent a heartbeat, as identified by its hello message and its certificate. */
 export type ReachCaller = Pick<CallContext['peer'], 'datacenter' | 'nodeName'>;
 
 /**
@@ -223,7 +223,10 @@ export class Reach implements Relays {
     }
   }
 
-  /** Adverts that cannot be read count as none: the server is alive all the same. */
+  /**
+   * Decodes route adverts. Invalid bytes give an empty list, because the answer still proves that
+   * the server is alive.
+   */
   #read(datacenter: string, bytes: Uint8Array): readonly Advert[] {
     const adverts = advertsCodec.decode(bytes);
     if (!isMalformed(adverts)) return adverts;
