@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { AgentProcess, eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
 
-// With these variables, Node would trust more authorities than the configuration names.
+// Remove these variables: they would make Node trust more authorities than the configuration names.
 for (const name of ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'])
   delete process.env[name];
 

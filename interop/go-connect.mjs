@@ -27,7 +27,7 @@ const env = { ...process.env, CONSUL_HTTP_ADDR: `${HOST}:8500` };
 /** Builds the Go program. @returns false if Go or the package is not available. */
 async function build(program) {
   const options = { cwd: join(ownCheckout, 'interop/go-connect') };
-  // Listing the packages downloads those that the program needs, and no others.
+  // `go list -deps` downloads exactly the packages that the program needs.
   const isThere = await run('go', ['list', '-deps'], options).then(Boolean, () => false);
   if (isThere) await run('go', ['build', '-o', program], options);
   return isThere;

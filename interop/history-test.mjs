@@ -1,4 +1,4 @@
-// The history and the limits of global data, together with a release that knows neither:
+// Tests the history and the limits of global data beside an older release that supports neither:
 //   npm run history-test
 // See "The history test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';

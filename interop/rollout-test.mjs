@@ -88,7 +88,8 @@ async function tryBadValue(world, number) {
   assert.equal(State, 'halted');
   if (isKilling) await dc2.start();
   await becomesHealthy(world, 'good');
-  // The key's index would have risen if the bad value had been there even for a moment.
+  // The key's indexes must be unchanged. They would have risen if the bad value had been visible
+  // even for a moment.
   assert.deepEqual(await indexes(), before);
   const seconds = ((canary.seen.at(-1).atMs - arrival.atMs) / 1000).toFixed(2);
   log(`${value} stayed in dc2, for ${seconds} s: ${Reason.slice(0, 110)}`);
@@ -110,7 +111,10 @@ async function timeAbort(world, number) {
   return Math.round(Math.max(...world.services.map(({ seen }) => seen.at(-1).atMs)) - fromMs);
 }
 
-/** A plain write below a rollout prefix goes through all waves, and can be taken back later. */
+/**
+ * Tests that an ordinary write to a key below a rollout prefix is rolled out through all waves, and
+ * can be undone later.
+ */
 async function tryPrefix(world) {
   const [dc1, dc2, dc3] = world.agents;
   const succeed = async (agent, ...words) => {

@@ -102,10 +102,16 @@ const keysOf = (text) => {
 };
 const infoLines = (text) => normal(text).map((line) => line.replace(/ = .*/, ''));
 const withoutNumbers = (text) => normal(text).map((line) => line.replace(/\d+\.\d+/g, 'N'));
-/** Compares only the reason of a failed join; its layout differs. */
+/**
+ * Extracts only the reason from the output of a failed join, because the two programs lay it out
+ * differently.
+ */
 const refusedJoin = (text) =>
   /^(Error joining the cluster: )[\s\S]*(connection refused)/.exec(text)?.slice(1);
-/** Ignores letter case, in which the errors about keyrings differ. */
+/**
+ * Converts the output to lower case, because the two programs capitalize their errors about
+ * keyrings differently.
+ */
 const anyCase = (text) => normal(text.toLowerCase());
 
 async function reading(agents) {

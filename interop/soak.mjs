@@ -64,7 +64,7 @@ async function runSide(side, command, index) {
   const options = { side, command, plan, names, host: HOST, basePort: basePort + index * count };
   const record = await new SoakRun({ ...options, profile, durationS, log }).run();
   if (values.svg !== undefined) {
-    // For one side use the given file name; for two sides write one file each beside it.
+    // With one implementation, use the given file name. With two, add each one's name to it.
     const isAlone = Object.keys(sides).length === 1;
     const file = isAlone ? values.svg : values.svg.replace(/(\.svg)?$/, `-${side}.svg`);
     const title = `${side}, ${count} processes, seed ${seed}`;

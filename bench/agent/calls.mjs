@@ -20,7 +20,7 @@ const SERVICE = { Name: 'web', Port: 80 };
 
 const WAYS = { dc1: 'own', dc2: 'neighbour', dc3: 'relayed' };
 
-/** The requests that are measured, each for a datacenter. */
+/** The kinds of requests that are measured, by name. Each kind is sent to every datacenter. */
 const requests = {
   'write a key': { method: 'PUT', path: '/v1/kv/key', body: Buffer.from('value') },
   'read a key': { method: 'GET', path: '/v1/kv/key' },

@@ -39,7 +39,8 @@ for (const name of options.rows) {
     const lines = await ROWS[name].measure(options);
     measured[name] = { ...run, peer: ROWS[name].peer(), lines, machine: machineReport(before) };
   } catch (error) {
-    // Go on with the other rows. The page keeps the earlier result of this one, with its date.
+    // Report the failure and go on with the other rows. For the failed row, the page keeps the
+    // earlier result and its date.
     console.error(`${name} was not measured: ${error instanceof Error ? error.message : error}`);
     process.exitCode = 1;
   }

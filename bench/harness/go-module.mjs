@@ -25,7 +25,7 @@ export function goModulePeer(name) {
   return undefined;
 }
 
-/** The release of a library from which a peer is built, according to the peer's `go.mod`. */
+/** The version of a Go library, as the `go.mod` of the peer `name` lists it. */
 export function moduleVersion(name, library) {
   const text = readFileSync(folder(`../peers/${name}/go.mod`), 'utf8');
   const line = text.split('\n').find((one) => one.trim().split(' ')[0] === library);

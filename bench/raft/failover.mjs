@@ -66,7 +66,8 @@ async function pauseOfKill(group) {
 }
 
 /**
- * Resolves with the time of the next commit that is reported by a server that `isWanted` accepts.
+ * Waits for the next commit on any server for which `isWanted` returns true. Resolves with the time
+ * at which the commit was reported.
  */
 function committedBy(group, isWanted) {
   return new Promise((resolve, reject) => {

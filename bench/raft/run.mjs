@@ -22,9 +22,9 @@ const options = readOptions({
 const PORTS_PER_GROUP = 3;
 
 /**
- * Measures all sides with one kind of log store. Starts all their groups at once, and runs each
- * number of callers on one group after the other, so that compared values are measured within
- * seconds of each other.
+ * Measures all implementations ("sides") with one kind of log store. The Raft groups of all sides
+ * run at the same time. For each number of callers, the groups are put under load one after the
+ * other, so the values that are compared are measured within seconds of each other.
  *
  * @returns samples by side, number of callers and metric.
  */

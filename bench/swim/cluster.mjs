@@ -38,8 +38,8 @@ export class Cluster {
   }
 
   /**
-   * The number of suspicions from members' own probes, and how often a member declared another one
-   * gone.
+   * Two counts: how often a member suspected another one after its own probe failed, and how often
+   * a member declared another one gone.
    */
   get verdicts() {
     return { suspicions: this.#suspicions, deaths: this.#deaths };

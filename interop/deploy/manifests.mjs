@@ -35,7 +35,7 @@ class Cluster {
     fs.writeFileSync(`${work}/host.conf`, 'multi on\n');
   }
 
-  /** Lets a name resolve to these addresses in all pods. */
+  /** Makes a host name resolve to the addresses of these networks, in all pods. */
   publish(name, networks) {
     const lines = networks.map(({ address }) => `${address} ${name}\n`);
     fs.writeFileSync(`${this.work}/hosts`, lines.join(''));

@@ -241,7 +241,7 @@ async function conditions(directory, judge) {
   for (const [name, [fault, cause]] of Object.entries(faults)) {
     await judge.expect(fault, cause, { at: server.address, name });
   }
-  // Fill the disk: a server that cannot write its log exits.
+  // The disk fills up. The server first announces that, and exits once it cannot write its log.
   await eventually('the full disk is announced', async () => {
     const members = await server.get('/v1/agent/members?wan');
     assert.equal(members.find(({ Name }) => Name === 'full.dc6').Tags.disk, 'full');

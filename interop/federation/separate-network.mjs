@@ -9,9 +9,10 @@ const OWN_NETWORK = '/proc/self/ns/net';
 const WAIT_MS = 10;
 
 /**
- * Starts this program again in its own network.
+ * Checks whether this program runs in its own network namespace. If not, runs the program again in
+ * a new one and waits for its end.
  *
- * @returns true when it already runs there.
+ * @returns true if this process is the one in the new namespace.
  */
 export function isInOwnNetwork() {
   if (process.argv.includes(MARK)) return true;
@@ -61,8 +62,8 @@ export class WideLink {
     link.farEntry = far.entry;
     link.#line = line;
     ip('link set lo up');
-    // The line is a bridge with a port for each side, so that neither side notices when the other's
-    // port goes down.
+    // Connect the two sides through a bridge with one port for each. When one port goes down, the
+    // other side then sees no change of its own interface.
     ip('link add line type bridge', line.entry);
     ip('link set line up', line.entry);
     ip(`link add wide type veth peer name near netns ${line.id}`);

@@ -14,8 +14,8 @@ export const topologies = {
       hub: { dc1: ['dc2', 'dc3'], dc2: ['dc1'], dc3: ['dc1', 'dc4'], dc4: ['dc3'] },
     },
   },
-  // dc2 cannot be dialled. All pairs may talk except dc1 and dc3, which are blocked in both
-  // directions around the ring.
+  // dc2 cannot be dialled. All pairs may talk except dc1 and dc3: the relay permissions block both
+  // routes between them around the ring.
   ring: {
     datacenters: ['dc1', 'dc2', 'dc3', 'dc4', 'dc5'],
     hidden: ['dc2'],

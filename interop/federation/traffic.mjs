@@ -7,8 +7,8 @@ const PAUSE_MS = 100;
 const SETTLE_MS = 4_000;
 const READ_MS_MAX = 2_000;
 /**
- * The longer time limit of a read for when the only remaining route has silently lost its
- * connections. The servers need time to notice that.
+ * The time limit of a read when all remaining routes have silently lost their connections. It is
+ * longer than the normal limit, because the servers need time to notice the loss.
  */
 const RENEWED_READ_MS_MAX = 5_000;
 const TIMEOUT_MS = 20_000;
@@ -19,7 +19,7 @@ class Pair {
   isAllowed;
   /** The time since which there has been a route; infinite while there is none. */
   reachableSinceMs;
-  /** Whether a working route remained when the links last changed. */
+  /** Whether a route with intact connections remained at the last change of the links. */
   hasSpare = true;
   writeCount = 0;
   /** Keys whose write was answered with success. */
@@ -161,7 +161,8 @@ export class Traffic {
     if (status === 200) this.#problems.push(`written twice: ${line}`);
     if (pair.reachableSinceMs === Number.POSITIVE_INFINITY) return;
     this.#counts.lostWrites += 1;
-    // A write in flight may be lost together with its link.
+    // A failed write is a problem only if it began after the routes had settled: a write that is in
+    // flight when its link breaks may be lost.
     const isCalm = Math.max(this.#changedAtMs, pair.reachableSinceMs) + SETTLE_MS < startedAtMs;
     if (isCalm) this.#problems.push(`write: ${line}`);
   }

@@ -84,7 +84,8 @@ export class ClosedDatacenter {
     await Promise.all(this.servers.map((server) => server.start()));
     await Promise.all(this.servers.map(leaderOf));
     await this.client.start();
-    // A local token stays valid when the datacenter joins a federation.
+    // Give the gateways a local token, because it stays valid when the datacenter joins a
+    // federation.
     const wanted = { Local: true, ServiceIdentities: [{ ServiceName: 'mesh-gateway' }] };
     const created = await eventually('a token for gateways', () =>
       this.client.put('/v1/acl/token', wanted),

@@ -30,9 +30,9 @@ export class AgentProcess extends SerfAgent {
   /** The tags that other agents must see. */
   tags;
   status = 'alive';
-  /** The number of lines in the event file that earlier checks have covered. */
+  /** The number of lines in the event file that the test has already checked. */
   seenCount = 0;
-  /** The events that checks have covered since the last start. */
+  /** The events that the test has already checked since this agent's last start. */
   heard = new Set();
 
   constructor({ kind, number, directory }) {
@@ -74,7 +74,7 @@ export class AgentProcess extends SerfAgent {
     return members?.map(memberLine).sort() ?? ['no answer'];
   }
 
-  /** The lines of the event script that no check has covered yet. */
+  /** The lines of the event file that the test has not checked yet. */
   async newLines() {
     return (await this.events()).split('\n').slice(this.seenCount, -1);
   }

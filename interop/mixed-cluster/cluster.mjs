@@ -134,7 +134,7 @@ export class Cluster {
     });
   }
 
-  /** Marks all present lines of these agents as covered. */
+  /** Marks all lines in these agents' event files as checked. */
   async forget(viewers) {
     for (const viewer of viewers) viewer.seenCount += (await viewer.newLines()).length;
   }

@@ -15,8 +15,8 @@ export async function tell(cluster) {
       for (const count of [1, 2, 3])
         await teller.tell('event', `restart-${teller.name}`, `${count}`);
     }
-    // The older events may arrive too, although they should be coalesced: a full state exchange
-    // does not say which events coalesce, so it delivers each of them.
+    // The older events should be coalesced away, but may still arrive: a full state exchange does
+    // not say which events may be coalesced, so the receiver delivers all of them.
     const older = ['1', '2'].flatMap((count) => tellers.map(({ name }) => heard(name, count)));
     await cluster.hear(
       tellers.map(({ name }) => heard(name, '3')),

@@ -68,11 +68,12 @@ export async function leave(cluster) {
 }
 
 /**
- * Works around a bug in HashiCorp's agents: they may list a member that has rejoined as leaving.
- * They hear of its leave from an agent that has not seen it return (hashicorp/serf#662), and treat
- * that leave as newer than the member's own messages. They do accept a still newer message. So the
- * member joins the agent that lists it as leaving, and learns from that agent how new its message
- * must be. Our agents list all members as alive without this workaround.
+ * Works around a bug in HashiCorp's agents: they may go on listing a member as leaving after it has
+ * rejoined (hashicorp/serf#662). They hear of the old leave from an agent that has not seen the
+ * member return, and treat that leave as newer than the member's own messages. Only a message with
+ * a still higher Lamport time corrects that. So the member joins the agent that lists it as
+ * leaving, and learns that agent's time from the join. Our agents list all members as alive without
+ * this workaround.
  */
 async function endLeaving(cluster, back) {
   const real = cluster.live.filter(({ kind }) => kind === 'go');
@@ -149,9 +150,10 @@ async function comeBack(cluster, back) {
 }
 
 /**
- * Removes members with -prune, repeatedly if necessary. Gossip of real agents may miss a member,
- * and nothing else delivers a prune. A real agent may also treat a listed leave as newer than the
- * prune, as in hashicorp/serf#662. A repeated prune has a newer time.
+ * Removes members with `force-leave -prune`, and repeats the command if some agent still lists
+ * them. That can happen for two reasons. The gossip of HashiCorp's agents may miss a member, and
+ * only gossip delivers a prune. These agents may also treat a member's leave as newer than the
+ * prune, as in hashicorp/serf#662; the repeated prune has a newer Lamport time.
  */
 async function prune(cluster, removed) {
   for (let attempt = 1; ; attempt += 1) {

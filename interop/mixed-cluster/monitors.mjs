@@ -55,8 +55,9 @@ function messageOf(text) {
 }
 
 /**
- * The events of each member in the log, normalized: HashiCorp's agents add `(forced)` to forced
- * events, and also log a leave for a member that is removed at once.
+ * The membership events in a log, grouped by member. Two differences of HashiCorp's agents are
+ * removed: they add `(forced)` to forced events, and they log a leave before the removal of a
+ * member that is removed at once.
  */
 function fates(output) {
   const members = new Map();

@@ -54,12 +54,14 @@ export async function ask(cluster) {
 }
 
 /**
- * Sends all queries at once, since a real agent waits until the end of the timeout. A query that
- * did not reach all its targets, or lacks replies, is repeated with more time, for four reasons:
- * gossip of a real agent may miss a member; each reply is a single datagram that is never repeated
- * (hashicorp/serf#407); of two queries with the same Lamport time a real agent keeps only the
- * replies to one; and a busy machine runs scripts late. In every attempt, only the targets may
- * reply, once, and with the right text.
+ * Sends the queries and checks their replies. In every attempt, only the targets of a query may
+ * reply, each once and with the right text. All queries are sent at once, since HashiCorp's agent
+ * always waits for the whole timeout.
+ *
+ * A query that missed a target or lacks replies is repeated with a longer timeout. That has four
+ * possible causes: the gossip of HashiCorp's agents may miss a member; each reply is a single
+ * datagram that is never repeated (hashicorp/serf#407); if two queries have the same Lamport time,
+ * HashiCorp's agent keeps the replies to only one; and a busy machine runs scripts late.
  */
 async function answeredAsExpected(cluster, asked) {
   const heard = [];

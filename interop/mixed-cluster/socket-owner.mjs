@@ -10,11 +10,12 @@ function procAddress({ host, port }) {
 }
 
 /**
- * Finds a TCP connection of this machine (Linux) by both its ends, beginning with the near one. One
- * end is not enough: connections to different addresses may share a port, even with recently closed
- * ones.
+ * Finds a TCP connection of this machine (Linux) by its local end `near` and its remote end `far`.
+ * One end is not enough: connections to different addresses may share a port, even with recently
+ * closed ones.
  *
- * @returns a function that tells whether a process of this user has the connection.
+ * @returns a function that tells whether the process with a given id owns the connection. The
+ * process must belong to this user.
  */
 export async function isConnectionOf(near, far) {
   const ends = [procAddress(near), procAddress(far)].join(' ');

@@ -93,7 +93,7 @@ async function work(agent) {
   resolver.setServers([`${agent.host}:8600`]);
   await resolver.resolve4('consul.service.consul');
   assert.equal(await exchange('127.0.0.1', UPSTREAM_PORT), 'ping, please');
-  // The gateway refuses a caller that speaks no TLS.
+  // Produce a refused connection for the dashboard: the gateway refuses a caller without TLS.
   await exchange(FAR, GATEWAY_PORT).catch(() => undefined);
 }
 

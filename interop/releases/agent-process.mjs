@@ -127,8 +127,8 @@ export class AgentProcess {
   async start(checkout = ownCheckout) {
     const { name, host, clientHost = host, flags = [], config = {}, directory } = this.#spec;
     const configPath = join(directory, `${name}.json`);
-    // A server that is stopped for an upgrade must not leave, or it would lose its vote and its
-    // services.
+    // Set `leave_on_terminate` to false: a server that left when it is stopped for an upgrade would
+    // lose its vote and its services.
     await writeFile(configPath, JSON.stringify({ leave_on_terminate: false, ...config }));
     const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
     this.#child = startProgram(

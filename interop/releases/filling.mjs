@@ -1,8 +1,8 @@
 // The data that is written into agents for a recording: some of everything that Konsul 0.0 stores.
 
-/** A check interval that does not end before the recording. */
+/** A check interval so long that no check runs again while the recording is made. */
 const DAY = '24h';
-/** A TTL that still holds whenever the recording is read. */
+/** A TTL so long that it has not expired when a test reads the recording, even years later. */
 const CENTURY = '876000h';
 
 /** Keys with their values and flags, including unusual ones. */

@@ -55,7 +55,8 @@ function agentsIn(directory) {
 }
 
 async function federate(primary, secondary) {
-  // Joining sets this value aside, because the primary does not have it.
+  // Write a global key that the primary does not have. When dc2 joins the federation, it sets this
+  // value aside.
   await secondary.put('/v1/kv/global/own', 'of dc2');
   await primary.put(`${FEDERATION}/found`);
   await eventually('dc2 joins', () => secondary.put(`${FEDERATION}/join?name=dc1`));
@@ -133,7 +134,8 @@ export async function recordFederation({ checkout, name, directory }) {
     services: await client.get('/v1/agent/services'),
     checks: await client.get('/v1/agent/checks'),
   });
-  // Stop the servers first: they would write that the client agent has failed.
+  // Stop the servers before the client agent. Otherwise they would record that the client agent has
+  // failed.
   await Promise.all([primary.stop(), secondary.stop()]);
   await client.stop();
   for (const [datacenter, server] of Object.entries(servers)) {

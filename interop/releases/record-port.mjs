@@ -112,7 +112,7 @@ export async function recordPort({ checkout, name, directory }) {
   for (const connection of kept) {
     const protocol = protocolOf(connection);
     const same = connections.filter((known) => known.protocol === protocol);
-    // Some connections go to a server that has not started yet.
+    // Skip connections without an answer: some were made to a server that had not started yet.
     if (protocol === undefined || connection.answered.length === 0) continue;
     if (same.length === KEPT_PER_PROTOCOL) continue;
     const pack = (chunks) => Buffer.concat(chunks).subarray(0, KEPT_BYTES_MAX).toString('base64');

@@ -75,8 +75,8 @@ export async function recordRaft({ checkout, name, directory }) {
   const backup = await backupOf(leader);
   for (const server of servers) await server.takeSnapshot();
   await write(100, 150);
-  // The followers learn of the last commit with the next heartbeat or, at the latest, from their
-  // next leader.
+  // There is no need to wait for the followers: they learn of the last commit with the next
+  // heartbeat or, at the latest, from their next leader.
   const configuration = leader.configuration();
   await Promise.all(servers.map((server) => server.stop()));
   const folder = `raft/test/fixtures/${name}`;

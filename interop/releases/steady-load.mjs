@@ -51,7 +51,8 @@ export class SteadyWriters {
         const isDone = (await agent.put(`/v1/kv/${key}?dc=${this.#datacenter}`, value)) === 'true';
         if (isDone) this.#acknowledge(key, value);
       } catch ({ message }) {
-        // An agent that is being replaced does not answer, which is no error.
+        // Count only answers with an error status. An agent that is being replaced does not answer
+        // at all, which is expected.
         const [, error] = /: (\d{3} .*)/.exec(message) ?? [];
         if (error !== undefined) this.errors.set(error, (this.errors.get(error) ?? 0) + 1);
       }

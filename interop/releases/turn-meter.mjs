@@ -53,9 +53,9 @@ if (file !== undefined && threadId === 0) {
   let last = { endedAtMs: 0, turnMs: 0 };
   setInterval(() => {
     const { workedMs, stolenMs } = look();
-    // A virtual machine counts the time that it waits for its host ("steal") as CPU time, and
-    // reports it a little later. So subtract the steal of this sample from the turn of the previous
-    // sample, too.
+    // A virtual machine counts the time in which it waits for its host ("steal time") as CPU time,
+    // and reports the steal time a little late. So the steal time of this sample may belong to the
+    // previous turn: subtract it from both turns.
     const turnMs = last.turnMs - stolenMs;
     if (turnMs > LONG_MS) appendFileSync(file, `${last.endedAtMs} ${turnMs.toFixed(1)}\n`);
     last = { endedAtMs: Date.now(), turnMs: workedMs - stolenMs };

@@ -23,7 +23,10 @@ export function konsul(agent, ...words) {
   });
 }
 
-/** Founds a federation in dc1, and lets the datacenters of the other agents join it. */
+/**
+ * Creates a federation with dc1 as its primary, and lets the datacenters of the other agents join
+ * it.
+ */
 export async function federate(primary, others) {
   await eventually('dc1 founds a federation', () => primary.put(`${FEDERATION}/found`));
   for (const agent of others) {

@@ -7,10 +7,11 @@ import { measureClient, measureServer, measureToken } from './reads.mjs';
 import { measureWatches } from './watches.mjs';
 
 /**
- * The rows by the names that `--rows` takes. `measure` resolves with the lines of a row. A line has a
- * target for its ratio (`ratioMax`, `ratioMin`) or for our own figure (`max`, `min`). The page shows
- * `missedBecause` if a line misses its target. These texts come from CPU profiles, so profile again
- * when you change the code behind a row.
+ * The rows of the speed table, by the names that `--rows` accepts. A row's `measure` resolves with
+ * its lines. Each line has a target, either for the ratio to the peer (`ratioMax`, `ratioMin`) or
+ * for our own figure (`max`, `min`). If a line misses its target, the page shows the row's
+ * `missedBecause` as the explanation. These explanations are based on CPU profiles, so profile
+ * again when you change the code that a row measures.
  */
 export const ROWS = {
   server: {

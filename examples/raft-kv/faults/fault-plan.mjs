@@ -15,11 +15,12 @@ const PROCESS_FAULTS = ['kill', 'kill', 'kill', 'pause', 'pause', 'pause', 'kill
 const NETWORK_FAULTS = ['isolate', 'isolate', 'mute', 'deafen', 'part'];
 
 /**
- * The plan of all faults, computed from the seed. Faults of processes and faults of the network
- * overlap, but there is only one of each kind at a time. All faults have ended at `durationS`. A
- * victim is either `leader`, chosen when the fault begins, or a random number from 0 to 1 that
- * selects one of the present servers. Partitions delay all messages until their end, or break
- * connections (`isBroken`).
+ * Plans all faults from the seed. At any time there is at most one process fault and one network
+ * fault; the two may overlap. All faults have ended at `durationS`.
+ *
+ * A fault's victim is either `leader`, meaning the server that leads when the fault begins, or a
+ * random number from 0 to 1 that selects one of the current servers. A partition either delays all
+ * messages until it ends, or breaks the connections (`isBroken`).
  */
 export function faultPlan({ seed, durationS }) {
   const rng = seededRng(seed);

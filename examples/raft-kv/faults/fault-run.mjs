@@ -171,8 +171,8 @@ export class FaultRun {
       const made = await this.#prepare();
       const fresh = this.#createServer(made, []);
       await fresh.start();
-      // Clients may use the new server from now on: it can lead before this program knows that it
-      // votes.
+      // Let clients use the new server right away: it may become the leader before this program has
+      // seen it become a voter.
       this.#servers.push(fresh);
       await this.#change((ids) => ids.includes(made.id), {
         method: 'PUT',

@@ -48,7 +48,10 @@ export class LinkProxies {
     return listener.address().port;
   }
 
-  /** Cuts links. Data is kept and delivered after the cut, unless connections break. */
+  /**
+   * Cuts links. If `isBroken` is true, their connections are broken. Otherwise their data is held
+   * back, and is delivered when the links are restored.
+   */
   cut(links, isBroken) {
     for (const link of links) (isBroken ? this.#broken : this.#held).add(link);
     for (const connection of this.#connections) this.#apply(connection);

@@ -1,6 +1,7 @@
 /**
- * The time from each end of all faults to the first acknowledged write. If the next fault begins
- * before a write, the result is the time until that fault.
+ * Measures how long the group needs to recover. For each period without any fault, returns the time
+ * from its start to the first acknowledged write. If the period has no such write, returns its
+ * whole length.
  *
  * @param faults `{ beganS, endedS }` in any order.
  * @param writesS the times of acknowledgements.

@@ -25,7 +25,7 @@ export function endAll() {
 const GUARD = "process.stdin.resume().once('end', () => process.exit());";
 
 /**
- * Creates a directory with the example, compiled so that it starts quickly, and with room for the
+ * Creates a working directory that holds the compiled example, which starts quickly, and the
  * servers' data.
  */
 export function createWorkplace() {

@@ -27,7 +27,10 @@ export class Backlog {
     if (isFirst) this.#goOn();
   }
 
-  /** A message that has passed the gate is read completely, even if the gate closes meanwhile. */
+  /**
+   * Reads the next message once the gate is open. A read that has begun is finished even if the
+   * gate closes meanwhile.
+   */
   #goOn(): void {
     this.#gate.pass(() => this.#read(() => this.#finish()));
   }

@@ -95,8 +95,8 @@ export class Cluster {
   }
 
   /**
-   * Runs until the given time. It waits for pending promises only while a member dials, because
-   * nothing else uses promises.
+   * Runs the simulation until the given time. Between events it waits for pending promises, but
+   * only while some member is opening a connection, because nothing else uses promises.
    */
   async run(untilMs: number): Promise<void> {
     const { clock } = this.world;
@@ -149,7 +149,8 @@ export class Cluster {
     const backlog = new Backlog(gate, (done) => processor?.read(done));
     const seeds: Endpoint[] =
       index === 0 ? [] : [{ host: this.world.addressOf(memberName(0)), port: PORT }];
-    // Count the start as a dial, so that `run` waits for the promises that starting a member uses.
+    // Starting a member uses promises. `run` waits for promises only while `#dialCount` is above 0,
+    // so count the start as a dial.
     this.#dialCount += 1;
     this.world.clock.defer(() => this.world.clock.defer(() => (this.#dialCount -= 1)));
     this.world.addNode(name, (node) => {

@@ -1,9 +1,9 @@
 import type { SwimConfig } from '@konsul/swim';
 
 /**
- * Switches off everything that memberlist does not have, so that the core behaves like memberlist.
- * Two differences have no switch: confirmations of suspicions are sent half as often, and members
- * that have left are not waited for.
+ * Switches off every feature that memberlist does not have, so that our SWIM core behaves like
+ * memberlist. Two differences cannot be switched off: our core sends confirmations of suspicions
+ * half as often, and it does not wait for members that have left.
  */
 export const MEMBERLIST_WAYS: Partial<SwimConfig> = {
   isFirstProbeEager: false,

@@ -45,7 +45,8 @@ export function splitLimits(ratio: number, electionCount: number): { min: number
     const error = STANDARD_ERRORS * Math.sqrt(expected * (1 - ratio));
     return { min: expected - error, max: expected + error };
   }
-  // Compute the probability of exactly `count` splits from the probability of `count - 1` splits.
+  // `exactly` is the probability of exactly `count` splits. Each value is computed from the one for
+  // `count - 1`.
   let exactly = (1 - ratio) ** electionCount;
   let atMost = exactly;
   let min = atMost > TAIL_RATIO ? 0 : undefined;

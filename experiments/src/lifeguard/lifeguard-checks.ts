@@ -26,8 +26,9 @@ interface Bounds {
 
 const EVENT_COUNT_MIN = 10;
 /**
- * The smallest number of false positives by healthy members that allows a verdict. It is high
- * because these events occur either singly or some hundred at a time.
+ * The smallest number of false positives raised by healthy members that allows a verdict. It is
+ * high because these events do not occur independently: one cause produces either a single event or
+ * a few hundred.
  */
 const HEALTHY_COUNT_MIN = 500;
 const AT_MOST = Number.NEGATIVE_INFINITY;

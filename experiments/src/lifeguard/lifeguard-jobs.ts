@@ -94,8 +94,8 @@ function besideJobs({ firstSeed: seed }: Options): LifeguardJob[] {
 }
 
 /**
- * Lifeguard with other α and β, for Table VII. SWIM and Lifeguard at (5, 6) are among the main
- * jobs.
+ * The jobs for Table VII of the paper: Lifeguard with other values of α and β. The table also needs
+ * SWIM and Lifeguard with α = 5 and β = 6, which the main jobs already cover.
  */
 function tuningJobs({ grid: name, firstSeed }: Options): LifeguardJob[] {
   const configurations = ['Lifeguard'] as const;

@@ -11,8 +11,8 @@ export interface LifeguardOutcome {
   /** FP-: the part of FP that was raised by healthy members. */
   readonly healthyFalsePositiveCount: number;
   /**
-   * The part of FP- (false positives raised by healthy members) that at least half of the healthy
-   * members raised together.
+   * Those false positives of healthy members (FP-) in which at least half of the healthy members
+   * declared the same member failed at about the same time.
    */
   readonly sharedFalsePositiveCount: number;
   /**
@@ -20,7 +20,10 @@ export interface LifeguardOutcome {
    * failure event at another member.
    */
   readonly firstDetectionMs: readonly number[];
-  /** For each member with an anomaly, the time to the last failure event of the healthy members. */
+  /**
+   * For each member with an anomaly, the time from the start of the first anomaly until all healthy
+   * members had declared it failed.
+   */
   readonly fullDisseminationMs: readonly number[];
   readonly messageCount: number;
   readonly byteCount: number;
@@ -28,11 +31,11 @@ export interface LifeguardOutcome {
   readonly testMs: number;
 }
 
-/** The paper's members ran on one machine. */
+/** The simulated link has almost no latency, because the paper's members all ran on one machine. */
 const LINK = { latency: { type: 'uniform', minMs: 0.02, maxMs: 0.1 } } as const;
 const HEALED_CHECK_MS = 250;
 
-/** Source: Lifeguard, Section V-B to V-D. */
+/** Runs one job of the paper's experiments. Source: Lifeguard, Section V-B to V-D. */
 export async function runLifeguard(job: LifeguardJob): Promise<LifeguardOutcome> {
   const test = new LifeguardTest(job);
   await test.cluster.run(SETTLE_MS);

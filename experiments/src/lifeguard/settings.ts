@@ -62,15 +62,16 @@ export interface Grid {
   readonly durationsMs: readonly number[];
   readonly intervalsMs: readonly number[];
   /**
-   * The durations for the Threshold experiment. Only these are longer than the suspicion timeout at
-   * α = 5, so only with these can a blocked member be detected.
+   * The durations of anomalies in the Threshold experiment. It uses only durations that exceed the
+   * suspicion timeout at α = 5, because a member that is blocked for a shorter time is never
+   * declared failed.
    */
   readonly thresholdDurationsMs: readonly number[];
   readonly seedCount: number;
   /**
-   * Each seed runs only one in this many settings of the Interval experiment, chosen so that every
-   * duration D is combined with every interval I once. This many consecutive seeds cover all
-   * settings. With 1, every seed runs all settings.
+   * Spreads the settings of the Interval experiment over several seeds. With the value n, each seed
+   * runs every n-th setting, and n consecutive seeds cover all settings. A seed's settings combine
+   * every duration D with every interval I once. With 1, every seed runs all settings.
    */
   readonly settingsPerRun: number;
 }
@@ -268,9 +269,9 @@ function thresholds({ concurrentCounts, thresholdDurationsMs }: Grid): Anomaly[]
 }
 
 /**
- * The anomalies of the Interval experiment for one seed. Durations and intervals form a chessboard,
- * and all squares of one colour come first, so that the first half of the list is a fair sample
- * too.
+ * The anomalies of the Interval experiment for one seed. They are ordered so that the first half of
+ * the list is a fair sample too: picture the table of durations and intervals as a chessboard, and
+ * take all squares of one colour first.
  */
 function intervals(grid: Grid, seed: number): Anomaly[] {
   const { concurrentCounts, durationsMs, intervalsMs, settingsPerRun } = grid;

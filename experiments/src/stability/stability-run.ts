@@ -72,7 +72,10 @@ const COURSES: Readonly<Record<StabilityScenario, Course>> = {
   },
 };
 
-/** Source: Suresh and others, "Stable and Consistent Membership at Scale with Rapid", Section 7. */
+/**
+ * Runs one scenario of the Rapid paper. Source: Suresh and others, "Stable and Consistent
+ * Membership at Scale with Rapid", Section 7.
+ */
 export async function runStability(job: StabilityJob): Promise<StabilityOutcome> {
   const { scenario, memberCount, hasExtras, seed } = job;
   const course = COURSES[scenario];

@@ -54,7 +54,8 @@ export class ViewWatch {
     if (!this.#isWatched(observer)) return;
     view.distinct.add(view.digest);
     this.#distinctSizes.add(view.size);
-    // The views may have differed for a moment between two samples.
+    // Treat every change as a moment in which the views differ. `sample` could miss a short
+    // difference between two samples.
     this.#lastUnequalAtMs = Math.max(this.#lastUnequalAtMs, atMs);
   }
 

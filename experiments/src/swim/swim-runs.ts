@@ -32,15 +32,19 @@ export interface SuspicionJob {
 }
 
 export interface SuspicionOutcome {
-  /** The number of worlds in which a member was suspected. */
+  /**
+   * The number of simulated clusters ("worlds") in which a member was suspected. Each of them had
+   * one failed probe.
+   */
   readonly failedProbeCount: number;
   /** The number of finished probes in all worlds, including the failed ones. */
   readonly probeCount: number;
 }
 
 /**
- * Simulates worlds with exactly k + 2 members, so that every probe has k helpers. Each world runs
- * until its first suspicion, since nothing can disturb a probe before that.
+ * Simulates many clusters ("worlds") of exactly k + 2 members, so that every probe has k helpers
+ * for indirect pings. Each world runs only until its first suspicion, because up to then only
+ * packet loss can make a probe fail.
  */
 export async function runSuspicion(job: SuspicionJob): Promise<SuspicionOutcome> {
   const memberCount = job.helperCount + 2;
@@ -58,8 +62,7 @@ export async function runSuspicion(job: SuspicionJob): Promise<SuspicionOutcome>
     });
     await cluster.run(SETTLE_MS);
     cluster.world.degrade({ lossRatio: job.lossRatio });
-    // Count probes only from now on: those that began before the packet loss was turned on do not
-    // count. The first probe that can fail ends after this time.
+    // Count probes from this moment on. Earlier probes began before the packet loss was turned on.
     const fromMs = cluster.nowMs;
     while (suspectedAtMs === undefined && cluster.nowMs < PATIENCE_MS) {
       await cluster.run(cluster.nowMs + PERIOD_MS);
@@ -137,7 +140,10 @@ export interface IdleOutcome {
   readonly bytesPerPeriod: number;
 }
 
-/** Source: SWIM, Section 5, measured with a period of 2 s and one helper. */
+/**
+ * Measures the messages of an idle cluster, with a period of 2 s and one helper. Source: SWIM,
+ * Section 5.
+ */
 export async function runIdle({ memberCount, seed }: IdleJob): Promise<IdleOutcome> {
   const cluster = new Cluster({
     seed,

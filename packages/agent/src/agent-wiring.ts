@@ -81,8 +81,8 @@ function remoteAuthorizer(
  */
 const KEEP_ALIVE_INTERVAL_MS = 5000;
 /**
- * Longest wait before a server that could not be reached is dialled again. It must be short, since a
- * datacenter is to be reached again within two seconds after its link is back.
+ * The longest wait before a server that could not be reached is dialled again. It must be short: a
+ * datacenter must be reachable again within two seconds after its link is restored.
  */
 const REDIAL_DELAY_MS_MAX = 1000;
 

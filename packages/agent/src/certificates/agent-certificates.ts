@@ -93,8 +93,8 @@ export async function issueAgentCertificate(
   const commonName = agentName(identity);
   const isAgent = role !== 'cli';
   const { certificatePem } = by.signer;
-  // Include names such as `localhost` only if the authority may sign for them. Local callers can
-  // also connect without these names.
+  // Add local names such as `localhost` only if the authority may sign for them. It is safe to
+  // leave them out, since local callers can connect without them.
   const own = (names: WantedNames): boolean =>
     isAgent && constraintProblem(certificatePem, names) === undefined;
   const dns = [

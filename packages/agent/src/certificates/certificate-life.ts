@@ -2,9 +2,9 @@ const DAY_MS = 86_400_000;
 const ALLOWANCE_MIN_MS = 60_000;
 const ALLOWANCE_MAX_MS = DAY_MS;
 /**
- * The fraction of a certificate's lifetime by which its start is backdated. It must be small,
- * because agents of older releases count the lifetime from the backdated start and may renew as
- * late as nine tenths into it. That moment must still be before the expiry.
+ * The fraction of a certificate's lifetime by which its start is backdated. It must be small
+ * because of agents of older releases. They count the lifetime from the backdated start, and may
+ * renew only when nine tenths of it have passed. The certificate must still be valid then.
  */
 const ALLOWANCE_RATIO = 1 / 10;
 

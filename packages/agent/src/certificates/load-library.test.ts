@@ -6,8 +6,9 @@ const { cache } = createRequire(import.meta.url);
 const pathsOfLibrary = (): string[] =>
   Object.keys(cache).filter((path) => path.includes('@peculiar'));
 
-// Unload the library, and load it again at the end. Test files share their modules, so an earlier
-// file may have loaded it, and later files still use those copies.
+// Remove the library from the module cache for this test, and put it back at the end. Test files
+// share their modules, so an earlier file may have loaded the library, and later files still use
+// that copy.
 const loadedBefore = pathsOfLibrary().map((path) => [path, cache[path]] as const);
 for (const [path] of loadedBefore) delete cache[path];
 afterAll(() => {
@@ -27,8 +28,8 @@ test('the library for certificates is loaded over several turns of the event loo
   const { x509 } = await withLibrary(() => import('./x509.js'));
   isOver = true;
   expect(x509.X509Certificate).toBeDefined();
-  // The library must have been loaded in steps: in several turns of the event loop, only a part of
-  // it was loaded.
+  // Count the turns of the event loop in which the library was partly loaded. There must be
+  // several.
   const between = [...counts].filter((count) => count > before && count < loaded());
   expect(between.length).toBeGreaterThan(4);
 });

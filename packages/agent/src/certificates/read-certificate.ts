@@ -2,7 +2,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 
 /** The properties of a certificate that can be read without loading the X.509 library. */
 export interface CertificateFacts {
-  /** SHA-1 of the certificate, by which Consul names roots. */
+  /** The SHA-1 hash of the certificate. Consul uses it as the id of a root. */
   readonly fingerprint: string;
   readonly serial: string;
   /** Identifies the public key; see {@link keyIdOf}. */

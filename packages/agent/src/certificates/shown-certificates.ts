@@ -1,7 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { parseIdentity } from '@konsul/mesh/core';
 
-/** Maximum length of a chain of certificates. Every chain from an agent to its root is shorter. */
+/**
+ * The maximum length of a certificate chain. Every real chain from an agent to its root is shorter.
+ */
 const LINK_COUNT_MAX = 4;
 
 /** The roots and the datacenter that a client agent's certificate must come from. */

@@ -2,7 +2,10 @@ import type { ConnectionOptions } from 'node:tls';
 import type { ProxyEnvironment } from '../outgoing/proxy-rule.js';
 
 const REASON_LENGTH_MAX = 300;
-/** The limit for all responses of a search together. It bounds the memory if an API offers pages for ever. */
+/**
+ * The size limit for all responses of one search together. It bounds the memory that is used if an
+ * API never stops offering more pages.
+ */
 const SEARCH_LENGTH_MAX = 256 * 1024 * 1024;
 
 /** A request to a cloud. */
@@ -55,7 +58,8 @@ export class CloudClient {
    */
   secret(value: string): string {
     const bare = value.trim();
-    // A form escapes more characters than a URL, such as the `~` in the secrets of Azure.
+    // Also remember the form-encoded secret. Form encoding escapes more characters than URL
+    // encoding, such as the `~` in Azure's secrets.
     const inForm = String(new URLSearchParams({ '': bare })).slice(1);
     if (bare !== '') this.#secrets.push(bare, encodeURIComponent(bare), inForm);
     return bare;

@@ -59,7 +59,7 @@ export async function findAddresses(
     if (found.length === 0) throw new Error('nothing matches');
     return [...new Set(found.map((host) => withPort(host, Number(query.parameters['port'] ?? 0))))];
   } catch (error) {
-    // The error is not kept as the cause, since it may quote a secret.
+    // Do not attach the original error as `cause`, since it may quote a secret.
     throw new Error(`provider=${query.provider}: ${client.shown((error as Error).message)}`);
   } finally {
     clearTimeout(timer);

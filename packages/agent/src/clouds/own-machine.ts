@@ -12,8 +12,8 @@ import type { CloudCall, CloudMachine } from './cloud-client.js';
 const BYTES_MAX = 16 * 1024 * 1024;
 const REQUEST_MS_MAX = 15_000;
 /**
- * The short time limit for a metadata service. It answers at once inside its cloud, and never
- * outside.
+ * The time limit for a metadata service. It is short, because the service answers at once inside
+ * its cloud, and never answers outside it.
  */
 const METADATA_MS_MAX = 3000;
 

@@ -6,7 +6,10 @@ const ENTITIES: Readonly<Record<string, string>> = {
   quot: '"',
 };
 
-/** A tag and the text behind it. The lookahead keeps the time linear for a name without a closing `>`. */
+/**
+ * Matches an XML tag and the text after it. The lookahead keeps the matching time linear when a tag
+ * has no closing `>`.
+ */
 const TAG = /<(\/?)([\w:]+)(?![\w:])([^<>]*)>([^<]*)/g;
 
 /**

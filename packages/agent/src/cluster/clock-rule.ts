@@ -1,6 +1,6 @@
 /**
- * Smaller differences between clocks are not reported, since they may come from the time that an
- * answer takes.
+ * The smallest difference between clocks that is reported. A smaller one may be caused by the delay
+ * of the server's answer.
  */
 const APART_MS_MIN = 3000;
 

@@ -15,7 +15,7 @@ interface Lamp {
   readonly isGreen: boolean;
 }
 
-/** A command of the first release that got a further field in a later release. */
+/** A command that exists since the first release. Its field `isGreen` was added in a later one. */
 const lamp: Command<'lamp', Lamp> = defineCommand({
   type: 'lamp',
   number: 99,

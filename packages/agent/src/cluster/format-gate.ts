@@ -11,9 +11,9 @@ export type ServerFormats = ReadonlyMap<string, { readonly name: string; readonl
  * Records the log formats that members announce. A server that has left keeps its last format: if
  * it returns, it must be able to read everything that was written meanwhile.
  *
- * For a server that is already known, an announcement counts only if it comes from an alive member
- * that `isCredible` accepts, or from a member that is not alive and has the name last recorded for
- * the server. Otherwise anybody in the pool could change the recorded format of other servers.
+ * Not everybody in the pool may change the format of a server that is already known. An
+ * announcement by an alive member counts only if `isCredible` accepts the member. An announcement
+ * by any other member counts only if the member has the name that was last recorded for the server.
  */
 export function learnFormats(
   known: ServerFormats,

@@ -15,7 +15,10 @@ interface Pool {
   join: (addresses: readonly string[]) => Promise<number>;
 }
 
-/** Runs {@link keepServers} on the agent `own`. `turns` lets time pass. */
+/**
+ * Runs {@link keepServers} on an agent named `own`. Returns a function that advances the clock by a
+ * number of timers.
+ */
 function keep(pool: Pool, addresses: () => readonly string[]) {
   const clock = new VirtualClock();
   const stop = keepServers({

@@ -92,7 +92,7 @@ export class LeaderContact {
     const agoMs = contactMs();
     if (directory === undefined || agoMs === undefined) return;
     const heardAtMs = clock.wallMs() - agoMs;
-    // Allow for drift, since the two times come from two clocks.
+    // Ignore tiny differences: `heardAtMs` is computed from two clocks, which drift apart.
     if (heardAtMs - this.#writtenAtMs <= Math.max(toleranceMs, CLOCK_DRIFT_MS)) return;
     const text = JSON.stringify({ heardAt: new Date(heardAtMs).toISOString() });
     await writeFileAtomically(directory.disk, directory.path, FILE, Buffer.from(`${text}\n`));

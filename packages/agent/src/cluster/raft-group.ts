@@ -43,7 +43,7 @@ export interface RaftGroup {
   replayed(): Promise<void>;
   /** Describes the progress of the start, as a text for callers. */
   progress(): string;
-  /** Takes the snapshot before a stop, if it shortens the next start. Never rejects. */
+  /** Takes a last snapshot before a stop, if that makes the next start faster. Never rejects. */
   lastSnapshot(): Promise<void>;
   stop(): Promise<void>;
 }
@@ -106,7 +106,8 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
       timeMultiplier: config.performance.raftMultiplier,
       snapshotThresholdEntries: config.raftSnapshotThreshold,
       trailingEntries: config.raftTrailingLogCount,
-      // Maximum size of a value, with its key, flags and the bytes around them.
+      // The largest log entry: a value of the maximum size, plus its key, flags and encoding
+      // overhead.
       commandBytesMax: LOG_ENTRY_BYTES_MAX + ENTRY_OVERHEAD_BYTES,
     },
     clock,
@@ -117,7 +118,7 @@ export function createRaftGroup(options: RaftGroupOptions): RaftGroup {
   return { raft, replicated, address, ...lifeOf(raft, replicated, options) };
 }
 
-/** The start and the stop of a Raft group. */
+/** Creates the functions that start and stop a Raft group and report on its start. */
 function lifeOf(
   raft: Raft<CommandResult>,
   replicated: ReplicatedState,

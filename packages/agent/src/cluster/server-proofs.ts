@@ -6,8 +6,8 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * The time before a server that failed to prove its identity is tested again. It is shorter than a
- * restart of that server with the right certificates.
+ * The wait before a server that failed to prove its identity is tested again. It is shorter than
+ * the time needed to restart that server with the right certificates.
  */
 const RETRY_MS = 5000;
 const DIAL_TIMEOUT_MS = 5000;

@@ -7,8 +7,8 @@ import type { Clock, Logger } from '@konsul/runtime';
 const REPLAY_MS_MIN = 500;
 
 /**
- * A snapshot is due when replaying the log would take this share of the time that a snapshot takes.
- * So a large state is written less often than a small one.
+ * A snapshot is due once replaying the log would take this fraction of the time needed to write a
+ * snapshot. A large state takes longer to write, so it gets snapshots less often.
  */
 const SHARE_WHILE_RUNNING = 0.5;
 const SHARE_AT_STOP = 0.05;
@@ -32,8 +32,9 @@ export interface SnapshotScheduleOptions {
 }
 
 /**
- * Takes snapshots to keep restarts short. Raft also takes them by the number and size of entries,
- * but these say little about time: a transaction of 10 KB takes longer than a value of 500 KB.
+ * Takes snapshots to keep restarts short, based on the measured time to replay the log. Raft also
+ * takes snapshots by the number and size of entries, but those predict the replay time badly: a
+ * transaction of 10 KB takes longer to apply than a value of 500 KB.
  */
 export class SnapshotSchedule {
   readonly #options: SnapshotScheduleOptions;

@@ -6,7 +6,7 @@ import type { AgentSettings } from './settings.js';
 /** The address of a host name, or the reason why it has none. */
 export type NameLookup = { readonly address: string } | { readonly problem: string };
 
-/** The host names among the addresses that an agent advertises. */
+/** The lookup results for the host names that an agent advertises, by host name. */
 export type NameLookups = ReadonlyMap<string, NameLookup>;
 
 /**

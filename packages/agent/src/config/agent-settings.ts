@@ -106,7 +106,7 @@ export const networkFields = {
   ],
 } as const;
 
-/** DNS, and names of other datacenters. */
+/** Settings for DNS, and for the addresses of nodes in other datacenters. */
 export const nameFields = {
   translateWanAddresses: [
     'flag',
@@ -122,7 +122,7 @@ export const nameFields = {
   recursors: ['texts', 'DNS servers that are asked for all other names.'],
 } as const;
 
-/** How gossip pools find and protect their members. */
+/** Settings for how gossip pools find and protect their members. */
 export const poolFields = {
   startJoin: ['texts', 'Older spelling of `retry_join`.'],
   startJoinWan: ['texts', 'Older spelling of `retry_join_wan`.'],
@@ -238,7 +238,7 @@ export const serverFields = {
   sessionTtlMinMs: ['duration', 'Least TTL of a session.', { default: '10s', min: '1ms' }],
 } as const;
 
-/** Services, checks and logs of this machine. */
+/** Settings for the services, checks and logs of this machine. */
 export const machineFields = {
   enableScriptChecks: ['flag', 'Allow checks that run programs, from files and from the API.'],
   enableLocalScriptChecks: ['flag', 'Allow checks that run programs, from files only.'],

@@ -39,7 +39,8 @@ export function reloadedConfig(running: AgentConfig, next: AgentConfig): AgentCo
   for (const { path, key } of settingKeys(agentKeys)) {
     if (key.isReloaded !== true) continue;
     put(kept, ['settings', ...path], valueAt(next.settings, path));
-    // Skip `tls`: its resolved settings differ from these, and are copied below.
+    // Do not copy `tls` here: its resolved form has another shape than its settings, and is copied
+    // below.
     if (path[0] !== 'tls') put(kept, path, valueAt(next, path));
   }
   return {
@@ -65,7 +66,7 @@ interface SettingKey {
   readonly path: readonly string[];
 }
 
-/** The keys of all single settings, one for each setting. */
+/** Flattens a key list and its nested blocks into one key for each setting. */
 function settingKeys(keys: KeyList, outer?: SettingKey): readonly SettingKey[] {
   const byPath = new Map<string, readonly SettingKey[]>();
   for (const key of keys.keys) {

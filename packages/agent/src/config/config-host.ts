@@ -81,7 +81,8 @@ export const nodeConfigHost: ConfigHost = {
   },
   readText: (path) => decodeText(readFileSync(path)),
   readBytes: (path) => readFileSync(path),
-  // Windows has other permissions, and Node reports these as granted there.
+  // Always false on Windows: it has a different permission model, and Node reports every file there
+  // as readable by all.
   isOpenToAll: (path) =>
     process.platform !== 'win32' && (statSync(path).mode & constants.S_IROTH) !== 0,
   isDirectory: (path) => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true,

@@ -14,7 +14,10 @@ export class Findings {
     this.#origins = origins;
   }
 
-  /** `key` is the spelling in files, `text` names the violated bound. */
+  /**
+   * Records an error. `key` is the setting as files spell it, and `text` says which rule it
+   * violates.
+   */
   problem(blamed: Blamed, key: string, text: string): void {
     add(this.problems, this.#line(blamed, key, text));
   }

@@ -6,8 +6,8 @@ import type { HclObject, HclValue } from './hcl-fields.js';
 import { HclSyntaxError } from './hcl-lexer.js';
 
 /**
- * The errors that the reference parser gives for a mixture of lists, and of blocks with and without
- * labels. Our parser may accept such input.
+ * Errors of the reference parser for a key that is used for several of these: a list, a block with
+ * labels, a block without labels. Our parser may accept such input.
  */
 const MIXED_BLOCKS =
   /map must have string keys|cannot decode into interface|not an object type for map/;

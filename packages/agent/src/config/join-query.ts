@@ -21,7 +21,10 @@ export interface JoinQuery {
   readonly parameters: JoinParameters;
 }
 
-/** A query needs all parameters of one of these groups. */
+/**
+ * The required parameters by provider. A query must contain all parameters of at least one of its
+ * provider's groups.
+ */
 const NEEDED: Readonly<Record<ProviderName, readonly (readonly string[])[]>> = {
   aws: [['tag_key', 'tag_value']],
   azure: [
@@ -39,7 +42,7 @@ const FORMS: Readonly<Record<string, readonly [RegExp, string]>> = {
   addr_type: [/^(private_v4|public_v4|public_v6)$/, 'private_v4, public_v4 or public_v6'],
   endpoint: [/^(https?:\/\/)?[^\s/@?#]+(\/[^\s?#]*)?$/i, 'a URL without a user and a query'],
   host_network: [/^(1|t|true|0|f|false)$/i, 'true or false'],
-  // The region becomes a part of a host name.
+  // The region is restricted to these characters because it becomes part of a host name.
   region: [/^[a-z\d-]+$/, 'a name like eu-west-1'],
   service: [/^(ec2|ecs)$/, 'ec2 or ecs'],
 };
@@ -169,7 +172,8 @@ function malformedIn({ parameters }: JoinQuery): string | undefined {
   if ('session_token' in parameters && !('access_key_id' in parameters)) {
     return 'needs access_key_id and secret_access_key for session_token';
   }
-  // An area stores its query, and every server runs it: no pattern may take exponential time.
+  // Use our own regular expression engine, so that no pattern can take exponential time: an area
+  // stores its query, and every server runs it.
   const pattern = compileWholePattern(zones ?? '');
   return pattern.type === 'failure'
     ? `needs a regular expression as its zone_pattern: ${pattern.message}`

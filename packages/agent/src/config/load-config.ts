@@ -172,7 +172,7 @@ async function readSecurity(
   return { reads: [await readSource(path, read)], file: held };
 }
 
-/** The last source of each setting. */
+/** Maps each setting to the last file or flag that set it. */
 function originsOf(reads: readonly SourceRead[]): ReadonlyMap<string, string> {
   return new Map(
     reads.flatMap(({ source, read }) =>

@@ -46,7 +46,7 @@ export class ClusterIdentity {
     return this.#id;
   }
 
-  /** Stores the id if it was known from the beginning. */
+  /** Writes the id to the store, if it is already known (see `initialId`) and not stored yet. */
   async keep(): Promise<void> {
     const { store } = this.#options;
     if (this.#id === undefined || store === undefined || store.clusterId !== undefined) return;
@@ -120,9 +120,9 @@ export function clusterObjection(
 }
 
 /**
- * Checks that newly seen servers do not belong to a different cluster than known servers with the
- * same datacenter name. Returns the reason if they do, and otherwise undefined. Two clusters must
- * not share a datacenter name, since they would receive each other's calls.
+ * Checks whether newly seen servers belong to another cluster than the known servers with the same
+ * datacenter name. Returns the reason to refuse them if so, and otherwise undefined. Two clusters
+ * must not share a datacenter name, since they would receive each other's calls.
  */
 export function namesakeObjection(
   members: readonly PoolMember[],

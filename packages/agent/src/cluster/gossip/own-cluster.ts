@@ -2,7 +2,7 @@ import type { DataDirectory } from '../../config/data-directory.js';
 import { ClusterIdentity, clusterIdOf } from './cluster-identity.js';
 import type { PoolContext } from './pools.js';
 
-/** The cluster that this server belongs to, judged by its configuration and data. */
+/** Creates this server's {@link ClusterIdentity} from its configuration and data directory. */
 export function ownCluster(
   { config, nodeId, logger }: PoolContext,
   dataDirectory: DataDirectory | undefined,

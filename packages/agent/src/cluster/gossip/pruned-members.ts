@@ -2,8 +2,8 @@ import type { Clock } from '@konsul/runtime';
 import type { PoolMember } from './pool-member.js';
 
 /**
- * How long a pruned member is remembered. It outlasts an election, and the first minute of a
- * server, in which the leader does not remove unknown nodes from the catalogue.
+ * How long a pruned member is remembered. The time must cover an election, and also a server's
+ * first minute, during which the leader does not remove unknown nodes from the catalogue.
  */
 const REMEMBERED_MS = 120_000;
 
@@ -21,7 +21,10 @@ export class PrunedMembers {
     this.#clock = clock;
   }
 
-  /** Records members that the pool forgot. One that only failed long ago was not told to leave. */
+  /**
+   * Records those of the forgotten members that have the status `left`. The pool also forgets
+   * members that failed long ago; these were not pruned, and are not recorded.
+   */
   forgotten(members: readonly PoolMember[]): void {
     this.#dropOld();
     const untilMs = this.#clock.nowMs() + REMEMBERED_MS;
