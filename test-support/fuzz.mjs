@@ -24,7 +24,10 @@ function wholeNumber(name, fallback) {
   return value;
 }
 
-/** Loads the campaign and the targets as one module. Recorded vectors stay in their folders. */
+/**
+ * Bundles the campaign and the targets into one module and imports it. The recorded vectors are not
+ * bundled; they are read from their folders.
+ */
 async function loadTargets() {
   const outDir = await mkdtemp(join(tmpdir(), 'konsul-fuzz-'));
   try {

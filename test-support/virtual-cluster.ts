@@ -9,7 +9,7 @@ export interface VirtualClusterOptions {
   readonly seed: number;
   /** The properties of the network. Default: a delay of 0.5 to 3 ms and no loss. */
   readonly link?: LinkOptions;
-  /** The longest chain of promises between two events. */
+  /** Microtask turns to await after each event, so that promise chains up to this length settle. */
   readonly turnCount: number;
 }
 

@@ -1,4 +1,4 @@
-// Builds the programs of all packages in a second: ES modules only, without declarations and
+// Builds the programs of all packages in about a second, as ES modules only: no declarations and no
 // CommonJS. `npm run build` makes everything that is published.
 import { build } from 'esbuild';
 import { builtPackages, packageEntries } from './package-entries.mjs';

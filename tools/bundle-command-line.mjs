@@ -13,7 +13,10 @@ const root = fileURLToPath(new URL('../', import.meta.url));
 const agent = `${root}packages/agent`;
 /** Dependencies that are bundled: zod has 95 files, and CommonJS cannot load jose on Node 20. */
 const BUNDLED = /^(@konsul\/|zod$|jose$)/;
-/** Nearly every command needs these modules. They share one file with all that they import. */
+/**
+ * Nearly every command needs these modules, so they and their imports are bundled into one shared
+ * file.
+ */
 const COMMON = [
   /cli[\\/](program|http-transport|attempt|json-view|client-flags)\.ts$/,
   /[\\/](config-host|clock|system-rng)\.ts$/,

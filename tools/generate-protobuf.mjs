@@ -39,8 +39,8 @@ for (const file of readdirSync('proto').filter((entry) => entry.endsWith('.proto
     { stdio: 'inherit' },
   );
   if (result.status !== 0) process.exit(result.status ?? 1);
-  // Fix the imports of the generated code: it imports a default export, which our modules do not
-  // have, and the types of Long.
+  // Fix two imports in the generated code: a default export, which our modules do not have, and the
+  // types of Long.
   rewrite(`${output}/${target}.js`, /^import \$protobuf from/m, 'import * as $protobuf from');
   rewrite(`${output}/${target}.d.ts`, /^import Long = require\("long"\);\n/m, '');
 }

@@ -4,7 +4,8 @@ import { listFiles, readText } from './checkout.js';
 /** An address in recorded data. Several tests mention it, but none listens on it. */
 const RECORDED = '127.0.8.1';
 
-// Agents listen on their usual ports, and test files run at the same time.
+// Agents listen on their default ports and test files run in parallel, so each file needs its own
+// addresses.
 test('no two test files use the same address for agents', () => {
   const files = listFiles().filter((path) =>
     /^(packages\/agent\/test|interop)\/.*\.test\.ts$/.test(path),

@@ -7,7 +7,8 @@ const packages = fileURLToPath(new URL('../packages/', import.meta.url));
 const COMMAND_LINE = 'src/cli/main.ts';
 
 /**
- * Finds the sources to build: `./core` is `src/core/index.ts` and becomes `dist/core.js`.
+ * Finds the sources to build. For example, the export `./core` is built from `src/core/index.ts`
+ * into `dist/core.js`.
  *
  * @param {string} directory of the package.
  * @returns {{ libraries: Record<string, string>, programs: Record<string, string> }} sources by the

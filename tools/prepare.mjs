@@ -38,8 +38,8 @@ async function run(title, command, args) {
   const child = spawn(command, args, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
-    // Start a process group, so that all its processes can be ended together. On Windows that would
-    // open a window.
+    // Start the command in its own process group, so that all its processes can be ended together.
+    // Not on Windows, where `detached` would open a window.
     detached: !isWindows,
     // On Windows `npm` is a script, which only a shell can start.
     shell: isWindows && command === 'npm',

@@ -8,7 +8,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 export class ProgramsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    // Keep the files of a package together: a worker keeps the modules of one package.
+    // Keep the test files of a package together, because a worker can reuse its loaded modules only
+    // within one package.
     const packages = new Set(sorted.map(({ project }) => project));
     return [...packages].flatMap((ofOne) => {
       const own = sorted.filter(({ project }) => project === ofOne);

@@ -9,7 +9,8 @@ function settingOf(key: string): string {
 }
 
 test.each(['ExecStartPre', 'ExecReload'])('%s fails if the configuration is invalid', (key) => {
-  // `false` ends with 1, as `konsul validate` does.
+  // Replace `konsul` with `false`, which exits with code 1, as `konsul validate` does for an
+  // invalid configuration.
   const { status } = spawnSync('sh', ['-c', settingOf(key).replace('/usr/bin/konsul', 'false')]);
   expect(['0', ...settingOf('SuccessExitStatus').split(' ')]).not.toContain(String(status));
 });

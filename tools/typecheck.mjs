@@ -1,6 +1,7 @@
-// Checks all types: the whole tree in two runs, the benches, and the pure code without ambient
-// types. Uses the native TypeScript compiler, which takes a tenth of the time. The JavaScript
-// compiler is kept because the build and the tests of the documents need its API.
+// Checks all types: the whole tree (in two runs), the benchmarks, the web interface, and the pure
+// code, which must compile without ambient types. Uses the native TypeScript compiler, which takes
+// a tenth of the time. The JavaScript compiler stays installed because the build and the tests of
+// the documents need its API.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

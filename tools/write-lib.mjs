@@ -1,6 +1,7 @@
-// Copies all packages into lib/, for the root's package.json: `konsul/raft` is `@konsul/raft`, and
-// `konsul/raft/testing` is `@konsul/raft/testing`. The copies import each other by relative paths,
-// since package managers other than npm do not look for packages inside a package.
+// Copies all packages into lib/, so that the root's package.json can export them: `@konsul/raft`
+// becomes `konsul/raft`, and `@konsul/raft/testing` becomes `konsul/raft/testing`. The copies
+// import each other by relative paths, since package managers other than npm do not look for
+// packages inside a package.
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +10,8 @@ import { builtPackages } from './package-entries.mjs';
 const lib = fileURLToPath(new URL('../lib/', import.meta.url));
 const packages = `${lib}packages/`;
 /**
- * An import of a package in built code. The same text elsewhere is part of a message and must stay.
+ * Matches an import of a Konsul package in built code. Package names elsewhere, such as in
+ * messages, must not be rewritten.
  */
 const IMPORT = /(\bfrom\s*|\bimport\s*\(?\s*|\brequire\(\s*)(["'])(@konsul\/[\w/-]+)\2/g;
 

@@ -1,4 +1,4 @@
-// The program inside the single executable. It does the work of both files in packages/agent/bin.
+// The entry point of the single executable. It replaces both scripts in packages/agent/bin.
 import { main } from '../../packages/agent/src/surfaces/cli/main.js';
 
 // The demo starts each agent by calling `fork` with the path of `demo-agent.mjs`. In the single

@@ -15,10 +15,10 @@ export class PendingCommands<Outcome> {
   /**
    * Runs one command.
    *
-   * @param send - passes the command with its number to the core. If it throws, the promise rejects
+   * @param send - passes the command with its id to the core. If it throws, the promise rejects
    * with the error.
-   * @param onSuccess - called synchronously after a success, before anything else happens. The
-   * promise would resolve too late for that.
+   * @param onSuccess - called synchronously when the command succeeds. Use it for work that cannot
+   * wait until the promise's callbacks run.
    */
   run(send: (commandId: number) => void, onSuccess?: (outcome: Outcome) => void): Promise<Outcome> {
     const commandId = this.#idNext;
@@ -39,8 +39,8 @@ export class PendingCommands<Outcome> {
   }
 
   /**
-   * Settles a command: an `Error` rejects its promise, any other value resolves it.
-   * Unknown numbers are ignored.
+   * Settles a command: an `Error` rejects its promise, any other value resolves it. Unknown ids are
+   * ignored.
    */
   complete(commandId: number, result: Outcome | Error): void {
     const waiting = this.#waiting.get(commandId);

@@ -49,7 +49,8 @@ describe('requests of real clients', () => {
     expect(request.type).toBe(header['Command']);
   });
 
-  // The newer client writes signed integers; ours writes unsigned ones, as the older client does.
+  // Skip the recordings of Serf's newer client, which writes signed integers. Our client writes
+  // unsigned ones, as Serf's older client does.
   test.each(requests.filter(({ name }) => !name.endsWith('_new')))(
     '$name is encoded in the same way as by them',
     ({ hex }) => {

@@ -42,7 +42,7 @@ describe.each(['release-0.0', 'release-0.1'])('the files of an agent of %s', (re
     expect(keys).toContain(current);
     expect(keys).toContain(former);
     const info = JSON.parse((await agent.ask('info', '-format=json')).stdout);
-    // Each clock continues behind the last saved time.
+    // Each Lamport clock resumes after the last saved time.
     expect(info.serf).toMatchObject({ event_time: '4', query_time: expect.any(String) });
     // The agent tries to reach the former member, and remembers it until it is known to be gone.
     expect(await readFile(join(directory, 'members.snapshot'), 'utf8')).toContain(

@@ -77,8 +77,8 @@ describe('the snapshot that a member writes', () => {
     const bench = new SerfBench({}, { isSnapshotEnabled: true });
     bench.arrive('m1');
     for (const step of steps) {
-      // The appended lines are lost with the failure, and nothing is appended before the
-      // whole file is written again.
+      // A failed write loses the appended lines, so discard the effects so far. Nothing more is
+      // appended until the whole file has been rewritten.
       if (step === 'fail') bench.give({ type: 'snapshot-failed' });
       else bench.give({ type: 'leave', commandId: 1 });
       if (step === 'fail') bench.effects.length = 0;

@@ -13,7 +13,10 @@ export type RegisterOutput =
   | { readonly type: 'written' }
   | { readonly type: 'cas'; readonly isSwapped: boolean };
 
-/** An object around the value, because the checker uses `undefined` for "impossible". */
+/**
+ * The state of a register. The value is wrapped in an object, because a state of `undefined` tells
+ * the checker that an operation is impossible.
+ */
 export interface RegisterState {
   readonly value: string | undefined;
 }
@@ -82,7 +85,10 @@ export interface LockOutput {
   readonly isDone: boolean;
 }
 
-/** An object around the owner, because the checker uses `undefined` for "impossible". */
+/**
+ * The state of a lock. The owner is wrapped in an object, because a state of `undefined` tells the
+ * checker that an operation is impossible.
+ */
 export interface LockState {
   readonly owner: string | undefined;
 }

@@ -246,7 +246,10 @@ class Search<State, Input, Output> {
     this.#completedCount += 1;
   }
 
-  /** Undo `#take` in reverse order, because each entry is put back between the neighbours that it had. */
+  /**
+   * Undoes `#take`. The entries are relinked in reverse order of their removal, because each one is
+   * put back between its former neighbours.
+   */
   #putBack(call: Entry): void {
     const returned = this.#returns[call.index];
     if (returned !== undefined) {

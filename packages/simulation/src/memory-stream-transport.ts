@@ -79,7 +79,8 @@ export class MemoryStreamTransport implements StreamTransport {
     for (const dial of [...this.#dials]) dial.settle(transportClosed());
     for (const stream of this.#streams) stream.destroy();
     this.#streams.clear();
-    // Resolve after the `close` handlers of the destroyed streams, which were deferred just before.
+    // Resolve only after the `close` handlers of the destroyed streams have run. They were deferred
+    // first, so they run first.
     return new Promise((resolve) => this.#fabric.clock.defer(() => this.#host.call(resolve)));
   }
 

@@ -5,7 +5,7 @@ import { drawLatencyMs, happens, LOOPBACK_LINK, type ResolvedLink } from './netw
 import type { MemoryNetworkOptions, NetworkEvent, NetworkEventType } from './network-options.js';
 import type { VirtualClock } from './virtual-clock.js';
 
-/** A waiter whose network path is cut, and that is woken when the path may be open again. */
+/** Something that waits for a cut network path. It is woken when the path may be open again. */
 export interface Stalled {
   wake(): void;
 }

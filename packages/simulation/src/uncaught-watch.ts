@@ -5,10 +5,11 @@ const watched = new Set<() => string>();
 let isWatching = false;
 
 /**
- * Prints the seed and time of a world to stderr if an uncaught error ends the process. An error in a promise
- * callback may reach no other handler, and without its seed it could not be reproduced.
+ * Prints the seed and time of a world to stderr if an uncaught error ends the process. An error in
+ * a promise callback may reach no other handler, and without its seed it could not be reproduced.
  *
- * @returns a function that ends the watch. Both are cheap, because they run around every event.
+ * @returns a function that ends the watch. Starting and ending a watch must be cheap, because both
+ * happen for every event.
  */
 export function watchUncaught(where: () => string): () => void {
   if (!isWatching) {

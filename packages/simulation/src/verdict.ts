@@ -1,6 +1,6 @@
 /**
- * Throws if a checker returned `false` or a promise. A checker must report a violation by throwing,
- * but TypeScript does not catch these two mistakes.
+ * Throws if a checker returned `false` or a promise. Both are mistakes that TypeScript does not
+ * catch: a checker must report a violation by throwing synchronously.
  */
 export function requireVerdict(answer: unknown): void {
   if (answer === false) throw new Error('it answers false');

@@ -48,11 +48,11 @@ test('a member whose datagrams cannot leave sends at most one ping besides answe
           if (first?.type === 'ping') pingCount += 1;
           else expect(first?.type).toBe('ack');
         }
-        // At most two pings: that of the probe that was due when the datagrams were blocked, and
-        // the first after unblocking.
+        // Expect at most two pings: one from the probe that was due when sending was blocked, and
+        // the first one after unblocking.
         expect(pingCount).toBeLessThanOrEqual(2);
       }
-      // Whatever happened before: once datagrams leave, the member goes on probing.
+      // Whatever happened before, the member resumes probing once it can send datagrams again.
       bench.give({ type: 'datagrams-writable' });
       bench.hear('m1', alive('m1', 1_000));
       bench.takeSent();

@@ -25,7 +25,8 @@ describe('gossip in a small cluster', () => {
     bench.run(10_000);
     const counts = tellings(bench, 'm3');
     expect(Object.keys(counts).sort()).toEqual(others.slice(1).map(hostOf));
-    // An update is sent five times among six members, so one of the four gets it twice.
+    // In a cluster of six, an update is sent five times. Four members lack it, so one of them gets
+    // it twice.
     expect(Object.values(counts).reduce((sum, count) => sum + count)).toBe(5);
   });
 
@@ -109,7 +110,7 @@ describe("gossip of the delegate's messages", () => {
     bench.hear('m2', { type: 'user', payload });
     bench.give({ type: 'broadcasts-queued' });
     bench.run(10_000);
-    // An update is sent five times, so one of the four gets it twice.
+    // An update is sent five times. Four members lack it, so one of them gets it twice.
     expect(new Set(told(bench))).toEqual(new Set(['m1', 'm3', 'm4', 'm5'].map(hostOf)));
     expect(queue.count).toBe(0);
   });
@@ -259,8 +260,8 @@ describe('the extra exchange', () => {
     };
     expect(churn(7_500)).toBe(0);
     expect(churn(4_000)).toBeGreaterThan(0);
-    // At most four extra exchanges in a row, one more per regular interval, and the regular
-    // exchanges themselves.
+    // The bound adds up a burst of four extra exchanges, one more extra exchange per regular
+    // interval, and the regular exchanges.
     expect(churn(300_000)).toBeLessThanOrEqual(4 + 10 + 11);
   });
 

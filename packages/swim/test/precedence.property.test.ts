@@ -53,7 +53,7 @@ describe('the state that members store about another member', () => {
           bench.hear('m2', toMessage(one));
           const after = verdictOf(bench);
           if (before === undefined) {
-            // Only an announcement makes a member known.
+            // Only an `alive` message can add an unknown member.
             expect(after === undefined || one.type === 'alive').toBe(true);
           } else if (after !== undefined) {
             expect(after.incarnation).toBeGreaterThanOrEqual(before.incarnation);

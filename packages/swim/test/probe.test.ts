@@ -213,7 +213,8 @@ describe('a probe', () => {
       bench.nowMs = startedAtMs + 5_000;
       bench.give({ type: 'tick' });
       expect(bench.state('m1')).toBe(stallThresholdMs > 0 ? 'alive' : 'suspect');
-      // Both the stall and a failure without a nack raise our health score.
+      // The score is 1 in both cases: it is raised either by the stall or by the probe that failed
+      // without a nack.
       expect(bench.core.healthScore).toBe(1);
       bench.hear('m1', ack(seqNo));
       bench.run(stallThresholdMs + 1);

@@ -138,8 +138,8 @@ describe('an ack contains no accusation', () => {
 
 describe('a probe by a member with a poor health score', () => {
   /**
-   * The instants of all pings to m1 and of its suspicion, counted from the first ping,
-   * if our health score is 1.
+   * Runs a probe of m1 with our health score at 1. Returns the times of all pings and then the time
+   * of the suspicion, counted from the first ping.
    */
   function probeTimes(tuning: Partial<SwimConfig>): readonly number[] {
     const m0 = new CoreBench({

@@ -2,7 +2,9 @@ import type { JSX } from 'preact';
 import { askJson } from '../data/api';
 import { useOnce } from '../data/once';
 
-/** The other datacenters that have a service while it has no working instance in this one. */
+/**
+ * The other datacenters that can serve a service that has no working instance in this datacenter.
+ */
 export interface Detours {
   /** The datacenters that the service's `failover` block leads to. */
   readonly failover: readonly string[];

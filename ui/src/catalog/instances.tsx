@@ -22,7 +22,7 @@ interface InstancesProps {
   readonly instances: readonly Instance[];
   /** The first column. */
   readonly by: 'Node' | 'Service';
-  /** Whether the node of all instances is down, whatever their checks say. */
+  /** True if all instances are on one node and that node is down, whatever their checks say. */
   readonly isNodeDown?: boolean;
 }
 

@@ -18,8 +18,8 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
   const working = all.filter(({ Status }) => Status !== 'critical').length;
   const reasons = reasonsOf(all);
   const history = useHistory('service', name, live.asOfMs);
-  // The earliest failure that still persists. The first page measures the duration of the outage
-  // from the same failure.
+  // Find the earliest failure that still persists. The start page measures the duration of the
+  // outage from the same failure.
   const failure = history
     .filter((change) => change === history.find(({ Node }) => Node === change.Node))
     .filter(({ After }) => After === 'critical')

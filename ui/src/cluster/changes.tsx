@@ -84,7 +84,8 @@ export function Changes({ name }: { readonly name: string }): JSX.Element {
 const HISTORY_COUNT_MAX = 6;
 
 /**
- * The last changes of one service or node: since when it fails, and how often it did before.
+ * Reads the latest changes of one service or node. They show since when it has been failing, and
+ * how often it failed before.
  *
  * @param version - the changes are read again when this changes.
  */

@@ -17,8 +17,8 @@ export function Now(): JSX.Element {
   const { value } = live;
   if (value === undefined) return <Head title="Now" live={live} />;
   const troubles = troublesOf(value, live.asOfMs);
-  // A caller that may not see any agents may not see checks either. For that caller, an empty list
-  // of troubles would wrongly look like good news.
+  // A caller whose token cannot read any agent may be unable to read checks too. For that caller,
+  // an empty list of troubles would wrongly look like good news.
   const mayLook = value.Members === null || (value.Members.Value?.Alive ?? 0) > 0;
   return (
     <>
@@ -77,7 +77,8 @@ function Figures({ now }: { readonly now: NowAnswer }): JSX.Element {
   const { Alive = 0, FailedCount = 0 } = now.Members?.Value ?? {};
   const others = now.Reached.Value ?? [];
   const hasLeader = Boolean(now.Leader.Value);
-  // Only a leader knows whether a running server is healthy.
+  // Only a leader knows whether a running server is healthy. Without a leader, count the servers
+  // that are alive in gossip.
   const wellCount = servers.filter(({ Status, Healthy }) =>
     hasLeader ? Healthy : Status === 'alive',
   ).length;

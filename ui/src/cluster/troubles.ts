@@ -107,7 +107,7 @@ function ofCause(cause: Cause, downServices: readonly string[]): Trouble {
   };
 }
 
-/** The meaning of a failed check for callers, in words. */
+/** Describes in words how a failed check affects callers. */
 export function extentOf(cause: Cause): string {
   const { Status, Service, CheckID, CheckName, Nodes, Services, InstanceCount } = cause;
   const instances = countOf(InstanceCount, 'instance');

@@ -8,9 +8,11 @@ export interface Once<T> {
 }
 
 /**
- * Reads something once, beside the blocking query of a view.
+ * Reads a path with one plain request, for data that a view needs in addition to its blocking
+ * query.
  *
- * @param version - the read is repeated when this changes. The old result stays until the new one is there.
+ * @param version - the read is repeated when this changes. The old result stays until the new one
+ * is there.
  */
 export function useOnce<T>(
   path: string,
@@ -31,7 +33,7 @@ export function useOnce<T>(
 
 /** A write that the user starts. */
 export interface Action {
-  /** Why the last attempt failed; empty: it did not. */
+  /** Why the last attempt failed; empty if it did not fail. */
   readonly problem: string;
   readonly isBusy: boolean;
   run(work: () => Promise<unknown>): Promise<void>;

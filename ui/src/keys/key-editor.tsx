@@ -44,7 +44,7 @@ function Key({ name }: { readonly name: string }): JSX.Element {
   );
 }
 
-/** The entry that the draft began from, and the draft. */
+/** An unsaved edit: the entry as it was when editing began, and the edited text. */
 interface Draft {
   readonly base: Pair | undefined;
   readonly text: string;
@@ -61,7 +61,7 @@ interface Step {
 
 interface ValueProps {
   readonly name: string;
-  /** The entry as it is now; undefined: there is none. */
+  /** The entry as it is now; undefined if the key does not exist. */
   readonly present: Pair | undefined;
 }
 
@@ -84,12 +84,13 @@ function Value({ name, present }: ValueProps): JSX.Element {
       const rolloutId = await writeOver(name, before, { text: next, flags });
       setDraft(undefined);
       setLast({ before, text: next });
-      // Under some prefixes a write starts a rollout. Go to its page, because a rollout has its own
-      // way of being undone.
+      // A write under some key prefixes starts a rollout. Go to the rollout's page, because a
+      // rollout is undone differently from a plain write.
       if (rolloutId !== null) location.hash = linkTo('rollouts', rolloutId);
     });
   };
-  // Undo is offered only while the key holds our own value: it must not discard a later change.
+  // Offer undo only while the key still holds the value that we wrote, so that it cannot discard a
+  // later change.
   const undoable = last !== undefined && last.text === (present && text) ? last : undefined;
   const isAwaited =
     last !== undefined && !undoable && last.before?.ModifyIndex === present?.ModifyIndex;

@@ -54,7 +54,8 @@ export async function writeOver(
   read: Pair | undefined,
   { text, flags = read?.Flags ?? 0 }: Wanted,
 ): Promise<string | null> {
-  // Refuse to delete such a key, too: the undo could not restore its flags.
+  // JavaScript cannot represent such large flags exactly. Refuse a delete as well as a write,
+  // because undoing the delete could not restore the flags.
   if (!Number.isSafeInteger(flags)) {
     const command = `konsul kv ${text === undefined ? 'delete' : 'put'}`;
     throw new Error(`The flags of this key are too large for a browser. Use \`${command}\`.`);

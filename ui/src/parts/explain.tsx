@@ -30,7 +30,7 @@ interface ExplainProps {
   readonly version?: string;
   /** Show nothing unless a cause is found. */
   readonly isQuiet?: boolean;
-  /** A kind of cause that the page states already, so that it is left out here. */
+  /** A kind of cause to leave out, because the page already states it. */
   readonly known?: string;
   /** Further hints, which are shown before the servers' answer. */
   readonly children?: ComponentChildren;

@@ -98,7 +98,7 @@ function OneChange({ change }: { readonly change: RolloutChange }): JSX.Element 
   const { Kind, Name, Action, Before, After } = change;
   const [before, after] = [Before, After].map((Value) => {
     const text = Value === undefined ? undefined : textOf({ Value });
-    // Config entries, policies and roles come as JSON on one line.
+    // Config entries, policies and roles arrive as one line of JSON, so indent them for the diff.
     return Kind === 'key' || !text ? text : indented(text);
   });
   return (

@@ -43,9 +43,9 @@ export function contractCase<Subject extends ContractSubject>(
 }
 
 /**
- * Waits until a number has the expected value. The error names the last value.
+ * Waits until `read` returns the expected number. On a timeout, the error names the last number.
  *
- * @param what - what is counted, for the error text: `datagrams received`.
+ * @param what - describes the counted things in the error text, such as `datagrams received`.
  */
 export async function becomes(
   subject: ContractSubject,
@@ -57,7 +57,10 @@ export async function becomes(
   await waitFor(subject, () => read() === expected, explain);
 }
 
-/** Waits until a condition is met. The error says that `what` never happened. */
+/**
+ * Waits until a condition is met. On a timeout, the error says that the event described by `what`
+ * never happened.
+ */
 export async function happens(
   subject: ContractSubject,
   what: string,
@@ -81,8 +84,8 @@ async function waitFor(
 }
 
 /**
- * Waits for a promise, within the time limit of the subject's `until`. The error says that `what`
- * never happened.
+ * Waits for a promise, within the time limit of the subject's `until`. On a timeout, the error says
+ * that the event described by `what` never happened.
  */
 export async function settled<T>(
   subject: ContractSubject,

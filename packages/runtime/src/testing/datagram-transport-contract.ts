@@ -82,7 +82,7 @@ export const datagramExchangeContract: readonly ContractCase<DatagramSubject>[] 
     for (const port of [gone.endpoint.port, 0, 70_000, -1, Number.NaN]) {
       doesNotThrow(() => left.transport.send({ ...right.endpoint, port }, Uint8Array.of(9)));
     }
-    // These are more bytes than UDP can send; other networks may send them.
+    // This datagram is too large for UDP. Other transports may deliver it, but none may throw.
     doesNotThrow(() => left.transport.send(right.endpoint, new Uint8Array(100_000)));
     left.transport.send(right.endpoint, Uint8Array.of(1));
     const small = (): number[] =>

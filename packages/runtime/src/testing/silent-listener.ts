@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import type { Endpoint } from '../core/index.js';
 import { createTcpTransport } from '../node/tcp-transport.js';
 
-/** An address that does not answer attempts to connect by TCP. */
+/** A TCP address at which connection attempts get no answer. */
 export interface SilentListener {
   readonly endpoint: Endpoint;
   close(): Promise<void>;

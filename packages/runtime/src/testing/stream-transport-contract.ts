@@ -196,7 +196,8 @@ const connecting: ContractCase<StreamSubject>[] = [
     const { client, server, dialler, listener, endpoint } = await connectPair(subject);
     await settled(subject, dialler.close());
     deepEqual(client.told, ['close']);
-    // The listener still accepts connections, so the closed transport itself must refuse.
+    // The listener still accepts connections, so this attempt can only fail because the dialler is
+    // closed.
     await rejects(settled(subject, dialler.connect(endpoint, DIAL)));
     await settled(subject, listener.close());
     ok(hasClosed(server.told));

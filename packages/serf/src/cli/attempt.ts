@@ -4,7 +4,10 @@ import type { IpcRequest } from '../ipc/ipc-request.js';
 import type { IpcBody } from '../ipc/ipc-response.js';
 import { reasonOf } from '../ipc/reason-of.js';
 
-/** Puts `words` and a colon before the message of a SerfError. */
+/**
+ * Awaits `work`. If it rejects with a SerfError, rethrows the error with `words` and a colon before
+ * its message.
+ */
 export async function attempt<Result>(words: string, work: Promise<Result>): Promise<Result> {
   try {
     return await work;

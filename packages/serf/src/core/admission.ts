@@ -42,8 +42,8 @@ export function admissionHooks(context: SerfContext): AdmissionHooks {
 }
 
 /**
- * Whether a member has failed or left. Such a member does no harm, so its name and tags are not
- * checked.
+ * Whether a member has failed or left. The name and tags of such a member are not validated,
+ * because it can do no harm.
  */
 function isGone(member: Member): boolean {
   return statusOf(member) !== 'alive';

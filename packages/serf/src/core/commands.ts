@@ -87,7 +87,10 @@ export class Commands {
     }
   }
 
-  /** While the member is leaving, only `leave` may be repeated. */
+  /**
+   * Whether the command may run now; if not, the command is failed. A running member accepts all
+   * commands. A member that is leaving or has left accepts only `leave`.
+   */
   #isReadyFor(command: Exclude<SerfCommand, CommandOf<'start' | 'cancel-query'>>): boolean {
     const { state } = this.#context;
     if (state === 'running' || (state !== 'new' && command.type === 'leave')) return true;

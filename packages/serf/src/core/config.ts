@@ -21,8 +21,8 @@ export interface SerfConfig {
    */
   readonly broadcastTimeoutMs: number;
   /**
-   * Pause between leaving and the end of `leave`, so that the news can spread before the
-   * member stops. Default 1,000.
+   * How long `leave` waits after announcing the leave, so that the announcement can spread before
+   * the member stops. Default 1,000.
    */
   readonly leavePropagateDelayMs: number;
 

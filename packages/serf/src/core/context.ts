@@ -75,7 +75,7 @@ export class SerfContext {
   readonly memberClock: LamportClock = new LamportClock();
   readonly eventClock: LamportClock = new LamportClock();
   readonly queryClock: LamportClock = new LamportClock();
-  /** The time of the current call. */
+  /** The time that was passed to the current call into the core. */
   nowMs = 0;
   state: SerfCoreState = 'new';
   #swim: SwimCore | undefined;
@@ -135,7 +135,7 @@ export class SerfContext {
     this.#swimInputs.push(input);
   }
 
-  /** Gives SWIM a command and passes on its outcome. */
+  /** Sends a command to SWIM, and calls back with its outcome. */
   commandSwim(
     command: (commandId: CommandId) => SwimInput,
     onOutcome: (outcome: SwimOutcome) => void,

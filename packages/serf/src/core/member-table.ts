@@ -130,7 +130,7 @@ export class MemberTable {
   }
 }
 
-/** Turns a member of SWIM into one of Serf. */
+/** Converts a SWIM member into a Serf member. */
 export function describeMember(
   member: Member,
   tags: Tags,

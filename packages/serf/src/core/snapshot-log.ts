@@ -174,7 +174,7 @@ function aliveLine(name: string, address: string): string {
   return `alive: ${name} ${address}\n`;
 }
 
-/** Lines for the times that are later than those in `others`. */
+/** Returns a snapshot line for each clock whose time in `times` is later than in `others`. */
 function timeLines(times: PoolTimes, others: PoolTimes): string {
   let lines = '';
   for (const key of ['memberTime', 'eventTime', 'queryTime'] as const) {

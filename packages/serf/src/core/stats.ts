@@ -4,7 +4,7 @@ export interface SerfStats {
   readonly memberCount: number;
   readonly failedCount: number;
   readonly leftCount: number;
-  /** 0 is healthy; see Lifeguard's local health multiplier. */
+  /** This member's health score (see Lifeguard's local health multiplier); 0 is healthy. */
   readonly healthScore: number;
   /** Lamport times. */
   readonly memberTime: number;

@@ -188,7 +188,7 @@ export class IpcClient {
     }
   }
 
-  /** @returns whether the bytes were valid. */
+  /** Handles one received value, either a header or a body. @returns whether it was valid. */
   #take(bytes: Uint8Array): boolean {
     if (this.#header !== undefined) return this.#takeBody(this.#header, bytes);
     const header = readResponseHeader(this.#reader, bytes);

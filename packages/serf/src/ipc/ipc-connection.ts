@@ -44,7 +44,7 @@ export type IpcAction =
 export interface IpcOutcome {
   /** Undefined or empty for success. */
   readonly error?: string | undefined;
-  /** Default: the empty body of the command. */
+  /** The body of the response. Default: the empty body of the command. */
   readonly body?: IpcBody;
 }
 

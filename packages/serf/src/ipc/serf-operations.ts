@@ -20,7 +20,10 @@ export interface OperationParts {
    */
   readonly agentStats: () => IpcStats;
   readonly isEncrypted: () => boolean;
-  /** Changes the member's tags, one change at a time, and saves them if they are kept over restarts. */
+  /**
+   * Changes the member's tags, one change at a time. Saves them if the agent keeps its tags across
+   * restarts.
+   */
   readonly changeTags: (change: (tags: Tags) => Tags) => Promise<void>;
   /** Leaves the pool. */
   readonly leave: () => Promise<void>;

@@ -35,7 +35,10 @@ export class ValueWindow {
   #bytes: Uint8Array = new Uint8Array(INITIAL_BYTES);
   #start = 0;
   #end = 0;
-  /** The position up to which the value at `start` was read, and the number of values that it still needs. */
+  /**
+   * `#scanned` is the position up to which the value at `#start` has been scanned. `#lacking` is
+   * the number of values, nested ones included, that must still follow to complete it.
+   */
   #scanned = 0;
   #lacking = 1;
 

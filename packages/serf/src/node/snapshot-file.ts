@@ -143,7 +143,7 @@ export class SnapshotFile {
 
   #enqueue(work: Work, lengthBytes: number): void {
     if (work.type === 'replace') {
-      // The new content includes the lines that are waiting.
+      // Drop the waiting writes, because the new content already includes their lines.
       this.#waiting = this.#waiting.filter(({ type }) => type === 'sync');
       this.#waitingBytes = 0;
     }

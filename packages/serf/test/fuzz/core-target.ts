@@ -47,7 +47,7 @@ function drawPayload(rng: Rng): Uint8Array {
   return damaged(drawn(rng, MESSAGES), { rng, others: MESSAGES });
 }
 
-/** A Serf message with times and names that matter to the core. */
+/** Draws a random Serf message whose Lamport times and names are chosen to affect the core. */
 function drawMessage(rng: Rng): SerfMessage {
   const time = drawn(rng, TIMES);
   const node = drawName(rng);

@@ -9,8 +9,8 @@ import { fromHex, wireVectors } from '../wire-vectors.js';
 const codec = createSerfCodec();
 
 /**
- * The most memory that decoding may allocate. It is small, because fields are copied once and a
- * length that a peer merely declares allocates nothing.
+ * The most memory that decoding may allocate. It is small, because fields are copied only once, and
+ * no memory is allocated for a length before its bytes are there.
  */
 const ALLOCATED_BYTES_MAX = 64 * 1024;
 

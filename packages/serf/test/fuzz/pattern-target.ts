@@ -2,7 +2,7 @@ import { type Rng, randomBelow } from '@konsul/runtime/core';
 import type { FuzzTarget } from '../../../../test-support/fuzz/campaign.js';
 import { compileFilters } from '../../src/core/query-filter.js';
 
-/** Fragments of regular expressions, including some that have brought down other regex engines. */
+/** Fragments of regular expressions, including some that crash or hang other regex engines. */
 const PIECES: readonly string[] = ['a', 'b', '.', '(', '(', ')', ')', '(?:', '(?i)', '(?P<n>', '|']
   .concat('*', '+', '?', '*?', '{0}', '{1000}', '{1000}', '{2,}', '{0,500}', '{3,2}', '{1001}')
   .concat('[', ']', '[^a]', '[a-z]', '[z-a]', '[[:alpha:]]', '^', '$', '\\b', '\\B', '\\A', '\\z')
@@ -12,7 +12,7 @@ const PIECE_COUNT_MAX = 24;
 const NESTING_MAX = 12;
 const tags = { role: `${'a'.repeat(200)}b\n\u{1f600}` };
 
-/** Expressions of queries. Each must be refused or give a result, without taking long. */
+/** Fuzzes the regular expressions of query filters. Each must be refused or evaluated quickly. */
 export const patternTarget: FuzzTarget = {
   name: 'serf-pattern',
   weight: 1,

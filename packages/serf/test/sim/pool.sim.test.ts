@@ -58,7 +58,7 @@ describe('a pool', () => {
     [12, 0],
     [13, 0],
     [14, 0],
-    // After 3 seconds away, the killed member is already suspected.
+    // In these cases the member is away for 3 seconds, so it is already suspected when it returns.
     [15, 3_000],
     [16, 3_000],
     [17, 3_000],

@@ -3,7 +3,7 @@ import type { ClockView, LinkOptions } from '@konsul/simulation';
 import { PORT, VirtualCluster } from '../../../../test-support/virtual-cluster.js';
 import { createSerf, type Serf, type SerfMemberStatus, type SerfOptions } from '../../src/index.js';
 
-/** Longest chain of promises that may settle at one instant. */
+/** Microtask turns to await after each event, so that promise chains up to this length settle. */
 const TURN_COUNT = 100;
 
 /** An event of a member, as text. */
@@ -29,7 +29,10 @@ export interface ClusterOptions {
   readonly defaults?: Partial<SerfOptions>;
 }
 
-/** Whole members on virtual time, over a network in memory, with Serf's real format. */
+/**
+ * A cluster of real Serf members that use Serf's wire format, on virtual time and an in-memory
+ * network.
+ */
 export class SerfCluster extends VirtualCluster<ClusterNode> {
   /** Called at once for every event of every member. */
   onSeen: (name: string, event: SeenEvent) => void = () => undefined;
@@ -122,7 +125,7 @@ export class SerfCluster extends VirtualCluster<ClusterNode> {
     return this.serf(observer).member(name)?.status;
   }
 
-  /** Whether all running members have this status for `name`. */
+  /** Whether all other running members see the member `name` with this status. */
   allBelieve(name: string, status: SerfMemberStatus | undefined): boolean {
     return [...this.nodes.keys()].every(
       (observer) => observer === name || this.statusOf(observer, name) === status,

@@ -157,7 +157,8 @@ interface Prepared {
 
 async function prepare(call: Call): Promise<Prepared> {
   const description = attempt(call.file, () => readDescription(call));
-  // Without options to check, `check` works even if no protocol is installed.
+  // The command `check` needs the protocol only to check its options. Without options, it works
+  // even if no protocol is installed.
   const isBare = call.protocol === undefined && Object.keys(description.options).length === 0;
   if (call.command === 'check' && isBare) return { description, protocol: undefined };
   const protocol = await loadProtocol(call.protocol);

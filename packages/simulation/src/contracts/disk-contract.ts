@@ -145,7 +145,10 @@ export const diskContract: readonly ContractCase<DiskSubject>[] = [
   }),
 ];
 
-/** A case that waits through the subject's `until`, so that disks on virtual time can make progress. */
+/**
+ * Makes a contract case whose body is awaited through the subject's `until`, so that disks on
+ * virtual time can make progress.
+ */
 function diskCase(
   name: string,
   body: (parts: Pick<DiskSubject, 'disk' | 'directory'>, subject: DiskSubject) => Promise<void>,

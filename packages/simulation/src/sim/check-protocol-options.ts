@@ -26,7 +26,7 @@ export function checkProtocolOptions(
 
 /**
  * Finds the option that caused the error: the last option whose removal makes the protocol accept
- * the rest. If there is none, it is an option that causes the same error message on its own.
+ * the rest. If there is none, returns an option that causes the same error message on its own.
  */
 function findCulprit(
   protocol: SimulatedProtocol,

@@ -181,8 +181,8 @@ class Run {
   }
 
   /**
-   * The seeds other than the one at `address`. The first member needs them after a restart, because
-   * it first started without seeds.
+   * The seed members other than the one at `address`. The first member starts without seeds, but
+   * needs these to rejoin after a restart.
    */
   #otherSeeds(address: string): Endpoint[] {
     return this.#seeds.filter(({ host }) => host !== address);

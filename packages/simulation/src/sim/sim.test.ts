@@ -16,8 +16,8 @@ import { simulationReport, summaryLines } from './simulation-report.js';
 import { ViewTracker } from './view-tracker.js';
 
 /**
- * A toy protocol: every member sends heartbeats to the seeds, the seeds tell every member whom they know, and
- * a silent member counts as failed.
+ * A toy protocol: every member sends heartbeats to the seeds, the seeds send their member lists to
+ * every member, and a silent member counts as failed.
  */
 const heartbeats: SimulatedProtocol = {
   name: 'heartbeats',

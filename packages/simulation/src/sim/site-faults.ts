@@ -10,8 +10,8 @@ export function expandFault(fault: Fault, sites: SiteMembers): readonly Fault[] 
     case 'partition':
       return [{ ...fault, groups: fault.groups.map((group) => group.flatMap(members)) }];
     case 'cut':
-      // A pair may cut a member off from its own site. Remove that member from the site's group, so
-      // that it is not on both sides.
+      // A pair may consist of a member and its own site. Remove that member from the site's group,
+      // so that it is not on both sides of the partition.
       return fault.pairs.map(([left, right]) => ({
         type: 'partition',
         groups: [

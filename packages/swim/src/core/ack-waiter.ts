@@ -1,6 +1,6 @@
 import type { AckMessage } from './messages.js';
 
-/** Waits for the answer to a ping; found by the ping's sequence number. */
+/** The callbacks for the answer to one ping. They are looked up by the ping's sequence number. */
 export interface AckWaiter {
   /** An ack came. Called at most once. */
   onAck(ack: AckMessage, receivedAtMs: number): void;

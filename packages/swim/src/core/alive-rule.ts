@@ -78,7 +78,10 @@ export function isOldNews(
   return true;
 }
 
-/** Port 0 stands for the cluster's usual port, so use our own. */
+/**
+ * Replaces port 0 in an announcement with our own port, since 0 stands for the cluster's usual
+ * port.
+ */
 function withPort(context: SwimContext, message: AliveMessage): AliveMessage {
   if (message.port !== 0 || context.local === undefined) return message;
   return { ...message, port: context.local.port };
@@ -193,9 +196,9 @@ export function noteAccusedNamesake(context: SwimContext, node: NodeStateRecord)
   const { local, nowMs } = context;
   if (node.name !== local?.name || isSamePlace(local, node)) return;
   const endpoint = { host: formatAddress(node.address), port: node.port };
-  // If the peer already considers our old entry dead, this exchange frees the name for us, so a
-  // join need not report a conflict. Only if that entry died just now does the name stay blocked a
-  // moment longer.
+  // If the peer already considers our old entry dead, this exchange lets us take the name back, so
+  // the join need not report a conflict. (If the entry died only just now, the name stays blocked a
+  // moment longer.)
   const heardAtMs = node.state === 'dead' ? Number.NEGATIVE_INFINITY : nowMs;
   context.nameHolder = { endpoint, heardAtMs };
 }

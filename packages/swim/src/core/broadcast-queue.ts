@@ -148,9 +148,9 @@ export class BroadcastQueue {
   }
 
   /**
-   * Handles each update that has already reached all given receivers. If we sent it to any of them,
-   * it becomes eligible for sending again, up to its transmission limit. If we only received it
-   * from them, it is finished. All updates start over together, so that they can share packets.
+   * Resets each update that has already reached all given receivers. If we sent the update to any
+   * of them, it may be sent to them again, up to its transmission limit. If we only received it
+   * from them, it is finished. All such updates are reset together, so that they can share packets.
    */
   startOver(receivers: readonly object[]): void {
     const finished: Queued[] = [];

@@ -48,7 +48,8 @@ export class CatchUp {
   }
 
   /**
-   * Starts with a change count of 0: adding our own entry to the table does not count as a change.
+   * Starts counting membership changes from 0, so that adding our own entry to the table does not
+   * count.
    */
   start(): void {
     const { config, nowMs } = this.#context;

@@ -54,15 +54,16 @@ export interface SwimCodec {
   /** Bytes that the envelopes add to every packet: label and encryption. */
   packetOverheadBytes(): number;
   /**
-   * Never throws. Malformed parts are reported, and the rest is decoded. Callers keep addresses and versions
-   * of messages for long, so these must not change later, nor be views that keep a large buffer in memory.
+   * Decodes a packet and never throws: malformed parts are reported, and the rest is decoded.
+   * Callers keep the decoded addresses and versions for a long time. So these arrays must not
+   * change later, and must not be views that keep a large buffer in memory.
    */
   decodePacket(bytes: Uint8Array): PacketDecoding;
   /** A complete stream message in its envelopes. Only the dialling side sends the label. */
   encodeStream(message: StreamMessage, options: EncodeStreamOptions): Uint8Array;
   /**
-   * `accepted` decodes the dialler's message, which begins with the label; `dialled` decodes the
-   * answer, which has no label.
+   * Creates a decoder for one stream. The side `accepted` decodes the dialler's message, which
+   * begins with the label. The side `dialled` decodes the answer, which has no label.
    */
   createStreamDecoder(side: StreamSide): StreamDecoder;
 }
@@ -70,7 +71,7 @@ export interface SwimCodec {
 export type StreamSide = 'accepted' | 'dialled';
 
 export interface EncodePacketOptions {
-  /** Add a checksum. Only for receivers whose newest protocol is 5 or more. */
+  /** Whether to add a checksum. Set it only if the receiver supports protocol 5 or newer. */
   readonly checksum: boolean;
 }
 

@@ -32,7 +32,10 @@ export interface SwimConfig {
    * `probeIntervalMs`. Default 500 (WAN 3,000, local 200).
    */
   readonly probeTimeoutMs: number;
-  /** Number of other members that are asked to ping for us. Default 3 (local 1). SWIM's k. */
+  /**
+   * Number of other members that are asked to ping a target on our behalf (k in the SWIM paper).
+   * Default 3 (local 1).
+   */
   readonly indirectProbeCount: number;
   /**
    * Number of probes of a member that must fail in a row before the member is suspected. One failed
@@ -88,9 +91,12 @@ export interface SwimConfig {
    * runs from 0 to this value minus 1. Default 8.
    */
   readonly healthMultiplierMax: number;
-  /** Shortest suspicion, in units of `probeIntervalMs * max(1, log10(n))`. Default 4 (WAN 6, local 3). */
+  /**
+   * The minimum timeout of a suspicion, in units of `probeIntervalMs * max(1, log10(n))`. Default 4
+   * (WAN 6, local 3).
+   */
   readonly suspicionMultiplier: number;
-  /** Longest suspicion, as a multiple of the shortest. Default 6. */
+  /** The maximum timeout of a suspicion, as a multiple of the minimum. Default 6. */
   readonly suspicionMaxMultiplier: number;
   /**
    * Number of accusers after the first that reduce a suspicion to its shortest time; Lifeguard's K. Default

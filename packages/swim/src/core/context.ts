@@ -65,13 +65,13 @@ export class SwimContext {
   readonly payloadQueues: readonly BroadcastQueue[];
   /** All queues, with that of membership updates first. */
   readonly queues: readonly BroadcastQueue[];
-  /** The time of the current call. */
+  /** The time that was passed to the current call into the core. */
   nowMs = 0;
   /** Our own entry; undefined until the start. */
   local: MemberRecord | undefined;
   /**
-   * Our address, which every ping carries. Always the same object, because codecs
-   * reuse what they wrote for it.
+   * Our address, which every ping carries. It is always the same object, so that codecs can reuse
+   * its encoded bytes.
    */
   probeSource: { readonly source?: ProbeSource } = {};
   /** Set once the host has given the `leave` command. From then on we do not refute. */
@@ -150,8 +150,8 @@ export class SwimContext {
   }
 
   /**
-   * Counts as if every member had changed, which causes an extra exchange of the whole state. Called when
-   * we learn that we were declared dead, because we have probably missed updates as well.
+   * Adds the size of the table to `changeCount`, which triggers an extra push-pull exchange. Called
+   * when we learn that we were declared dead, because we have probably missed updates as well.
    */
   noteAbsence(): void {
     this.changeCount += this.table.size;

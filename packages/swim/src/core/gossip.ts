@@ -129,8 +129,9 @@ export class Gossiper {
   }
 
   /**
-   * Time between rounds. It is shorter while updates fill many packets, so that each update spreads as fast
-   * as a single one. The total number of packets stays the same.
+   * Time between gossip rounds. It is shortened while the waiting updates fill several packets, so
+   * that many updates spread as fast as a single one would. The total number of packets stays the
+   * same.
    */
   #roundMs(): number {
     const { config, queues } = this.#context;

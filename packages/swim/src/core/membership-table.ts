@@ -208,9 +208,10 @@ export class MembershipTable {
   }
 
   /**
-   * Adds a member in place of the one that has been gone for longest, which is forgotten.
+   * Makes room for a new member by forgetting the member that has been dead or left the longest.
+   * Members for which `isKept` returns true are skipped.
    *
-   * @returns false when no member is gone; the table is then unchanged.
+   * @returns false when no member can be forgotten; the table is then unchanged.
    */
   insertForGone(record: MemberRecord, isKept: (gone: MemberRecord) => boolean): boolean {
     for (const gone of this.#gone) {

@@ -6,7 +6,10 @@ import type { PingMessage, ProbeSource } from './messages.js';
 
 const NO_PAYLOAD: Uint8Array = new Uint8Array(0);
 
-/** The address for the answer to a probe: the one that it names, or else the sender's. */
+/**
+ * The address to which a probe is answered: the source that the probe names, or else the packet's
+ * sender.
+ */
 export function answerTo(source: ProbeSource | undefined, from: Endpoint): Endpoint {
   if (source === undefined || source.address.length === 0 || source.port === 0) return from;
   return { host: formatAddress(source.address), port: source.port, name: source.node };

@@ -22,7 +22,7 @@ export class ProbeSchedule {
     const { table } = this.#context;
     for (let looks = 0; looks < table.size; looks += 1) {
       // Wrapping around to the start of the list does not use up an iteration of this loop. In
-      // memberlist it does, so a small cluster there sometimes has an interval without a probe.
+      // memberlist it does, so a small memberlist cluster sometimes skips a probe.
       if (this.#index >= table.size) this.#restart();
       const record = table.order[this.#index];
       this.#index += 1;

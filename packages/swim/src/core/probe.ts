@@ -179,9 +179,9 @@ export class Prober {
   }
 
   /**
-   * Pings over a stream. If the first packet of a connection is lost, TCP retransmits it after a
-   * second. So if a second probe attempt will follow, the stream may take the time of both
-   * attempts.
+   * Pings over a stream. If the first packet of a connection is lost, TCP retransmits it only after
+   * a second. So if another probe attempt will follow, the connection timeout is extended to cover
+   * that attempt too.
    */
   #tryStream(look: Look): void {
     const { config, nowMs } = this.#context;

@@ -156,9 +156,10 @@ export class PushPull {
   }
 
   /**
-   * How often to gossip the updates that we learn from a peer's answer. Usually 0, because the
-   * peer's cluster gets them from other members. But if we know live members that the peer does not
-   * know, we may be their only source, so we gossip the updates. Extension.
+   * Decides how often to gossip the updates that we learn from a peer's push-pull answer. Usually 0
+   * times, because the peer's cluster spreads them itself. But if we know live members that the
+   * peer does not know, those members may hear the updates only from us, so we gossip them.
+   * Extension.
    */
   #worthOfAnswer({ nodes }: PushPullMessage): number | undefined {
     const { config, table, local } = this.#context;

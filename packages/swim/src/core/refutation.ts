@@ -5,8 +5,8 @@ import type { MemberRecord } from './membership-table.js';
 const INCARNATION_MAX = 0xffffffff;
 
 /**
- * The incarnation that refutes an accusation with the given incarnation. At the end of the range no
- * higher one exists, so the highest is repeated.
+ * The incarnation that refutes an accusation: one above the accused incarnation, but at most
+ * `INCARNATION_MAX`.
  */
 export function nextIncarnation(incarnation: number): number {
   return Math.min(incarnation + 1, INCARNATION_MAX);

@@ -15,9 +15,12 @@ export interface StreamFailure {
 /** A stream that we open: one message, and one answer if one is expected. */
 export interface StreamRequest {
   readonly to: Endpoint;
-  /** Time limit for opening the stream. The messages on it have the configured limit. */
+  /** Time limit for opening the stream. Its messages are limited by `streamTimeoutMs` instead. */
   readonly timeoutMs: number;
-  /** Called when the stream is open, so that the message is up to date. */
+  /**
+   * Builds the message to send. It is called only once the stream is open, so that the message is
+   * up to date.
+   */
   message(): StreamMessage;
   /** Called with the answer, at most once. Undefined when no answer is expected. */
   onAnswer?(message: StreamMessage): void;

@@ -79,7 +79,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     return this.#context.local?.view;
   }
 
-  /** 0 is healthy; see Lifeguard's local health multiplier. */
+  /** This member's health score (see Lifeguard's local health multiplier); 0 is healthy. */
   get healthScore(): number {
     return this.#context.health.score;
   }

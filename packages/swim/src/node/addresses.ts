@@ -32,7 +32,7 @@ export interface ResolveOptions {
 export function readAddress(text: string, defaultPort: number): Endpoint {
   const slash = text.indexOf('/');
   const endpoint = parseEndpoint(text.slice(slash + 1), defaultPort);
-  // A further slash means that the text is a URL.
+  // A slash in the host means that the text is a URL, which is refused too.
   if (endpoint === undefined || endpoint.port === 0 || endpoint.host.includes('/')) {
     throw new SwimError('INVALID_ADDRESS', `${JSON.stringify(text)} is no host with a port`);
   }

@@ -34,7 +34,7 @@ export function joinError(error: unknown, before: readonly JoinFailure[]): unkno
   return new SwimError('JOIN_FAILED', describeJoinFailures(joinFailures), { joinFailures });
 }
 
-/** Hints for reasons that do not explain themselves. */
+/** Hints that are added to join failures whose reason is hard to understand alone. */
 const HINTS: readonly (readonly [trouble: RegExp, hint: string])[] = [
   [/\b(not-encrypted|decrypt-failed|encrypted-without-key)\b/, 'have both sides the same key?'],
   [/\bunanswered$/, 'is it a member, and its label the same?'],

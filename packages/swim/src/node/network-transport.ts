@@ -102,7 +102,8 @@ async function bind(options: NetworkTransportOptions, handlers: Handlers): Promi
   for (let attempt = 1; ; attempt += 1) {
     const streams = createTcpTransport(options);
     const endpoint = await streams.listen(handlers.accept);
-    // Use the address that TCP is bound to: a host name may have several.
+    // Bind UDP to the IP address that TCP got, because a host name may resolve to several
+    // addresses.
     const datagrams = createUdpTransport({ ...options, ...endpoint });
     datagrams.watchWritable?.(handlers.tellWritable);
     try {

@@ -37,7 +37,7 @@ export interface SimulatedSwimEnvironment {
   readonly fail: (error: unknown) => void;
 }
 
-/** The same environment, with tuning options as text. */
+/** A {@link SimulatedSwimEnvironment} with tuning options as text. */
 export interface ConfiguredEnvironment extends SimulatedSwimEnvironment {
   readonly options: Readonly<Record<string, string>>;
 }

@@ -4,8 +4,9 @@ import { refuseOption, SwimError } from '../errors.js';
 const MEBIBYTE = 1024 * 1024;
 
 /**
- * Limits on the memory that a peer can make this node use. Every value is an integer from 1 to its default,
- * which is memberlist's own limit. The exception is `packetExpandedBytesMax`.
+ * Limits on the memory that a peer can make this node use. The defaults are memberlist's own
+ * limits. Each value is an integer from 1 to its default; only `packetExpandedBytesMax` may be set
+ * higher.
  */
 export interface CodecLimits {
   /** Bytes of one encrypted stream message, as received. Default 20 MiB. */

@@ -87,8 +87,8 @@ export interface MemberlistCodecOptions {
    */
   readonly verifyOutgoing?: boolean;
   /**
-   * Whether to compress outgoing data. A packet is compressed only if that makes it smaller. A
-   * stream message is always compressed up to 64 KiB, and up to 1 MiB only if that makes it
+   * Whether to compress outgoing data. A packet is compressed only if that makes it smaller. Stream
+   * messages of up to 64 KiB are always compressed; those of up to 1 MiB only if that makes them
    * smaller. Compressed data from peers are always accepted. Default true.
    */
   readonly compression?: boolean;

@@ -83,7 +83,10 @@ function readBody(reader: MsgpackReader, type: number): PacketMessage | undefine
   }
 }
 
-/** Types that are valid only on streams, or only at the start of a packet. */
+/**
+ * Whether a type is invalid inside a packet, because it belongs only on streams or at the very
+ * start of a packet.
+ */
 function isStreamOnly(type: number): boolean {
   return (
     type === MESSAGE_TYPE.pushPull ||

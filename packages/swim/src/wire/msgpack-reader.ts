@@ -220,7 +220,10 @@ export class MsgpackReader {
     else this.#offset = end;
   }
 
-  /** Peers write fields in ascending order, so the first comparison nearly always succeeds. */
+  /**
+   * Reads a map key and returns its field. Peers write fields in ascending order, so the key that
+   * is expected at `index` is tried first, and nearly always matches.
+   */
   #keyedField<Name extends string>(fields: MsgpackFields<Name>, index: number): Name | undefined {
     const likely = fields.sortedKeys[index];
     if (likely !== undefined && this.#tryTake(likely)) return fields.sorted[index];

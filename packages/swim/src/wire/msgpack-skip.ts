@@ -7,7 +7,10 @@ interface Extent {
   readonly lengthWidth: number;
   /** Bytes after the first byte and the length field, without those that the length field counts. */
   readonly fixedBytes: number;
-  /** Number of nested values per count; 0 if the length field counts bytes. */
+  /**
+   * Number of nested values per element (1 for arrays, 2 for maps); 0 if the length field counts
+   * bytes.
+   */
   readonly valuesPerCount: number;
 }
 

@@ -24,7 +24,10 @@ export interface PacketDecoderOptions {
 export class PacketDecoder {
   readonly #options: PacketDecoderOptions;
   #messages: PacketMessage[] = [];
-  /** Undefined until the first reject, since nearly all packets have none. */
+  /**
+   * The reject reasons of the current packet. The array is created at the first reject, since
+   * nearly all packets have none.
+   */
   #rejects: RejectReason[] | undefined;
   #expandableBytes = 0;
 
@@ -90,7 +93,10 @@ export class PacketDecoder {
     }
   }
 
-  /** Whether the packet has reached its limit of messages. The excess is reported once. */
+  /**
+   * Whether the packet has reached its limit of messages. The first call at the limit adds one
+   * `too-large` reject.
+   */
   #isFull(): boolean {
     const count = this.#messages.length + (this.#rejects?.length ?? 0);
     const countMax = this.#options.limits.packetMessageCountMax;

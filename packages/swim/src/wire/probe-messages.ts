@@ -87,7 +87,7 @@ export function writeNack(writer: MsgpackWriter, message: NackMessage): void {
   writer.writeUint(message.seqNo);
 }
 
-// Number of fields that a source takes; empty ones are left out.
+// Number of source fields that a probe has on the wire; empty fields are left out.
 function sourceFieldCount(source: ProbeSource | undefined): number {
   if (source === undefined) return 0;
   return (

@@ -33,7 +33,10 @@ const failure = fc.record({
 /** A wrong argument that is noticed only while a message is being written. */
 const NO_BYTES_AT_ALL = undefined as unknown as Uint8Array;
 
-/** A value that a caller keeps, with its expected content at the end. */
+/**
+ * A value that the caller holds on to, and the content that it must still have at the end of the
+ * test.
+ */
 interface Kept {
   readonly value: unknown;
   readonly wanted: unknown;

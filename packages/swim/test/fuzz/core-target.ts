@@ -26,7 +26,7 @@ const GATE_TURN_COUNT = 4;
 
 const KINDS = { packet: 0, stream: 1, answer: 2, pause: 3 } as const;
 
-/** Incarnations at which comparisons may go wrong. */
+/** Edge-case incarnations, at which comparisons may go wrong. */
 const INCARNATIONS = [0, 1, 1, 2, 2, 3, 7, 0x7fffffff, 0xfffffffe, 0xffffffff];
 
 function drawName(rng: Rng): string {
@@ -169,7 +169,7 @@ class ExaminedSwim {
     else if (effect.type === 'write-stream') this.#expectReadableStream(effect.bytes);
   }
 
-  /** The queue may hold one update for each member name. */
+  /** Throws if the queue holds more than one update per member name. */
   #expectShortQueue({ name, value }: SwimMeasurement): void {
     if (name === 'queue.broadcasts' && value > NAME_COUNT) throw new Error(`${value} updates wait`);
   }

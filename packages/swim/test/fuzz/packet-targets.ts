@@ -90,8 +90,8 @@ function examine({ messages, rejects }: PacketDecoding, input: Uint8Array): void
 }
 
 /**
- * A compound may have no parts, and may stand in any envelope. Such a packet has
- * neither messages nor rejects.
+ * Whether the packet begins with an envelope, and so may contain a compound without parts. Such a
+ * packet rightly decodes to no messages and no rejects.
  */
 function isCompoundWithin(input: Uint8Array): boolean {
   const type = input[0] ?? 0;
@@ -109,8 +109,8 @@ function outcomesOf(decoding: PacketDecoding, firstByte: number | undefined): re
 }
 
 /**
- * Every type must be read and refused at least once, except that a user message without
- * envelopes is never refused.
+ * The outcomes that fuzzing must reach: every type is accepted at least once and refused at least
+ * once. The exception is a user message without envelopes, which is never refused.
  */
 const PLAIN_OUTCOMES: readonly string[] = Object.values(TYPE_NAMES)
   .flatMap((type) => (type === 'user' ? [`${type} read`] : [`${type} read`, `${type} refused`]))

@@ -64,14 +64,14 @@ const reads: readonly (() => unknown)[] = [
   },
 ];
 
-/** Reads every value with every read method. Each read must advance or end the reading. */
+/** Reads each input with every read method. Each read must either advance or fail. */
 export const msgpackTarget: FuzzTarget = {
   name: 'swim-msgpack',
   weight: 1,
   allocatedBytesMax: 64 * 1024,
   outcomes: ['read', 'truncated', 'malformed', 'skipped', 'skip truncated', 'skip malformed'],
   draw(rng) {
-    // Usually starts at a message's type byte, but a value may start anywhere.
+    // Start at a random offset of a packet, since a value may begin anywhere.
     const source = drawn(rng, PACKETS);
     const start = randomBelow(rng, source.length);
     return damaged(source.subarray(start), { rng, others: PACKETS });

@@ -157,8 +157,8 @@ describe('a simulated cluster', () => {
       const cluster = new SimCluster({
         seed,
         tuning: { stallThresholdMs, probeAttemptCount: 1 },
-        // With this latency, direct acks are often late. So some pauses of the process fall into
-        // the phase of indirect pings.
+        // With this latency, direct acks are often late. So the process is sometimes paused while
+        // it waits for indirect pings.
         link: { latency: { type: 'uniform', minMs: 200, maxMs: 300 } },
       });
       await cluster.grow(3);

@@ -7,7 +7,7 @@ import { SimCluster } from '../support/sim-cluster.js';
  * for; the test then also prints its measurements.
  */
 const seedsWanted = process.env['SIM_SEEDS'];
-/** Longest time after the last join until each member is seen. */
+/** The longest allowed time from the last join until every member sees all others. */
 const STRAGGLER_MS_MAX = 5_000;
 
 interface JoinCase {

@@ -58,8 +58,8 @@ interface Verdicts {
   /** Number of times that a member suspected a live member after its own probe. */
   readonly suspicionCount: number;
   /**
-   * Number of distinct live members that were declared dead. Each counts once, although after a
-   * late refutation all members consider it dead.
+   * Number of distinct live members that were declared dead. Each counts once, however many members
+   * declared it dead.
    */
   readonly deadCount: number;
 }

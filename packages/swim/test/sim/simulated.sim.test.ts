@@ -27,7 +27,8 @@ test('a described cluster converges, notices members that end, and accepts those
   expect(views.at(-1)?.agreeingRatio).toBeGreaterThanOrEqual(0.94);
   const [killed, left] = detections;
   expect(killed?.latenciesMs.length).toBe(killed?.observerCount);
-  // Ten seconds are enough for a round of probes and the shortest suspicion of twenty members.
+  // Ten seconds are enough for a round of probes plus the minimum suspicion timeout in a cluster of
+  // twenty.
   expect(killed?.firstMs).toBeLessThan(10_000);
   expect(left?.firstMs).toBeLessThan(1_000);
   expect([...load.keys()]).toEqual(expect.arrayContaining(['ping', 'ack', 'stream']));

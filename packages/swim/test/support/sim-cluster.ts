@@ -43,11 +43,14 @@ export interface SimNodeOptions {
   readonly delegate?: SwimDelegate;
   readonly label?: string;
   readonly keyring?: Keyring;
-  /** Replaces the default host, which follows from the index. */
+  /** The member's host. By default it is derived from the member's index. */
   readonly host?: string;
 }
 
-/** Whole members on virtual time, over a network in memory, with memberlist's real format. */
+/**
+ * A cluster of real SWIM members that use memberlist's wire format, on virtual time and an
+ * in-memory network.
+ */
 export class SimCluster extends VirtualCluster<SimNode> {
   readonly #options: SimClusterOptions;
 
@@ -141,7 +144,7 @@ export class SimCluster extends VirtualCluster<SimNode> {
     return this.node(observer).core.member(name)?.state;
   }
 
-  /** Whether all running members have this belief about `name`. */
+  /** Whether all other running members see the member `name` in this state. */
   allBelieve(name: string, state: MemberState): boolean {
     return [...this.nodes.keys()].every(
       (observer) => observer === name || this.stateOf(observer, name) === state,

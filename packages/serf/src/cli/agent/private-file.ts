@@ -74,7 +74,8 @@ async function overwrite(path: string, text: string): Promise<void> {
   await using(await open(path, flags, PRIVATE_MODE), async (file) => {
     const { mode, size } = await file.stat();
     await file.chmod(PRIVATE_MODE).catch((error: unknown) => {
-      // The file belongs to another user. That is acceptable unless all users may read it.
+      // `chmod` fails if the file belongs to another user. Ignore that, unless the file is
+      // accessible to all users.
       if ((mode & EVERYBODY) !== 0) throw error;
     });
     const sizeWanted = Buffer.byteLength(text);

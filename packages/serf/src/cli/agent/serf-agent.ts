@@ -37,7 +37,7 @@ interface Prepared extends SerfAgentOptions {
   readonly keyring: Keyring | undefined;
 }
 
-/** Exit code of an agent that stopped although nobody told it to. */
+/** Exit code of an agent that stopped without being asked to. */
 const EXIT_FAULT = 1;
 
 /**
@@ -179,7 +179,7 @@ export class SerfAgent {
     }
   }
 
-  /** Leaves the pool, and gives the scripts for this event time to finish. */
+  /** Leaves the pool, and gives the event scripts that the leave triggers time to finish. */
   async leave(): Promise<void> {
     this.#parts.logBook.write('INFO', 'agent: requesting graceful leave from Serf');
     await this.serf.leave();

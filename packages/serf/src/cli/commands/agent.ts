@@ -54,7 +54,7 @@ async function runAgent(context: CommandContext, signals: HeldSignals): Promise<
     const ending = new AbortController();
     const signalled = untilSignalled(context, parts, { signals, ending });
     const stopped = joinAndRun(context, parts, ending.signal).catch((error: unknown) => {
-      // A signal interrupts the join, and then decides the exit code.
+      // If a signal interrupted the join, use the exit code of the signal handler.
       if (ending.signal.aborted) return signalled;
       throw error;
     });
@@ -150,8 +150,8 @@ interface Running {
 }
 
 /**
- * Handles signals until one ends the agent; that one aborts `ending`. A second signal ends the
- * process without waiting for the leave.
+ * Handles signals. The first signal that ends the agent also aborts `ending`. A second such signal
+ * ends the process without waiting for the leave.
  */
 async function untilSignalled(
   context: CommandContext,
@@ -190,7 +190,7 @@ function leavesOn(signal: ProcessSignal, settings: AgentSettings): boolean {
   return signal === 'SIGINT' ? !settings.skipsLeaveOnInterrupt : settings.leavesOnTerminate;
 }
 
-/** Go's name of a signal. */
+/** The name that Go prints for a signal. */
 function wordOf(signal: ProcessSignal): string {
   if (signal === 'SIGHUP') return 'hangup';
   return signal === 'SIGINT' ? 'interrupt' : 'terminated';

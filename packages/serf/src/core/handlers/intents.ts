@@ -57,8 +57,8 @@ export class Intents {
     }
     if (time <= record.statusTime) return false;
     if (this.#context.isLocal(node) && this.#context.state === 'running') {
-      // The intent says that we leave, but we do not. Refute it, because other members may have
-      // received it too.
+      // The intent wrongly says that this member is leaving. Refute it, because other members may
+      // have received it too.
       this.announceJoin();
       return false;
     }
@@ -129,8 +129,9 @@ export class Intents {
 
 /**
  * If both we and the peer list a member as left, keeps the later of the two Lamport times.
- * HashiCorp's Serf raises that time in every push-pull exchange. If we kept ours, peers could
- * ignore the next intent about the member, such as a prune or its return, as old.
+ * HashiCorp's Serf raises that time in every push-pull exchange. If we kept our older time, our
+ * next intent about the member (a prune, or its return) could look outdated to peers, and they
+ * would ignore it.
  */
 function confirmLeave(record: MemberRecord, listedTime: number): void {
   if (record.status === 'left') record.statusTime = Math.max(record.statusTime, listedTime);

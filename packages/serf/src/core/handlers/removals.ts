@@ -30,7 +30,8 @@ export class Removals {
     const { config, deadlines, nowMs, members } = this.#context;
     const delayMs = config.broadcastTimeoutMs + config.leavePropagateDelayMs;
     deadlines.schedule(nowMs + delayMs, () => {
-      // The member may have refuted its leave meanwhile, or another member may have its name.
+      // Check again after the delay: the member may have refuted its leave, or another member may
+      // have taken its name.
       if (members.get(record.name) === record && record.status !== 'alive') this.erase(record);
     });
   }

@@ -8,7 +8,7 @@ export class StateExchange {
   readonly #context: SerfContext;
   readonly #intents: Intents;
   readonly #userEvents: UserEvents;
-  /** Number of joins under way that ignore older user events. */
+  /** Number of running joins that were asked to ignore user events from before the join. */
   #ignoringJoinCount = 0;
 
   constructor(parts: {
@@ -73,8 +73,9 @@ export class StateExchange {
   }
 
   /**
-   * Advances our clocks. The sender's clocks are one ahead of the latest time that it has seen. @returns
-   * whether all times were plausible.
+   * Advances our Lamport clocks to the times that a peer sent. A peer sends the latest time that it
+   * has seen plus one, so one is subtracted.
+   * @returns whether all times were plausible.
    */
   #witnessClocks({ time, eventTime, queryTime }: SerfPushPullMessage): boolean {
     const { memberClock, eventClock, queryClock } = this.#context;
@@ -89,7 +90,10 @@ export class StateExchange {
     return refused.length === 0;
   }
 
-  /** Handles members that left first, so that a member in both lists counts as left. */
+  /**
+   * Applies the join and leave intents that the peer's state implies. A member that is in both
+   * `leftMembers` and `statusTimes` counts as left.
+   */
   #mergeIntents({ leftMembers, statusTimes }: SerfPushPullMessage): void {
     const left = new Set(leftMembers);
     for (const name of left) this.#intents.applyImpliedLeave(name, statusTimes.get(name) ?? 0);
