@@ -22,8 +22,8 @@ const UNKNOWN = '66666666-6666-4666-8666-666666666666';
 const ID = '55555555-5555-4555-8555-555555555555';
 
 /**
- * How an endpoint treats a caller without the rights. `nothing` means that nothing is withheld;
- * `open` also accepts a token that does not exist.
+ * How an endpoint treats a caller that lacks the rights. `nothing` means that nothing is withheld.
+ * `open` means the same, and that even a token that does not exist is accepted.
  */
 type Fate = 'refused' | 'shown less' | 'nothing' | 'open';
 
@@ -34,8 +34,8 @@ interface Rights {
   /** Fields of the request that differ from an empty one. */
   readonly asks?: unknown;
   /**
-   * The error that the endpoint returns regardless of rights, because the test's tokens were not
-   * created by a login.
+   * The error that the endpoint returns whatever the caller's rights are. It is set for an endpoint
+   * that needs a token from a login, which the test's tokens are not.
    */
   readonly refusal?: string;
 }
@@ -349,7 +349,7 @@ function bodyOf({ request }: Endpoint, asks: unknown): Uint8Array {
 /**
  * Sends a request to the server port with this token.
  *
- * @returns whether it was refused, shortened or answered.
+ * @returns whether the request was refused, answered with filtered data, or answered in full.
  */
 async function fateOf(endpoint: Endpoint, body: Uint8Array, token: string): Promise<Fate | string> {
   const others = { datacenter: '', minIndex: 0, waitMs: 0, maxStaleMs: 0 };

@@ -61,8 +61,8 @@ const write: fc.Arbitrary<Action<'write'>> = fc.record({
 });
 
 /**
- * A replication answer: the history of the primary's runs (`line`), and items whose versions belong
- * to one of these runs.
+ * Generates a replication answer. `line` is the history of the primary's runs, and each item's
+ * version belongs to one of these runs.
  */
 const answer = fc
   .tuple(run, fc.uniqueArray(key, { maxLength: 3 }), value)

@@ -55,7 +55,10 @@ async function openState(path: string): Promise<ReplicatedState> {
 /** A token that may do everything in the recorded federation. */
 const TOKEN = '00000000-0000-4000-8000-000000000001';
 
-/** Expects that the HTTP API shows a state as the release did that wrote it. */
+/**
+ * Expects that the HTTP API returns the same contents for a state as the release that wrote the
+ * state did.
+ */
 async function expectContents(
   { holder }: ReplicatedState,
   recorded: Contents,

@@ -22,8 +22,8 @@ export interface AreaTransportTuning {
   /** Largest packet sent or received; set the same at both ends. Default 64 KiB. */
   readonly packetBytesMax?: number;
   /**
-   * After packets have gone out for this long without proof that they arrive, the
-   * peer is pinged. Default 15 s.
+   * The peer is pinged once packets have been sent for this long without proof that they arrive.
+   * Default 15 s.
    */
   readonly keepAliveIntervalMs?: number;
   /**

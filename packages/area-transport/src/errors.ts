@@ -1,6 +1,6 @@
 /**
- * - `INVALID_CONFIG`: an option is out of bounds or the two datacenters of an area are one. Raised
- *   by factories; nothing was done.
+ * - `INVALID_CONFIG`: an option is out of bounds, or both datacenters of an area are the same.
+ *   Raised by factories; nothing was done.
  * - `NOT_LISTENING`: the port listener that the transport shares is not listening. Listen first.
  */
 export type AreaTransportErrorCode = 'INVALID_CONFIG' | 'NOT_LISTENING';

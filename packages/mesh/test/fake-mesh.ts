@@ -173,7 +173,7 @@ export async function startGateway(
   return { gateway, port, open: () => openTo(port) };
 }
 
-/** A connection that stays open for writing when the other end ends. */
+/** Opens a connection that stays writable after the peer has closed its sending side. */
 export function openTo(port: number): Socket {
   const socket = connect({ host: HOST, port, allowHalfOpen: true, noDelay: true });
   socket.on('error', () => undefined);

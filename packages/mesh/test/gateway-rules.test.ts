@@ -29,7 +29,7 @@ test('rule 7: the gateway passes every byte unchanged, and an end as an end', as
   const target = createServer({ allowHalfOpen: true }, (socket) => {
     const all = allOf(socket);
     received.push(all);
-    // The answer begins after the caller has ended its direction.
+    // The target only answers after the caller has closed its sending side.
     void all.then(() => socket.end(answer));
   });
   mesh.list('health/connect/db', [await listen(target)]);
@@ -57,7 +57,8 @@ test('rule 8: a hello may come byte by byte, but must be whole within 5 s', asyn
   late.write(hello.subarray(0, 100));
   await once(late, 'connect');
   const refused = mesh.metrics.value('mesh_gateway.refused');
-  // The gateway may accept the connection a moment later than the caller sees it.
+  // Poll below, because the gateway may accept the connection a moment after the caller's `connect`
+  // event.
   const ended = allOf(late);
   await expect
     .poll(() => {

@@ -43,7 +43,10 @@ function tagOf(value: object): string {
   return Object.prototype.toString.call(value).slice(8, -1);
 }
 
-/** Ends the iteration of chunks that are not needed any more; harmless after their end. */
+/**
+ * Ends the iteration over chunks that are no longer needed. It is safe to call after the iteration
+ * has finished.
+ */
 export async function releaseChunks(data: AsyncIterable<Uint8Array>): Promise<void> {
   await data[Symbol.asyncIterator]().return?.();
 }

@@ -87,7 +87,7 @@ class Chunk {
 
   /** Adds a record as a message with one field. @returns the size of the chunk. */
   add<Value>(field: { write(writer: Writer, value: Value): void }, value: Value): number {
-    // Leave room for the length, which is known only afterwards.
+    // Write a placeholder for the record's length, which is known only after the record is encoded.
     field.write(this.#writer.fixed32(0), value);
     this.#ends.push(this.#writer.pos);
     this.recordCount += 1;

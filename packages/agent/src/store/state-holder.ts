@@ -7,7 +7,10 @@ import type { TouchedKeys, WaitableWatchSet } from './watch-set.js';
 /** Applies a log entry to a state. */
 export type Reducer = (state: State, bytes: Uint8Array, raftIndex: number) => AppliedCommand;
 
-/** Called after each change with the changed keys; undefined: the whole state was replaced. */
+/**
+ * Called after each change with the changed keys, or with undefined if the whole state was
+ * replaced.
+ */
 export type ChangeListener = (touched: readonly TouchedKeys[] | undefined) => void;
 
 /**
@@ -37,7 +40,7 @@ export class StateHolder {
     return this.#appliedIndex;
   }
 
-  /** The log index at which a snapshot last replaced the state; 0: it never happened. */
+  /** The log index at which a snapshot last replaced the state, or 0 if that has never happened. */
   get restoredIndex(): number {
     return this.#restoredIndex;
   }

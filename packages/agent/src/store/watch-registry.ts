@@ -19,8 +19,8 @@ class TableWaiters {
   readonly byKey: Map<ByteString, Set<Waiter>> = new Map();
   readonly byPrefix: Map<ByteString, Set<Waiter>> = new Map();
   /**
-   * How many watched prefixes have each length. For a changed key, only prefixes of these lengths
-   * are looked up.
+   * The number of watched prefixes for each prefix length. When a key changes, only its prefixes of
+   * these lengths need to be looked up.
    */
   readonly prefixCountByLength: Map<number, number> = new Map();
 
@@ -64,8 +64,8 @@ class TableWaiters {
   }
 
   /**
-   * Finds the requests that watch a deleted key. Searches either the deleted keys or the watches,
-   * whichever are fewer.
+   * Finds the requests that watch a deleted key. It iterates over the deleted keys or over the
+   * watches, whichever are fewer.
    */
   collectDropped(dropped: DroppedKeys, into: Set<Waiter>): void {
     if (dropped.size < this.byKey.size + this.byPrefix.size) {

@@ -1,8 +1,8 @@
 /**
- * The command that records a profile of Konsul. The flag is not set by NODE_OPTIONS, since Node 20
- * refuses it there.
+ * The command that records a CPU profile of Konsul. It passes `--cpu-prof` on the command line,
+ * since Node 20 refuses that flag in NODE_OPTIONS.
  */
 const COMMAND = 'node --cpu-prof "$(command -v konsul)" agent ...';
 
-/** The answer to requests for profiles in the format of Go, which Konsul does not have. */
+/** The answer to requests for Go's pprof profiles, which Konsul does not have. */
 export const PROFILE_HINT: string = `There are no profiles of Go. For one of Node.js, start the agent by: ${COMMAND}`;

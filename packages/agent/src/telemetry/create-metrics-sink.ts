@@ -37,7 +37,8 @@ export function createMetricsFilter(
   const longestFirst = rules
     .map((rule) => ({ prefix: rule.slice(1), isKept: rule.startsWith('+') }))
     .sort((a, b) => b.prefix.length - a.prefix.length);
-  // Remember the decisions: there are few names, and each measured value needs a decision.
+  // Cache the decision for each metric name: there are few names, and the filter runs for every
+  // measured value.
   const decided = new Map<string, boolean>();
   return (name) => {
     const known = decided.get(name);
@@ -51,8 +52,8 @@ export function createMetricsFilter(
 
 /**
  * The memory and other resources that the process uses, under the names that Consul's dashboards
- * read. Node has no goroutines, so their gauge counts open sockets, timers and file operations
- * instead.
+ * read. Node has no goroutines, so the goroutine gauge counts open sockets, timers and file
+ * operations instead.
  */
 export function runtimeGauges(): Readonly<Record<string, number>> {
   const { heapUsed, external, rss } = memoryUsage();

@@ -67,7 +67,10 @@ export interface CumulativeSummary {
   readonly samples: readonly SeriesSummary[];
 }
 
-/** The total of one series since the start, under its name in the list of metrics. */
+/**
+ * The total of one series since the start. `name` is the metric's name without any prefix, as in
+ * the list of metrics.
+ */
 export interface SeriesTotal {
   readonly name: string;
   readonly kind: 'counter' | 'gauge' | 'sample';

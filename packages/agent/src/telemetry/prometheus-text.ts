@@ -4,8 +4,8 @@ import type { CumulativeSummary, SeriesSummary } from './metrics-sink.js';
 import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
 
 /**
- * Matches the metrics about several datacenters. They are also exported under a name that is the
- * same on every node, so that one dashboard shows all of them.
+ * Matches the metrics about federation and calls between datacenters. Each is also exported under a
+ * second name that is the same on every node, so that one dashboard can show all nodes.
  */
 const COMMON = /(?:^|\.)((?:federation\.(?:connected|replication_lag|wan)|cross_dc\.).+)$/;
 

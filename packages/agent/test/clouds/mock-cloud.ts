@@ -11,7 +11,7 @@ import { findAddresses, ownMachine } from '../../src/clouds/find-addresses.js';
 export interface Asked {
   readonly method: string;
   readonly path: string;
-  /** The parameters of the query and of a form. */
+  /** The parameters from the query string and from a form-encoded body. */
   readonly given: Readonly<Record<string, string>>;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;

@@ -346,7 +346,7 @@ describe("invalid bytes on the agent's ports", () => {
       await untilClosed(socket);
     }
     const halting = await open(LAN_PORT);
-    // Announce a state exchange with four thousand million members, then send nothing more.
+    // Begin a state exchange that claims to list four billion members, then send nothing more.
     halting.write(
       Uint8Array.of(6, 0x83, 0xa5, 0x4e, 0x6f, 0x64, 0x65, 0x73, 0xce, 0xff, 0xff, 0xff),
     );

@@ -55,7 +55,10 @@ async function activeRoot(agent: AgentProcess): Promise<string> {
 
 const traffic = new MeshTraffic();
 
-/** Adds services with certificates of the active root, and checks that they and all others reach each other. */
+/**
+ * Adds services with certificates of the active root, and checks that the new and the existing
+ * services can all call each other.
+ */
 async function enter(agents: Readonly<Record<string, AgentProcess>>): Promise<void> {
   const services = Object.entries(agents).map(([name, agent]) => new MeshService(name, agent));
   await Promise.all(services.map((service) => service.start()));

@@ -22,7 +22,10 @@ const guide = await readFile(
   new URL('../../../../docs/guides/security.md', import.meta.url),
   'utf8',
 );
-/** The guide restarts every agent in each round, and gives the configuration for that round. */
+/**
+ * The number of rounds in the security guide. In each round, every agent is restarted with the
+ * configuration that the guide gives for that round.
+ */
 const ROUND_COUNT = 3;
 const blocks = [...guide.matchAll(/```hcl\n# round (\d)\n([^`]+)```/g)];
 
@@ -161,8 +164,8 @@ async function handOver(agent: AgentProcess): Promise<void> {
 }
 
 /**
- * Transfers leadership to the first server that has access control enabled, because only a leader
- * with access control can initialise it.
+ * Transfers leadership to `agent`, the first server that has access control enabled. Only such a
+ * leader can initialise access control.
  */
 async function leadBy(agent: AgentProcess, other: AgentProcess): Promise<void> {
   await eventually(async () => {

@@ -67,8 +67,8 @@ class Writers {
 }
 
 /**
- * Uses the seed to choose between the leader and a follower, so that the choice does not depend on
- * which server leads.
+ * Picks the server to kill at random. The leader is always first in the list, so a given seed picks
+ * the same role (leader or follower), whichever server leads.
  */
 async function chooseVictim(): Promise<{ server: AgentProcess; isLeader: boolean }> {
   const leader = await leaderKnownBy(client);

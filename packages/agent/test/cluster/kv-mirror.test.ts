@@ -84,7 +84,8 @@ test('a running mirror copies each change, and continues after an interruption',
   const resumed = begin();
   await eventually(async () => {
     expect(await liveValue('a')).toBe('3');
-    // The interrupted mirror wrote this key, so the next run of the mirror may delete it.
+    // The key `live/b` is gone: the interrupted mirror wrote it, so the resumed mirror is allowed
+    // to delete it.
     expect((await agent.http('/v1/kv/live/b')).status).toBe(404);
   });
   resumed.kill('SIGTERM');

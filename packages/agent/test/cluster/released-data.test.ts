@@ -9,7 +9,8 @@ import {
   leaderKnownBy,
 } from './cluster-harness.js';
 
-// The recorded agents had the names and addresses below. See `interop/record-release.mjs`.
+// These tests use the same agent names and addresses as the recording. See
+// `interop/record-release.mjs`.
 const cluster = await clusterOfThisFile();
 
 /** Expects that a client agent has the recorded services and checks. */

@@ -60,7 +60,8 @@ describe('a snapshot', () => {
         expect((await agent.http('/v1/kv/later?stale')).status).toBe(404);
       });
     }
-    // Servers that are alive register themselves again.
+    // The restored catalogue ends up listing all three servers, because live servers register
+    // themselves again.
     await eventually(async () =>
       expect(await client.get<unknown[]>('/v1/catalog/service/consul')).toHaveLength(3),
     );

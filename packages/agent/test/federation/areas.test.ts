@@ -90,7 +90,8 @@ describe('a network area', () => {
       { host: '127.0.77.28', name: 'beta', datacenter: 'dc2' },
     ]);
     await alive(beta, await createArea(beta, { PeerDatacenter: 'dc1' }));
-    // The join goes through this proxy, which delays it until the request has been sent.
+    // The join goes through this proxy, which holds it back until the write to dc2 below has been
+    // sent.
     const proxy = createServer().listen(9300, beta.host);
     onTestFinished(() => void proxy.close());
     const dialled = once(proxy, 'connection');

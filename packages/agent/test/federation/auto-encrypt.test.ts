@@ -56,7 +56,8 @@ test('a client gets its certificate from the servers of a closed cluster, and ke
     acl { ${ACL} tokens { ${tokens} } }`);
   await eventually(() => expect(refused.log()).toContain("lacks permission 'node:write'"));
   const cause = /no certificate yet: .*'node:write'.* send it SIGHUP or restart it/;
-  // Try again: while the agent repeats its request, it does not report why the last one was refused.
+  // Retry the reload: while a new certificate request is in flight, the agent does not report why
+  // the previous one was refused.
   await eventually(async () => {
     const text = expect.stringMatching(cause);
     expect(await refused.put('/v1/agent/reload', '')).toEqual({ status: 403, text });

@@ -19,7 +19,10 @@ beforeAll(async () => {
   authority = await createAuthority('Agent CA');
 });
 
-/** A server with a certificate for the servers of `certified`. One authority issues them all. */
+/**
+ * Starts a server whose certificate is for the servers of the datacenter `certified`. All
+ * certificates come from the same authority.
+ */
 async function serverWith(certified: string, spec: AgentSpec): Promise<TestAgent> {
   const certificate = await authority.issue({ dnsName: `server.${certified}.consul` });
   const checks = 'verify_server_hostname = true\nverify_incoming = true';

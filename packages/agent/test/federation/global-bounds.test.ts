@@ -19,7 +19,7 @@ test('the primary applies its quota and its rate limit to the writes of another 
   const writer = new Caller(dc2.agent, token.SecretID);
   await writer.ok('PUT kv/global/large', 'x'.repeat(50_000));
 
-  // The data is above the quota from the start.
+  // Set a quota that the existing data already exceeds.
   await limit({ maxBytes: 40_000 });
   expect(await writer.ask('PUT kv/global/new', 'x')).toMatchObject({
     status: 413,

@@ -97,8 +97,8 @@ async function otherEntriesGoBack(dc2: Caller): Promise<void> {
 }
 
 /**
- * Checks that an undo below a rollout prefix starts a rollout, and that the history attributes the
- * result to the token that started it.
+ * Checks that undoing a key under a rollout prefix starts a rollout, and that the history
+ * attributes the result to the token that started the rollout.
  */
 async function undoGoesInWaves(dc2: Caller): Promise<void> {
   await dc2.ok('PUT kv/global/waves/a', 'old');

@@ -8,7 +8,9 @@ export interface HiddenServer {
   readonly announced: string;
 }
 
-/** Makes announced addresses that only work inside their site, as private addresses do. */
+/**
+ * Simulates private addresses: the address that a server announces only works from inside its site.
+ */
 export class PrivateAddresses {
   /** Connections from outside a site to an address in it. */
   intruderCount = 0;

@@ -69,7 +69,7 @@ test('two clusters with the same datacenter name are not federated, and the erro
   expect(text).toMatch(
     /another cluster that is called 'dc1' too \([0-9a-f]{16}, expected [0-9a-f]{16}\)/,
   );
-  // A third datacenter must not connect the two, either.
+  // The two clusters named dc1 must not be connected through a third datacenter, either.
   expect(await one.put(`/v1/agent/join/${third.host}?wan=1`)).toMatchObject({ status: 200 });
   const second = await other.put(`/v1/agent/join/${third.host}?wan=1`);
   expect(second.status).toBe(500);

@@ -129,8 +129,8 @@ describe('a caller that writes', () => {
       Proxy: { DestinationServiceName: 'api' },
     };
     expect(await put(token, { Service: proxy })).toBe(403);
-    // Refuse this: the owner of a service could otherwise take over the node's own check, or make the node
-    // fail.
+    // This registration must be refused. Otherwise the owner of a service could take over the
+    // node's own check, or make the node fail.
     const taken = { CheckID: 'node-wide', ServiceID: 'web', Status: 'passing' };
     expect(await put(token, { Service: { Service: 'web' }, Check: taken })).toBe(403);
     const own = { CheckID: 'own', ServiceID: 'web', Status: 'passing' };
@@ -275,7 +275,7 @@ test('a cached answer is no longer shown once the caller loses the right to see 
     AccessorID: string;
   };
   await call('DELETE', `/v1/acl/token/${AccessorID}`, 'root');
-  // A change wakes the read that keeps the cached answer up to date.
+  // Change the catalogue, to wake the blocking query that keeps the cached answer up to date.
   await register('b');
   await until(() => api.gateway.waiterCount === 0);
   expect(await ask()).toMatchObject({ status: 403, body: 'ACL not found' });

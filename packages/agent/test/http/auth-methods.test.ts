@@ -90,7 +90,10 @@ async function bind(rule: object): Promise<Readonly<Record<string, unknown>>> {
   return await acl.made('/v1/acl/binding-rule', { AuthMethod: 'ci', ...rule });
 }
 
-/** The placeholder for a value that the auth method finds out, such as `${value.name}`. */
+/**
+ * Builds a placeholder such as `${value.name}`, which stands for a value that the auth method
+ * extracts at login.
+ */
 function place(name: string): string {
   return `$\{${name}}`;
 }

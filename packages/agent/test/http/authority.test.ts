@@ -234,8 +234,8 @@ describe('a new root certificate', () => {
     const wanted = { trustDomain: 'x.consul', settings: defaultAuthority, own: undefined };
     const atMs = api.clock.wallMs();
     const made = await makeRoot(wanted, { signer, roots }, atMs);
-    // Put the state into that of a secondary datacenter that knows the primary's root certificate
-    // and is waiting for its own intermediate.
+    // Simulate a secondary datacenter that knows the primary's root certificate and is still
+    // waiting for its own intermediate certificate.
     apply(entryOf(activateRoot, { formerId: roots[0]?.id ?? '', root: made.root, signer, atMs }));
     await rootsOf('/v1/agent/connect/ca/roots');
     api.clock.advanceBy(31_000);

@@ -217,7 +217,7 @@ describe('running a query', () => {
       return answer.Nodes.map(({ Node }) => Node.Node).join(' ');
     };
     expect(await order('')).toBe('node-1 bb dddd a');
-    // The node of the asked agent still comes first, because no other node is nearer to that agent.
+    // The agent's own node still comes first, as it does whenever it is among the ten nearest.
     expect(await order('?near=a')).toBe('node-1 dddd bb a');
     expect(await order('?near=_ip', { 'X-Forwarded-For': '10.0.0.1, 1.1.1.1' })).toBe(
       'node-1 dddd bb a',

@@ -8,7 +8,10 @@ const idOf = (digit: number): string =>
   '11111111-1111-4111-8111-111111111111'.replace('1', `${digit}`);
 const linkTo = (id: string): { id: string; name: string }[] => [{ id, name: '' }];
 
-/** The secrets of the tokens. `root` may do everything; the others read by a policy or a role. */
+/**
+ * The secrets of the tokens. `root` may do everything. The other tokens get read rights from a
+ * policy or a role.
+ */
 export const SECRETS: Readonly<Record<'root' | 'direct' | 'byRole' | 'expiring', string>> = {
   root: idOf(1),
   direct: idOf(2),

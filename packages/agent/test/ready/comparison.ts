@@ -175,8 +175,8 @@ export class Comparison {
     if (isStaleAtClient && this.#cluster.clock.nowMs() <= this.#mayBeOldUntilMs) return;
     const anew = await this.#ask(question, 'anew');
     if (question.type === 'http' && isStaleAtClient) {
-      // A client agent adds the time since it last confirmed its cached answer, so the cached
-      // answer may be reported as older, but never as newer.
+      // A client agent adds the time since it last confirmed a cached answer to that answer's age.
+      // So the cached answer may report a greater age than the fresh one, but never a smaller one.
       const [ours, theirs] = [kept[0], anew].map((result) => splitAge(result as HttpResult));
       expect(ours?.rest, JSON.stringify(question)).toEqual(theirs?.rest);
       expect(ours?.ageMs).toBeGreaterThanOrEqual(theirs?.ageMs ?? 0);
@@ -198,7 +198,10 @@ export class Comparison {
     }
   }
 
-  /** A blocking query that waits with others returns no later than one that waits alone. */
+  /**
+   * Checks that a blocking query in a shared wait returns no later than the same query waiting
+   * alone.
+   */
   #compareWatches(): void {
     if (this.#areWatchesHeld) return;
     for (const { question, kept, anew } of this.#watches) {

@@ -88,7 +88,10 @@ export class SmallCluster {
   lagSinceMs: number | undefined;
   readonly #servers: Readonly<Record<'first' | 'second', Server>>;
   readonly #log: Uint8Array[] = [];
-  /** The answers that are held back, by whether their calls wait for a change. */
+  /**
+   * The answers that are held back: under `true` those to blocking queries, under `false` all
+   * others.
+   */
   readonly #held = new Map<boolean, (() => void)[]>();
 
   constructor(changes: ClusterChanges = {}) {
@@ -147,7 +150,10 @@ export class SmallCluster {
     }
   }
 
-  /** Holds back answers: `waiting` those to blocking queries, `plain` those to all other calls. */
+  /**
+   * Holds back answers. `waiting` selects the answers to blocking queries, and `plain` the answers
+   * to all other calls.
+   */
   hold(which: 'waiting' | 'plain'): void {
     if (!this.#held.has(which === 'waiting')) this.#held.set(which === 'waiting', []);
   }

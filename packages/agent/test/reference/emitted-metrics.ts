@@ -46,7 +46,8 @@ export function emittedMetrics(): readonly EmittedMetric[] {
       .flatMap((path) => {
         const text = readFileSync(PACKAGES + path, 'utf8');
         if (!/\b(increment|gauge|sample|count|measure|measurement)\b/.test(text)) return [];
-        // The core of serf leaves out the prefix, which its host adds.
+        // Metric names in Serf's core lack the prefix `serf.`, which the code around the core adds
+        // at run time.
         const own = path.startsWith('serf/src/core/') ? 'serf.' : prefix;
         const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
         return measuredIn(file).map((metric) => ({ ...metric, name: own + metric.name }));

@@ -100,7 +100,8 @@ test(
     expect(await refusal('rollout start -wave=* web:none')).toContain('no "web:none" to delete');
     expect(await refusal('rollout show none')).toContain('no rollout "none"');
 
-    // The quota counts values and the growth of active rollouts, but no records.
+    // The quota counts stored values and the bytes that active rollouts would add. It does not
+    // count the rollouts' own records.
     const limit = (maxBytes: number): Promise<void> => {
       const { config } = agent.agent;
       const globalData = { ...config.globalData, maxBytes };

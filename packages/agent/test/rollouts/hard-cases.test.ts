@@ -196,7 +196,8 @@ test('callers see and steer a rollout by their rights on its keys, or as operato
   await expect(valueBytes(stranger)).rejects.toThrow('operator:read');
   await expect(world.finish(steer(dc3, 'pause', 'r', reader))).rejects.toThrow('key:write');
   await world.finish(steer(dc3, 'pause', 'r', writer));
-  // dc3 sends this with a record that the pause in dc1 has outdated.
+  // dc3 sends its `abort` below with an outdated copy of the rollout's record, since dc1 has
+  // changed the record meanwhile.
   world.site('dc1').elect();
   await world.finish(steer(world.site('dc1'), 'continue', 'r', operator));
   expect(await world.finish(steer(dc3, 'abort', 'r', operator))).toMatchObject({

@@ -97,7 +97,7 @@ test('cas is checked when the rollout is recorded, and an unchanged value needs 
   ]);
   expect(await plain(scene, dc3, setting('global/app', 'old'))).toEqual([true, undefined]);
   expect(await plain(scene, dc3, setting('global/other', 'new'))).toEqual([true, undefined]);
-  // Only the primary can tell that this version is outdated.
+  // This write expects the key to be absent, which is outdated. Only the primary can detect that.
   const outdated = {
     type: 'set',
     key: 'global/app',

@@ -32,10 +32,10 @@ const COMMIT_MS = 2;
 const HOLD_TIMEOUT_MS = 3000;
 
 /**
- * The servers of a datacenter:
+ * The releases that the servers of a datacenter run:
  *
  * - `present`: all run this release.
- * - `mixed`: the leader does, but a follower only reads log format 2.
+ * - `mixed`: the leader runs this release, but a follower only reads log format 2.
  * - `older`: the leader knows no rollouts. It keeps their records as raw bytes, as release 0.1 does.
  */
 export type Release = 'present' | 'mixed' | 'older';

@@ -19,7 +19,10 @@ export interface WorldOptions {
   readonly names?: readonly string[];
   /** The releases of datacenters that do not run the present one. */
   readonly releases?: Readonly<Record<string, Release>>;
-  /** Turns access control on. The primary begins with this state, in which `root` is a manager. */
+  /**
+   * Turns access control on. The primary begins with this state, in which the token `root` may do
+   * everything.
+   */
   readonly access?: ClosedDatacenter;
   readonly seed?: number;
 }

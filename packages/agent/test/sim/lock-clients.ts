@@ -10,7 +10,7 @@ export const RETRY_MS = 500;
 const CALL_TIMEOUT_MS = 3000;
 const LOOK_MS = 50;
 
-/** The keys that a session locks when it has the lock of `key`. */
+/** The keys that a session holds while it has the lock of `key`: that key and two keys below it. */
 export function keysOf(key: string): readonly string[] {
   return [key, `${key}/members`, `${key}/state`];
 }

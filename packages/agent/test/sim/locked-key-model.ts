@@ -13,7 +13,10 @@ export interface Held {
   readonly owner: Owner | undefined;
 }
 
-/** Operations on one key. `cause` identifies the end of a lock and the lock delay after it. */
+/**
+ * Operations on one key. `cause` is an id that links the end of a lock to the lock delay that
+ * follows it.
+ */
 export type KeyInput =
   | { readonly type: 'acquire'; readonly owner: Owner; readonly value: string }
   | { readonly type: 'release'; readonly owner: Owner; readonly value: string }

@@ -83,7 +83,7 @@ describe('locks while leaders are killed', () => {
           ...contenders,
         ]);
         expect(killCount).toBeGreaterThan(0);
-        // Wait until the locks of dead machines must be free again.
+        // Wait long enough for the locks of all dead machines to be released.
         await clients.pause(2 * TTL_MS + SLACK_MS);
         const before = clients.lockCount;
         const lateMs = clock.nowMs() + SLACK_MS;

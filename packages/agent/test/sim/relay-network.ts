@@ -114,9 +114,10 @@ export class RelayNetwork {
   }
 
   /**
-   * Opens a connection. Rejects with an RpcError that says that nothing has run.
+   * Opens a connection. On failure, rejects with an RpcError that marks the call as not run.
    *
-   * @param host the clock of the server, which must run to answer the greeting.
+   * @param host the clock of the called server. The server only answers the greeting while this
+   * clock runs.
    */
   dial(link: Link, host: Clock): Promise<Connection> {
     const startedAtMs = this.#clock.nowMs();

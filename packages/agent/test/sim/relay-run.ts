@@ -10,7 +10,10 @@ import { RelayWorld, type SimulatedServer, type Tampering } from './relay-world.
 const DURATION_MS = 30_000;
 /** Time for the servers to find each other. */
 const START_MS = 3000;
-/** Time for the last calls to end: a write that got lost waits for the keep-alive. */
+/**
+ * Time for the last calls to end. A lost write only fails when the keep-alive closes its
+ * connection.
+ */
 const END_MS = 25_000;
 const CALL_INTERVAL_MS = 50;
 /** The time after which a new route must be known everywhere. */

@@ -46,7 +46,10 @@ export interface RelayWorldOptions {
   readonly tampering?: Tampering;
 }
 
-/** A server: the real request path, router and reach, over simulated connections. */
+/**
+ * A simulated server. It uses the real request path, router and `Reach` (heartbeats between
+ * servers) over simulated connections.
+ */
 export interface SimulatedServer {
   readonly name: string;
   readonly datacenter: string;

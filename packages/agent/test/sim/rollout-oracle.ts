@@ -35,8 +35,8 @@ interface Course {
   openWaveCount: number;
   isDone: boolean;
   /**
-   * For each datacenter: since when it has served the rollout's values, and (`longestMs`) the
-   * longest time that it served them under one leader.
+   * For each datacenter, the time since which it has served the rollout's values. `longestMs` holds
+   * the longest time that it served them under one leader.
    */
   readonly shownSinceMs: Map<string, number>;
   readonly longestMs: Map<string, number>;
@@ -51,8 +51,8 @@ export class RolloutOracle {
   readonly #world: World;
   readonly #courses: Course[] = [];
   /**
-   * Since when each datacenter has been unable to reach its primary, without a change of its own
-   * leader.
+   * For each datacenter that is cut off from its primary, the time since which it has been cut off.
+   * The time restarts when the datacenter gets a new leader.
    */
   readonly #aloneSinceMs: Map<string, number> = new Map();
 
@@ -183,7 +183,7 @@ export class RolloutOracle {
   }
 }
 
-/** The indexes of a read of the key, and of a read of all keys. */
+/** Returns the indexes that two reads report: a read of this key, and a read of all global keys. */
 function indexesOf(state: State, key: string): readonly number[] {
   return [getKv(state, key, ignoredWatches).index, listKv(state, 'global/', ignoredWatches).index];
 }

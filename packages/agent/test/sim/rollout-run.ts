@@ -244,8 +244,8 @@ function primaryOf({ state }: Site): string {
 }
 
 /**
- * A client's read-modify-write. If it were accepted on a staged value, it would spread that value
- * to all datacenters.
+ * Simulates a client that reads a key, modifies the value and writes it back. If such a write were
+ * accepted for a staged value, it would spread that value to all datacenters.
  */
 function writeBack(site: Site, key: string): Promise<boolean> {
   return write(site, swapping(key, `${shown(site, key)}+`, pairOf(site, key)?.modifyIndex ?? 0));

@@ -2,7 +2,8 @@
 function rulesOf(rights: Iterable<readonly [word: string, level: string]>): string {
   const scalars = ['acl', 'keyring', 'mesh', 'operator', 'peering'];
   return Array.from(rights, ([word, level]) => {
-    // Intentions are part of the rules for services, and are merged with them.
+    // The right to intentions has no rule of its own. It is written inside a service rule, which is
+    // merged with the other service rules.
     if (word === 'intention')
       return `service_prefix "" { policy = "read" intentions = "${level}" }`;
     return scalars.includes(word)

@@ -74,7 +74,8 @@ export class Balancer<Instance> {
     });
     const place =
       places.find(({ breaker }) => this.#mayGetCall(breaker, nowMs)) ??
-      // If every place declined the call, fall back to a place that is still ramping up.
+      // If no place accepts the call, fall back to one whose breaker is not open, even if it is
+      // still ramping up.
       places.find(({ breaker }) => !breaker.isOpen) ??
       places[0];
     const chosen = place === undefined ? undefined : this.#leastBusy(place.instances, nowMs);

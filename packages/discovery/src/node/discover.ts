@@ -172,11 +172,13 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
 }
 
 /**
- * Finds the healthy instances of a service at an agent, and keeps the list current until `stop`. The open read
- * does not keep the process running.
+ * Gets the healthy instances of a service from an agent, and keeps the list current until `stop`.
+ * The pending blocking query does not keep the process running.
  *
- * @param service - a name such as `web`, or a host name as `fetch` takes it, such as `web.service.dc2.consul`.
- * @throws DiscoveryError INVALID_CONFIG, or AGENT_UNREACHABLE if the agent gives no first list within 10 s.
+ * @param service - a name such as `web`, or a host name as used with `fetch`, such as
+ * `web.service.dc2.consul`.
+ * @throws DiscoveryError INVALID_CONFIG, or AGENT_UNREACHABLE if the agent gives no first list
+ * within 10 s.
  */
 export async function discover(
   service: string,

@@ -40,7 +40,10 @@ const headName = (core: RouterCore, datacenter = 'dc2'): string => {
   return found.type === 'route' ? found.server.name : found.type;
 };
 
-/** Answers pings by `isAlive` until none is left. @returns the names of the pinged servers, in order. */
+/**
+ * Answers each ping with the result of `isAlive`, until the core sends no more pings.
+ * @returns the names of the pinged servers, in order.
+ */
 function answerPings(
   core: RouterCore,
   first: readonly RouterEffect[],

@@ -14,8 +14,8 @@ export interface AttachPoolOptions {
   readonly areaId: string;
   readonly pool: GossipPool;
   /**
-   * The server that belongs to a member, or undefined for members that take no calls. Keep the member's own
-   * name: the server's coordinate is looked up by it.
+   * Converts a member into a server, or returns undefined if the member accepts no calls. The
+   * server must have the member's name, because its coordinate is looked up by that name.
    */
   readonly toServer: (member: SerfMember) => RouterServer | undefined;
 }

@@ -63,7 +63,7 @@ describe('router.call', () => {
         'deploy s1',
         'deploy s2',
       ]);
-      // The router has learned from the failure.
+      // The router remembers the failure, and sends the next call to s2.
       await router.call('dc2', 'deploy', BODY);
       expect(called.at(-1)).toBe('deploy s2');
     }

@@ -105,7 +105,8 @@ function matchesHeader(
     (!Suffix || fold(sent).endsWith(fold(Suffix, spellPart))) &&
     (!Contains || fold(sent).includes(fold(Contains, spellPart))) &&
     (!Regex || matchesPattern(Regex, sent, spellPart));
-  // As in Envoy, a missing header meets no condition on its value, not even an inverted one.
+  // As in Envoy, a condition on a header's value fails if the header is missing, even if the
+  // condition is inverted.
   if (sent === undefined && (Exact || Prefix || Suffix || Contains || Regex)) return false;
   return isMatch !== Invert;
 }

@@ -43,11 +43,14 @@ const common: OptionRules<MeshOptions>['optional'] = {
   metrics: option.metrics,
 };
 
-/** One datacenter, or several in a list. */
+/** Accepts one datacenter or a list of datacenters. */
 const datacenters: OptionRule = (value, key) =>
   Array.isArray(value) ? option.texts(value, key) : option.text(value, key);
 
-/** A port, also as a text: environment variables hold texts. */
+/**
+ * Accepts a port as a number or as a string of digits, since it may come from an environment
+ * variable.
+ */
 const port: OptionRule = (value, key) =>
   option.integer(0, 65_535)(
     typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value,

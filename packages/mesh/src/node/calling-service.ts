@@ -3,7 +3,10 @@ import type { MeshWorld } from './mesh-world.js';
 import { ResolverEntries } from './resolver-entries.js';
 import { ServiceIdentity } from './service-identity.js';
 
-/** The values that all calls of one service share: its certificate, and the config entries that direct calls. */
+/**
+ * The state that all outgoing calls of one service share: its certificate, and the config entries
+ * that route the calls.
+ */
 export class CallingService {
   readonly world: MeshWorld;
   readonly datacenter: string;

@@ -21,7 +21,8 @@ const FRESH_MS = 1000;
 const STALE_MS = 5000;
 const PATIENCE_MS = 1000;
 /**
- * Above this number of simultaneous reads, a name is only looked up if it exists in the catalogue.
+ * Once this many reads are in flight, the addresses of an uncached name are only read if the
+ * catalogue contains that name.
  */
 const READ_COUNT_MAX = 8;
 

@@ -129,7 +129,8 @@ export class HttpGuard {
     const passed = sendRequest({
       ...('path' in local ? { socketPath: local.path } : local),
       ...{ agent, method: request.method, path: request.url },
-      // Node takes a list of names and values here, which keeps their spelling and order.
+      // Node also accepts a flat list of header names and values here, which preserves their
+      // spelling and order.
       headers: endToEnd(request) as never,
     });
     passed.maxHeadersCount = 0;
@@ -164,7 +165,7 @@ export class HttpGuard {
   }
 }
 
-/** Whether the headers, which are passed on, tell the service where the body ends. */
+/** Whether the forwarded headers tell the service where the request's body ends. */
 function framingOf({ headers }: IncomingMessage): 'framed' | 'no body' | 'unclear' {
   const encoding = headers['transfer-encoding'];
   if (encoding === undefined) return headers['content-length'] === undefined ? 'no body' : 'framed';

@@ -58,8 +58,8 @@ export class ServiceDoor {
       this.#roots.followLater();
     };
     await new Promise<void>((resolve) => {
-      // Wait only briefly: a datacenter that is waiting for its primary can get the roots only once
-      // this gateway runs.
+      // Wait only briefly for the roots: a datacenter that is still waiting for its primary needs
+      // this gateway running in order to get them.
       const cancel = clock.schedule(clock.nowMs() + ROOTS_WAIT_MS, resolve);
       void this.#roots.start().catch(followLater).then(cancel).then(resolve);
     });

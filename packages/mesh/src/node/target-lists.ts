@@ -143,7 +143,8 @@ export class TargetLists implements PlaceSource {
     const targets = (datacenters.length === 0 ? [own] : datacenters).flatMap((datacenter) =>
       resolveTargets({ service, subset, datacenter }, (name) => resolvers.get(name)),
     );
-    // Leave out undefined subsets: they have no filter, so they would match all instances.
+    // Leave out targets whose subset no `service-resolver` defines. Such a subset has no filter, so
+    // it would match all instances.
     const isDefined = (one: Target): boolean =>
       resolvers.filterOf(one.service, one.subset) !== undefined;
     this.#undefined = targets.find((target) => !isDefined(target));

@@ -11,9 +11,10 @@ const flagAutomaticPromotion = 1;
 /**
  * Encodes a configuration for the log: a version, then three lists (voters, outgoing voters,
  * learners). Each list has a 16-bit count and, per server, a flag byte and two strings with 16-bit
- * lengths. Big-endian. This is part of the disk format, so any change needs a new version.
+ * lengths. Numbers are big-endian. This is part of the disk format, so any change needs a new
+ * version.
  *
- * Source: Extension.
+ * Source: Extension (the Raft dissertation defines no such format).
  */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const bytes: number[] = [formatVersion];

@@ -2,7 +2,7 @@ import { AgentError } from '../../errors.js';
 import type { ApiCall, ApiClient } from './http-client.js';
 import { JsonView } from './json-view.js';
 
-/** Waits for a call. If it fails, adds `words` and a colon before the error text. */
+/** Awaits a call. If the call fails, its error text is prefixed with `words` and a colon. */
 export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
   try {
     return await work;

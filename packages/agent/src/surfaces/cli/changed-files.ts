@@ -44,7 +44,7 @@ export function digestOf(
     certFile,
     keyFile,
   ]);
-  // Leave out certificates that the agent writes itself: it also reloads them itself.
+  // Leave out the certificate files that the agent writes: the agent reloads those on its own.
   const isOwn = (file: string): boolean =>
     dataDirectory !== undefined && file.startsWith(`${dataDirectory}/${CERTIFICATE_DIRECTORY}/`);
   const hash = createHash('sha256');

@@ -35,7 +35,10 @@ export interface Progress {
   end(): void;
 }
 
-/** The functions of the process in which a command runs. Tests replace them. */
+/**
+ * The input and output functions through which a command uses its process and machine. Tests
+ * replace them.
+ */
 export interface CliHost extends CommandProcess {
   readonly http: HttpTransport;
   readonly readFile: (path: string) => Promise<Uint8Array>;
@@ -67,8 +70,8 @@ export interface CliHost extends CommandProcess {
   /** Waits for this time, or until the signal is aborted. */
   readonly pause: (durationMs: number, signal?: AbortSignal) => Promise<void>;
   /**
-   * Asks the user a question at the terminal; absent: there is no terminal. @returns the typed
-   * line.
+   * Asks the user a question at the terminal. Absent if there is no terminal.
+   * @returns the typed line.
    */
   readonly ask?: (question: string) => Promise<string>;
   /** The progress line. Absent if standard error is not a terminal. */

@@ -36,8 +36,8 @@ export async function readText(path: string, host: CliHost): Promise<string> {
 }
 
 /**
- * Refuses text with the character U+FFFD. It means that the terminal used another encoding than
- * UTF-8, and the wrong text would be stored.
+ * Refuses text that contains the replacement character U+FFFD. That character means that the
+ * terminal's encoding is not UTF-8, so corrupted text would be stored.
  */
 export function refuseReplaced(what: string, word: string): void {
   if (!word.includes('\uFFFD')) return;

@@ -6,9 +6,9 @@ import type { HttpResponse } from './http-transport.js';
 export type HiddenParts = 'none' | 'some' | 'unknown';
 
 /**
- * Determines from the headers of an answer whether access control has removed something. The
- * headers never report this to callers without a token. Under the default policy `deny`, those
- * callers see at most a part, so the result is `unknown`.
+ * Determines from the headers of an answer whether access control has removed something. The agent
+ * never tells this to a caller without a token. If the default policy is `deny`, such a caller may
+ * well be missing items, so the result is `unknown`.
  */
 export function hiddenParts(
   { headers }: Pick<HttpResponse, 'headers'>,
@@ -29,7 +29,10 @@ export function asksForList(path: string, query: Readonly<Record<string, unknown
   return LISTS.test(path);
 }
 
-/** The warning for an answer that is, or may be, incomplete. Undefined: the answer is complete. */
+/**
+ * Returns the warning for an answer that is, or may be, incomplete. Returns undefined if the answer
+ * is complete.
+ */
 export function hiddenPartsWarning(hidden: HiddenParts): string | undefined {
   if (hidden === 'none') return undefined;
   return hidden === 'some'

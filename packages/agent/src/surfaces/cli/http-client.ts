@@ -226,7 +226,8 @@ export class ApiClient {
  */
 export function readJson(response: HttpResponse): unknown {
   const text = Buffer.from(response.body).toString();
-  // This only matches field names: inside a text, JSON escapes the quotes.
+  // This pattern can only match a field name, never the content of a string, because JSON escapes
+  // the quotes inside strings.
   const exact = text.replace(/"Flags":(\s*)(\d{16,})/g, '"Flags":$1"$2"');
   try {
     return text.trim() === '' ? null : JSON.parse(exact);

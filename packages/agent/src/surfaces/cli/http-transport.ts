@@ -228,8 +228,8 @@ function reasonOf({ url, tls }: HttpRequest, cause: Error, proxy?: string): stri
 }
 
 /**
- * The reason of an error, without OpenSSL's source position. If a name has several addresses, Node
- * returns a list of errors without a message; use its code then.
+ * Returns the reason of an error, without OpenSSL's source position. If a host name has several
+ * addresses, Node's error has no message, so its code is returned instead.
  */
 function wordsOf(cause: Error): string {
   const { code, reason } = cause as NodeJS.ErrnoException & { readonly reason?: string };

@@ -48,7 +48,10 @@ test("connect proxy takes the service from Consul's variable", async () => {
   expect((await host.run('connect', 'proxy')).stderr).toContain('for service ID "web"');
 });
 
-/** A host whose agent answers the requests for a certificate in turn, and calls `onLast` at the last. */
+/**
+ * Creates a host whose fake agent answers each certificate request with the next item of `leaves`.
+ * It calls `onLast` when it serves the last item.
+ */
 function hostWithLeaves(leaves: readonly object[], onLast = (_: FakeHost): void => undefined) {
   const left = [...leaves];
   const host: FakeHost = new FakeHost({
@@ -115,7 +118,8 @@ test('a gateway whose port is taken names the port, and registers nothing', asyn
 });
 
 test('a gateway is registered and checked at the address where it listens', async () => {
-  // The fake agent has no answer to the registration, which ends the command.
+  // The fake agent has no answer for the registration request, so the command fails there and
+  // exits.
   const { code, sent } = await new FakeHost(ANSWERS).run('gateway', '-address=localhost:0');
   expect(code).toBe(1);
   const { body } = sent.find(({ method }) => method === 'PUT') ?? {};

@@ -9,8 +9,8 @@ import { ApiClient } from './http-client.js';
  * Runs a command line.
  *
  * @param argv - the arguments, without program and script.
- * @returns the exit code. Wrong arguments and errors of an agent do not reject; they give another
- * exit code.
+ * @returns the exit code. Wrong arguments and errors of an agent result in a non-zero exit code,
+ * not in a rejection.
  */
 export function runCli(argv: readonly string[], host: CliHost): Promise<number> {
   return runProgram<CommandContext>(argv, {

@@ -9,7 +9,10 @@ export interface ProgramCall {
   readonly command: readonly string[];
   /** Environment variables in addition to those of the command. */
   readonly env: Readonly<Record<string, string>>;
-  /** The text on the program's input; absent: the program reads the command's input. */
+  /**
+   * The text to write to the program's standard input. If absent, the program inherits the
+   * command's input.
+   */
   readonly input?: string;
   /**
    * Run the program in a process group of its own. Then the command can send signals to all its

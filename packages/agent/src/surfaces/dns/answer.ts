@@ -124,8 +124,8 @@ function srvAnswer(instances: Iterable<DnsInstance>, context: DnsAnswerContext):
     for (const extra of extras) additionals.set(JSON.stringify(extra), extra);
     if (answers.length > SRV_COUNT_MAX) break;
   }
-  // Leave out a CNAME that points to itself. An instance with an external host name would cause
-  // one.
+  // Leave out any CNAME record that points to its own name. Such a record is produced for an
+  // instance whose address is an external host name.
   const useful = [...additionals.values()].filter(
     (record) => record.type !== 'CNAME' || record.target !== record.name,
   );

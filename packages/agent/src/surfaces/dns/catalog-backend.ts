@@ -98,7 +98,8 @@ class CatalogBackend implements DnsBackend {
         { name: node },
         { ...this.#reading(datacenter), inParts: true },
       );
-      // Only read the first part: it is the node, and thousands of services may follow.
+      // Read only the first part of the answer, which contains the node. The other parts may list
+      // thousands of services.
       await forgoRest(answer);
       const [first] = answer.value;
       if (first?.type === 'node') return found(this.#nodeOf(first.node, family));

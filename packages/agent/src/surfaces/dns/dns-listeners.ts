@@ -78,7 +78,8 @@ export function createDnsListeners({
           }),
     });
   const resolver = resolverOver(gateway);
-  // The settings object serves as the version: each reload and each change of a token replaces it.
+  // Use the settings object as the version of the configuration: every reload and every change of a
+  // token creates a new object.
   const configVersion = (): unknown => config.settings;
   const ready = new ReadyQuestions({ gateway, resolverOver, configVersion, clock, rng });
   const servers = config.listeners.dns.map((endpoint) => ({

@@ -57,8 +57,8 @@ const KINDS: readonly string[] = [
   'node',
   'query',
   'addr',
-  // These kinds of names come from Consul. They are listed so that they are not mistaken for
-  // datacenters.
+  // The following kinds of names come from Consul. They are listed so that the parser does not
+  // mistake them for datacenter names.
   'connect',
   'virtual',
   'ingress',

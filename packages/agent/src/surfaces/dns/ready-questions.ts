@@ -33,8 +33,8 @@ const SHUFFLES_PER_SECOND = 50;
 export interface ReadyQuestionsOptions {
   readonly gateway: RequestGateway;
   /**
-   * Makes a resolver that reads through `gateway`, and calls `onForeignHost` when it asks other DNS
-   * servers.
+   * Makes a resolver that reads through `gateway`. The resolver calls `onForeignHost` whenever it
+   * queries an external DNS server.
    */
   readonly resolverOver: (gateway: RequestGateway, onForeignHost: () => void) => DnsResolver;
   /** Returns a value that changes with each change of the configuration. */

@@ -307,9 +307,9 @@ function familyOf({ type }: DnsQuery): { readonly family?: AddressFamily } {
 }
 
 /**
- * The zone whose SOA record is sent with a negative answer. Resolvers only accept a zone that
- * contains the name. For a missing reverse name, the agent does not know the delegated zone, so it
- * uses the parent name, which always lies in that zone.
+ * Returns the zone whose SOA record is sent with a negative answer. Resolvers only accept a zone
+ * that contains the queried name. The agent does not know which reverse zone is delegated to it. So
+ * for a missing reverse name it uses the parent name, which always lies in that zone.
  */
 function zoneOf({ lookup, query, domain }: Request, result: Result): string {
   if (lookup.type !== 'pointer' && lookup.type !== 'reverse-branch') return domain;

@@ -10,7 +10,10 @@ import { RequestError } from '../../request/request-error.js';
 import type { DnsInstance, DnsOutcome, ServiceLookup } from './backend.js';
 
 const KIND = 'service-resolver';
-/** `v2.subset.db.service.consul` names a subset. It reaches this file as the tag `v2.subset`. */
+/**
+ * Matches a tag that selects a subset. For example, the DNS name `v2.subset.db.service.consul` is
+ * parsed as the service `db` with the tag `v2.subset`.
+ */
 const SUBSET_TAG = /^(?:([^.]+)\.)?subset$/;
 /** Maximum number of config entries that are read for one question. */
 const ENTRY_COUNT_MAX = 32;
@@ -95,7 +98,8 @@ async function targetsOf(
     const targets = resolveTargets({ service, subset, datacenter: parts.ownDatacenter }, (name) => {
       if (!entries.has(name)) unread.add(name);
       const entry = entries.get(name);
-      // A tag also selects instances, so it replaces the default subset.
+      // Ignore the default subset if the query has a tag, because the tag already selects the
+      // instances.
       return entry && tag !== undefined ? { ...entry, DefaultSubset: '' } : entry;
     });
     if (unread.size === 0) return targets;

@@ -21,7 +21,7 @@ export interface AuditorOptions {
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 /**
- * Records every request that changes something and every refused one. All other requests are only
+ * Creates an auditor that records every write and every refused request. Other reads are only
  * recorded if the configuration demands it.
  */
 export function createAuditor({ trail, authorizer, config, clock }: AuditorOptions): Auditor {

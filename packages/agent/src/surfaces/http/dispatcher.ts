@@ -176,8 +176,8 @@ function isApiMethod(method: string): method is HttpMethod {
 export interface FoundRoute {
   readonly route: Route;
   /**
-   * The variable parts of the path by name, still percent-encoded. The rest of a path has the name
-   * `*`.
+   * The variable parts of the path by name, still percent-encoded. A trailing wildcard part has the
+   * name `*`.
    */
   readonly parameters: Readonly<Record<string, string | undefined>>;
 }

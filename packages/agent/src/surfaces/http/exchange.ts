@@ -47,8 +47,9 @@ export class Exchange {
 }
 
 /**
- * Whether a request may wait for a change of the state (`index`), of a service (`hash`), or for log
- * lines. It may then stay open for long, but only costs memory.
+ * Whether a request may block: for a change of the state (`index`), for a change of a service
+ * (`hash`), or for log lines. Such a request can stay open for a long time, but costs only memory
+ * meanwhile.
  */
 export function mayWait({ path, query }: UrlTarget): boolean {
   const index = query.get('index') ?? '';

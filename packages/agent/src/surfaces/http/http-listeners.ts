@@ -43,7 +43,8 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const trail = config.audit.isEnabled ? createAuditTrail(config.audit, context) : undefined;
   const audit =
     trail && createAuditor({ trail, config, authorizer: local.authorizer, clock: context.clock });
-  // The settings object serves as the version: each reload and each change of a token replaces it.
+  // Use the settings object as the version of the configuration: every reload and every change of a
+  // token creates a new object.
   const configVersion = (): unknown => config.settings;
   let reason: (() => string) | undefined;
   const whyUnavailable = (): string | undefined => reason?.();

@@ -72,7 +72,7 @@ export interface HttpServerOptions {
   readonly whyUnavailable?: () => string | undefined;
   /** Records requests and their callers. */
   readonly audit?: Auditor | undefined;
-  /** Limits how long all long-running work together keeps the event loop busy. */
+  /** Limits how long the long-running tasks, all taken together, may keep the event loop busy. */
   readonly turns?: Turns;
 }
 

@@ -51,7 +51,8 @@ function listenWithRights(
   const userId = user === undefined ? undefined : userIdOf(user);
   const groupId = group === undefined ? undefined : groupIdOf(group);
   const isOwned = userId !== undefined || groupId !== undefined;
-  // Change the umask only around this call: Node creates the socket file before `listen` returns.
+  // Tighten the umask only for the duration of `listen`. That is enough, because Node creates the
+  // socket file before `listen` returns.
   const before = isOwned || mode !== undefined ? process.umask(0o777) : process.umask();
   try {
     server.listen({ path, backlog: LISTEN_BACKLOG });
@@ -83,8 +84,8 @@ function isServed(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once('connect', () => resolve(true));
-    // Only ECONNREFUSED means that no program uses the socket: if a program is busy, the error is
-    // EAGAIN.
+    // Only ECONNREFUSED proves that no program listens on the socket. A program that is merely busy
+    // causes EAGAIN.
     socket.once('error', (error: NodeJS.ErrnoException) => resolve(error.code !== 'ECONNREFUSED'));
     socket.once('connect', () => socket.destroy());
   });

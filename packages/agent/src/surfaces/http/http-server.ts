@@ -196,8 +196,8 @@ class NodeHttpServer implements HttpServer {
       .on('clientError', (error, socket) => this.#onBreach(error, socket))
       .prependListener('tlsClientError', (_error: Error, socket: Duplex) => {
         this.#metrics.increment('http.tls_handshakes_failed');
-        // Close the connection: without TLS no error can be sent, and a silent client would stay
-        // connected.
+        // Close the connection. No HTTP error can be sent after a failed TLS handshake, and a
+        // silent client would otherwise stay connected.
         socket.destroy();
       });
   }
@@ -251,8 +251,8 @@ class NodeHttpServer implements HttpServer {
     if (isWaiting) this.#waitingCount += 1;
     response.on('close', () => {
       if (this.#exchanges.delete(exchange) && isWaiting) this.#waitingCount -= 1;
-      // Do not cancel after a complete answer: nothing listens for the cancellation by then, and an
-      // abort costs as much as the answer.
+      // Do not cancel the exchange if its answer is complete: nothing listens for the cancellation
+      // by then, and aborting takes as much time as producing the answer.
       if (!response.writableFinished) exchange.cancel();
     });
     return run();

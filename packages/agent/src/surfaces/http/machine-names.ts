@@ -34,7 +34,10 @@ function domainOf(name: string): string {
   return name.replace(/^[^.]*\.?/, '');
 }
 
-/** Whether a domain can belong to this network. A top-level domain such as `com` cannot. */
+/**
+ * Whether a domain can be the private domain of this machine's network. A top-level domain such as
+ * `com` cannot.
+ */
 function isOwn(domain: string): boolean {
   return /[^.]\.[^.]/.test(domain);
 }

@@ -9,7 +9,7 @@ import type { WholeResponse } from './rendered-response.js';
  */
 const OVERHEAD_BYTES = 3000;
 
-/** The origin of a {@link ReadyAnswer}. */
+/** The request and the state from which a {@link ReadyAnswer} was built. */
 export interface AnswerOrigin {
   readonly key: string;
   readonly basis: AnswerBasis;

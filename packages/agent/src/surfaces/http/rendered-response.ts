@@ -29,7 +29,7 @@ export interface RenderOptions {
   readonly headers: HttpHeaders;
   readonly layout: JsonLayout;
   readonly acceptsGzip: boolean;
-  /** Limits how long all long-running work together keeps the event loop busy. */
+  /** Limits how long the long-running tasks, all taken together, may keep the event loop busy. */
   readonly turns: Turns;
 }
 

@@ -226,7 +226,8 @@ export class Responder {
         .make(key, incoming, this.#formOf(exchange))
         .catch(() => undefined);
       this.#sharedReads.delete(abort);
-      // Tell the sender of a long answer that the rest is not wanted.
+      // Abort the read unless its response is complete. A streamed response cannot be shared, so
+      // the rest of it is not needed.
       if (made?.response.type !== 'whole') abort.abort();
       return made?.ready;
     };

@@ -45,7 +45,7 @@ interface Group {
   readonly read: SharedRead;
   /** The answer that the waiting requests already have. When it changes, the group is woken. */
   answer: ReadyAnswer;
-  /** Ends the group's hold on the answer. */
+  /** Releases the answer, which the group keeps pinned in the cache and watched for changes. */
   letGo: () => void;
   isReading: boolean;
 }
@@ -95,16 +95,19 @@ export class SharedWaits {
     return outcome;
   }
 
-  /** Call it when an answer has changed. */
+  /**
+   * Reports that the data of an answer has changed. If a group waits on that answer, its read is
+   * repeated.
+   */
   onChanged(key: string, answer: ReadyAnswer): void {
     const group = this.#groups.get(key);
     if (group?.answer === answer && !group.isReading) void this.#refresh(key, group);
   }
 
   /**
-   * Returns the current answer to a question. A cached answer with the index `waitedIndex` is not
-   * confirmed first: the request will wait on it instead of sending it, and its watch reports any
-   * change that was missed.
+   * Returns the current answer to a question. A cached answer normally has to be confirmed as
+   * current. That step is skipped if its index is `waitedIndex`: the request will not send this
+   * answer but wait for it to change, and the watch reports any change that was missed.
    */
   async #present(request: WaitingRequest, waitedIndex: number): Promise<ReadyAnswer | undefined> {
     const { key } = request;
@@ -189,8 +192,8 @@ export class SharedWaits {
   async #refresh(key: string, group: Group): Promise<void> {
     group.isReading = true;
     for (let count = 1; group.requests.size > 0 && hasChanged(group.answer); count += 1) {
-      // Wait before reading, to leave the call stack that reported the change: that code may be in
-      // the middle of applying the log.
+      // Yield before reading, so that the read does not run inside the code that reported the
+      // change. That code may be in the middle of applying the log.
       await this.#crowd.enter();
       const answer = await this.#read(key, group.read, true);
       const isSame = answer?.hasContentOf(group.answer) === true;

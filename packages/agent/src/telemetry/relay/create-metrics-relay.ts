@@ -7,7 +7,8 @@ import { type OpenLink, openTcpLink, openUdpLink } from './receiver-link.js';
 import { createDogstatsdFormat, type LineFormat, statsdLine } from './statsd-lines.js';
 
 /**
- * Creates the relay that sends metrics to the configured programs; undefined: none is configured.
+ * Creates the relay that sends metrics to the configured programs. Returns undefined if none is
+ * configured.
  */
 export function createMetricsRelay(
   telemetry: TelemetrySettings,

@@ -8,7 +8,10 @@ import { type OpenLink, openTcpLink, openUdpLink } from './receiver-link.js';
 
 const HOST = '127.0.57.1';
 
-/** The address HOST in a form that the system resolves like a name. */
+/**
+ * Another spelling of the address `HOST`. It is not a plain IP address, so it goes through name
+ * resolution.
+ */
 const HOST_BY_NAME = '127.0.14593';
 
 /** A name that is too long for any name server. */

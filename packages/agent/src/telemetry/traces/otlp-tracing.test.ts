@@ -11,7 +11,10 @@ import { createAuthority } from '../../../../../test-support/certificate-authori
 import { loadConfig } from '../../config/load-config.js';
 import { startTracing } from './otlp-tracing.js';
 
-/** Starts a collector with a certificate whose authority only `SSL_CERT_FILE` names. */
+/**
+ * Starts an HTTPS collector. The authority of its certificate is trusted only through the variable
+ * `SSL_CERT_FILE`.
+ */
 async function startCollector() {
   const authority = await createAuthority('company');
   const issued = await authority.issue({ dnsName: 'localhost' });

@@ -75,7 +75,8 @@ export function startTracing(
     tracer,
     async stop(): Promise<void> {
       tracer.close();
-      // The exporter's timeout only limits silence, so a collector that keeps sending needs this one.
+      // Put a time limit on the whole shutdown. The exporter's own timeout only fires when the
+      // collector is silent, so it would never end a response that keeps coming.
       await new Promise<void>((resolve) => {
         const cancel = systemClock.schedule(systemClock.nowMs() + EXPORT_TIMEOUT_MS, resolve);
         const finish = (): void => {

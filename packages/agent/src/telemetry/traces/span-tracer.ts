@@ -12,8 +12,9 @@ import type { TracedHop, TracedHttpRequest, Tracer } from '../../request/tracer.
 import { formatTraceparent, parseTraceparent } from './traceparent.js';
 
 /**
- * The parent for the spans of a running request. Timers and sockets that the request opens inherit the
- * scope and may outlive it, so the context is removed when the request ends.
+ * Holds the parent context for the spans of a running request. Timers and sockets that the request
+ * opens inherit this scope and may outlive the request, so `context` is cleared when the request
+ * ends.
  */
 interface Scope {
   context: Context | undefined;

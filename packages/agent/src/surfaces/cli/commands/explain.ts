@@ -30,7 +30,10 @@ export const explain: CliCommand = {
   },
 };
 
-/** Builds the explanation for the case that the request to the agent itself has failed. */
+/**
+ * Builds the explanation to print if the request to the agent has failed, so that the agent cannot
+ * supply one.
+ */
 function withoutAgent(error: unknown, isLate: boolean): unknown {
   if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
   const { detail } = error;

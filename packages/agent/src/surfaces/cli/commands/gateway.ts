@@ -11,7 +11,10 @@ import type { CliCommand, CommandContext } from '../command.js';
 import { meshFlags, meshWorldOf, placeOf, runUntilSignal } from './connect/mesh-program.js';
 import { withPortAdvice } from './connect/port-advice.js';
 
-/** `gateway`: the task for which Consul starts Envoy (`connect envoy -gateway=mesh`). */
+/**
+ * `gateway`: runs a mesh gateway. Consul starts Envoy for this task (`connect envoy
+ * -gateway=mesh`).
+ */
 export const gateway: CliCommand = {
   usage: '[options]',
   help: 'Runs the single port by which a datacenter is entered: for calls to its services, and for traffic to servers that have wan_gateway set. It passes TLS on by its server name, and has no key. Variables of a deployment count, too: DATACENTER, WAN_ADDRESS and TLS_ENABLED.',

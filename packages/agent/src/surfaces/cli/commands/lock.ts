@@ -93,8 +93,8 @@ function readWish({ flags, positionals }: CommandContext): Wish {
   const text = words.join(' ');
   const hasShell = flags.text('shell') !== 'false';
   return {
-    // Use the same key for every value of `-n`, so that commands with different limits notice each
-    // other.
+    // Use the same key whatever the holder limit `-n` is, so that commands with different limits
+    // detect the conflict.
     key: path === '' ? '.lock' : `${path}/.lock`,
     name: flags.text('name') ?? `Consul lock for '${text}' at '${path}'`,
     limit: readCount(flags, 'n', 1, 'Lock holder limit must be positive'),

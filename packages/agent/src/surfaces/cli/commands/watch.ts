@@ -77,8 +77,8 @@ async function printOnce({ client, say }: CommandContext, plan: WatchPlan): Prom
 }
 
 /**
- * Indents JSON. The flags of keys keep all their digits, although a JavaScript number would round
- * them.
+ * Indents JSON. Large numbers in `Flags` fields keep all their digits, which parsing them as
+ * JavaScript numbers would lose.
  */
 function indented(text: string): string {
   const exact = text.replace(/"Flags":\s*(\d{16,})/g, '"Flags":"#$1#"');

@@ -25,9 +25,12 @@ export interface ContainerPlan {
    * Reads configuration files, and presents the variable `CONSUL_LOCAL_CONFIG` as one more file.
    */
   readonly configHost: ConfigHost;
-  /** The user who runs the command if the container starts as root; undefined: it stays root. */
+  /**
+   * The user to switch to if the container starts as root. If undefined, the command keeps running
+   * as root.
+   */
   readonly user: ContainerUser | undefined;
-  /** The directory that this user must own; undefined: the command writes to none. */
+  /** The data directory, which `user` must own. Undefined if the command writes to no directory. */
   readonly dataDirectory: string | undefined;
   readonly warnings: readonly string[];
 }
@@ -95,7 +98,10 @@ function isDevFlag(word: string): boolean {
   return /^--?dev(=(1|t|true))?$/i.test(word);
 }
 
-/** Whether the flags name this directory already. Reading it twice would double every list in it. */
+/**
+ * Whether the flags already name this configuration directory. Reading it twice would duplicate the
+ * items of every list in the configuration.
+ */
 function namesPath(flags: readonly string[], directory: string): boolean {
   const paths = flags.map((word, index) =>
     /^--?config-(dir|file)$/.test(word)

@@ -38,7 +38,8 @@ export const roleGrantFlags: readonly FlagSpec[] = [
 export const tokenGrantFlags: readonly FlagSpec[] = [...roleGrantFlags, ...listFlags(roleHelp)];
 
 /**
- * The same flags with `append-` before their names. They add rights, while the others replace them.
+ * The flags for rights, with the prefix `append-`. They add to the existing rights, while the flags
+ * without the prefix replace them.
  */
 export const appendFlags: readonly FlagSpec[] = [
   ...listFlags(appending({ ...flagHelp, ...roleHelp })),
@@ -134,7 +135,10 @@ const IDENTITIES: Readonly<Record<string, readonly string[]>> = {
   TemplatedPolicies: ['TemplateName', 'TemplateVariables'],
 };
 
-/** Adds rights to the present ones. A new one replaces a present one with the same identity. */
+/**
+ * Adds rights to an existing list. A new right replaces an existing one whose identifying fields
+ * are the same.
+ */
 export function added(field: string, before: unknown, items: readonly Item[]): readonly Item[] {
   const known = Array.isArray(before) ? (before as readonly Item[]) : [];
   const names = IDENTITIES[field];

@@ -7,7 +7,7 @@ import { readText } from '../../given-data.js';
 /** A templated policy with the value of its variable. */
 export interface FilledTemplate {
   readonly name: string;
-  /** The value of the variable `Name`; empty: the template has none. */
+  /** The value of the variable `Name`. Empty if the template has no variable. */
   readonly variable: string;
 }
 

@@ -57,8 +57,8 @@ function savedKeys(state: Uint8Array, prefix: string): readonly SavedPair[] {
   reader.push(state);
   const read = reader.finish();
   if ('message' in read) throw new AgentError('INVALID_USAGE', read.message);
-  // Leave out staged values: a backup that was taken during a rollout may contain values that never
-  // became the federation's.
+  // Leave out staged values: a backup taken during a rollout may contain new values that were still
+  // on trial and were rolled back later.
   const pairs = treeOf(withoutStaged(read, globalKinds), kvTable);
   return [...pairs.entries(toByteString(prefix))].map(({ value: pair }) => ({
     key: fromByteString(pair.key),

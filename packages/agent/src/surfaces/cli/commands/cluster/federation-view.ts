@@ -7,11 +7,17 @@ import { unionsOf } from './rival-federations.js';
  * reconciled.
  */
 export interface FederationView {
-  /** The member whose claim about which datacenter is the primary wins over all other claims. */
+  /**
+   * Members may disagree about which datacenter is the primary. This is the member with the winning
+   * claim.
+   */
   readonly leading: Member;
   /** Datacenters of the same federation that answer. */
   readonly members: readonly Member[];
-  /** Members that still follow a losing claim about which datacenter is the primary. */
+  /**
+   * Members that disagree with `leading` about the primary, because they still follow a claim that
+   * has lost.
+   */
   readonly dissenting: readonly Member[];
   /** Datacenters that answer and belong to another federation. */
   readonly foreign: readonly Member[];

@@ -66,7 +66,10 @@ function wordsOf(plan: JsonView): readonly string[] {
   ];
 }
 
-/** The leader that the restarted server reports; empty: there is none in time. */
+/**
+ * Waits until the restarted server reports a leader. Returns that leader, or an empty string after
+ * the time limit.
+ */
 async function leaderAfter({ client, host }: CommandContext): Promise<string> {
   host.progress?.describe('Waiting until the server has restarted and leads');
   for (let waitedMs = 0; waitedMs < LEAD_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {

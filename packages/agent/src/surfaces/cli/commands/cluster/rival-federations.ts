@@ -17,8 +17,8 @@ export interface Union {
 }
 
 /**
- * The options for merging all visible federations with the least loss of data. The list is empty if
- * there is only one federation.
+ * Lists the merges that unite all visible federations with the least loss of data. The list is
+ * empty if there is only one federation.
  */
 export function unionsOf(all: readonly Member[]): readonly Union[] {
   const [kept, ...others] = federationsOf(all);
@@ -59,8 +59,8 @@ function compareWeights(one: Member, other: Member): number {
 
 function unionOf(kept: Federation, other: Federation): Union {
   const { names: yielding, leading } = other;
-  // The primary of the larger federation may itself be the datacenter that lost its data and
-  // created the other federation.
+  // The federation that is kept may have lost its primary: that datacenter may have lost its data
+  // and then created the other federation.
   const isPrimaryLost = yielding.includes(kept.leading.primary);
   const primary = isPrimaryLost ? kept.leading.name : kept.leading.primary;
   const place = yielding.includes(leading.primary) ? leading.primary : yielding.join(', ');

@@ -77,7 +77,8 @@ export async function runUntilSignal(
   const drainMs = drainTimeOf(flags);
   const tryToLeave = (): Promise<void> =>
     leave().catch((error: unknown) => logger.warn('the registration stays', { error }));
-  // Listen before the metrics port is opened: an uncaught signal would leave the registration behind.
+  // Listen for signals before the metrics port is opened: an uncaught signal would end the process
+  // without removing its registration.
   let onSecond: () => void = () => undefined;
   const second = new Promise<void>((resolve) => {
     onSecond = resolve;

@@ -4,10 +4,16 @@ import type { ProxyPlan } from '@konsul/mesh/core';
 import { randomBetween } from '@konsul/runtime';
 import type { CliHost } from '../../command.js';
 
-/** The longest pause between two starts. Pauses are random, so that many proxies spread out. */
+/**
+ * The longest pause between two attempts to start the proxy. Pauses are random, so that many
+ * proxies do not retry at the same time.
+ */
 const RETRY_MS_MAX = 2000;
 
-/** The agent answers this with status 500, as Consul does, although only a new setting helps. */
+/**
+ * The agent's error text if the mesh is turned off. It comes with status 500, as in Consul, but a
+ * retry cannot help: the agent's configuration must change.
+ */
 const MESH_IS_OFF = 'Connect must be enabled';
 
 /**
@@ -51,7 +57,10 @@ export async function startProxy(
   }
 }
 
-/** Whether a request failed for a reason that passes without a change to the proxy or its token. */
+/**
+ * Whether a request failed for a temporary reason, so that a retry may succeed without a change to
+ * the proxy or its token.
+ */
 function isTemporary(error: unknown): error is Error {
   if (!isDiscoveryError(error, 'AGENT_UNREACHABLE')) return false;
   const { status = 500, message } = error;

@@ -15,8 +15,8 @@ import {
 } from './standing.js';
 
 /**
- * The time that all members have to answer. After that, the promotion goes on without the silent
- * ones.
+ * The time that the members have to answer. After that, the promotion continues without the members
+ * that have not answered.
  */
 const ANSWER_WAIT_MS = 3000;
 /** Maximum time to wait until the members' data is merged. */
@@ -54,8 +54,8 @@ export const datacenterPromote: CliCommand = {
 };
 
 /**
- * Returns the datacenter that the arguments name. Returns undefined to mean the default: the
- * datacenter of the flag, or else the agent's.
+ * Returns the datacenter that the arguments name. Returns undefined if the default applies, which
+ * is the datacenter in `flag` or else the agent's own.
  */
 function otherThanAsked(
   positionals: readonly string[],

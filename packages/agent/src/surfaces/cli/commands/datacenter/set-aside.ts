@@ -9,9 +9,9 @@ import { changeFlags } from './standing.js';
 import { type Fates, newestOf, previewWriteBack, SET_ASIDE_PATH, writeBack } from './write-back.js';
 
 const COLUMNS = ['Index', 'Key', 'Value', 'Reason', 'Set aside'];
-/** How many characters of a value the table shows. */
+/** Maximum number of characters of a value that the table shows. */
 const CHARACTERS_MAX = 40;
-/** How many keys a plan names. */
+/** Maximum number of keys that the printed plan lists. */
 const KEYS_SHOWN_MAX = 10;
 
 /** `datacenter set-aside`. */

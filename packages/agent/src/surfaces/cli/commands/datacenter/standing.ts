@@ -132,8 +132,8 @@ export function tell({ flags, say }: CommandContext, standing: JsonView): void {
 }
 
 /**
- * Reports that the datacenter already is the primary. This is no error, since users may repeat a
- * request.
+ * Reports that the datacenter is already the primary. This is not an error, since users may repeat
+ * a request.
  */
 export function tellAlready(context: CommandContext, standing: JsonView): void {
   if (context.flags.text('format') !== 'json') {

@@ -2,7 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { Member } from '../cluster/member.js';
 import { planUnion, type UnionWish } from './union-plan.js';
 
-/** The state that a datacenter reports. Without `primary` it belongs to no federation. */
+/**
+ * Builds the state that a datacenter reports. If `primary` is omitted, the datacenter belongs to no
+ * federation.
+ */
 function member(name: string, primary = '', listed: readonly string[] = []): Member {
   return { name, primary, listed, federation: primary && `of ${listed.join()}` } as Member;
 }

@@ -93,7 +93,7 @@ function leadSteps({ answering }: UnionWish, { name, primary }: Member): readonl
     : [{ type: 'promote', at: name }];
 }
 
-/** The command line for a single step, and the datacenter in which to type it. */
+/** The command line that performs a step, with the datacenter in which to run it. */
 export function commandOf(step: UnionStep): string {
   switch (step.type) {
     case 'found':

@@ -18,7 +18,7 @@ type PlaceOf = (name: string) => string | undefined;
 const LEVEL_WAIT_MS = 120_000;
 const LOOK_INTERVAL_MS = 500;
 const ITEMS = 'keys, queries, tokens, policies and the like';
-/** How many items a plan names. */
+/** Maximum number of items that the printed plan lists. */
 const ITEMS_SHOWN_MAX = 10;
 
 /**
@@ -154,8 +154,8 @@ function requireDone(isDone: boolean, step: UnionStep): void {
 }
 
 /**
- * Waits until a datacenter has all global data. If that takes too long, goes on: the next step then
- * fails with the reason.
+ * Waits until a datacenter has all global data. After the time limit it returns anyway; the next
+ * step then fails and reports why.
  */
 async function untilLevel({ client, host }: CommandContext, dc: string | undefined): Promise<void> {
   host.progress?.describe(`Waiting until ${dc ?? 'this datacenter'} holds all global data`);

@@ -3,8 +3,8 @@ import { AgentError } from '../../../../errors.js';
 import type { HttpTransport } from '../../http-transport.js';
 
 /**
- * Sends requests with a time limit. After it, the promise rejects; the request itself continues,
- * and its result is ignored.
+ * Wraps a transport so that each request has a time limit. When the limit is reached, the promise
+ * rejects; the request keeps running, but its result is ignored.
  */
 export function boundedHttp(http: HttpTransport, clock: Clock, timeoutMs: number): HttpTransport {
   return (request) =>

@@ -19,8 +19,8 @@ export function describeAgents(children: readonly AgentChild[]): string {
 }
 
 /**
- * How to start this program from a directory: by its name if it is installed, or by the path of its
- * file.
+ * Returns the command that starts this program from a directory: the program's name if it is
+ * installed, otherwise the path of its file.
  */
 export function describeProgram(scriptPath: string, directory: string): string {
   if (scriptPath.endsWith('.mjs')) return `node ${relative(directory, scriptPath)}`;

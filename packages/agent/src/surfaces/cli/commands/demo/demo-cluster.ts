@@ -44,7 +44,7 @@ export class DemoCluster {
     return this.#children;
   }
 
-  /** Starts agents again that have stopped, with the data that they left on disk. */
+  /** Restarts stopped agents with the data that they left on disk. */
   restart(nodes: readonly DemoNode[]): void {
     const labels = new Set(nodes.map(({ label }) => label));
     this.#children = this.#children.map((child) =>
@@ -111,8 +111,8 @@ export class DemoCluster {
 }
 
 /**
- * Describes what a starting agent is still waiting for. Returns `former` if the agent does not
- * answer.
+ * Describes what a starting agent is still waiting for. If the agent does not answer, returns
+ * `former`, its previous description.
  */
 async function stateOf(
   place: DemoPlace,
@@ -132,6 +132,7 @@ async function stateOf(
 async function getJson(place: DemoPlace, path: string): Promise<JsonView> {
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   const response = await fetch(`${httpAddressOf(place)}${path}`, { signal });
-  // Use the answer even if it has an error status, as that of a server without a leader does.
+  // Use the answer even if its status is an error. A server without a leader answers with such a
+  // status.
   return new JsonView(response.ok ? await response.json() : await response.text().then(() => ''));
 }

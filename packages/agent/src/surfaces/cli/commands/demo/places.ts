@@ -25,7 +25,10 @@ export interface DemoSite {
 }
 
 const DEFAULT_PORTS: DemoPorts = { server: 8300, gossip: 8301, wan: 8302, http: 8500, dns: 8600 };
-/** The last octet of the agents' addresses starts this much higher for each further datacenter. */
+/**
+ * With each further datacenter, the last octet of the agents' addresses starts higher by this
+ * amount.
+ */
 const DATACENTER_STEP = 10;
 /** The difference between the ports of two agents that share an address. */
 const PORT_STEP = 1000;
@@ -137,7 +140,8 @@ export function agentArguments(
     ...joins,
     ...(node.isServer ? [] : ['-hcl=connect { run_proxies = true }']),
     ...segmentSettings(node, site).map((setting) => `-hcl=${setting}`),
-    // Do not leave the pools at the end, since the demo stops all agents at once.
+    // An agent need not announce to its gossip pools that it leaves, since the demo stops all
+    // agents at once.
     '-hcl=leave_on_terminate = false',
   ];
 }

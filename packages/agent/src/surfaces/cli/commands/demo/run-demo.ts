@@ -26,7 +26,7 @@ export interface DemoOptions {
   readonly screen: Screen;
   /** The agents to start, and the steps to show. */
   readonly model: DemoModel;
-  /** The command that starts this program, to show in other commands. */
+  /** The command that starts this program. The demo uses it in the commands that it suggests. */
   readonly program: string;
   /** Whether the demo ends after its steps. Otherwise it waits for Ctrl-C. */
   readonly isOnce: boolean;

@@ -11,7 +11,7 @@ export interface RunStepsOptions<Stage> {
   readonly logTail: (node: DemoNode) => Promise<readonly string[]>;
 }
 
-/** The number of steps that had the expected result. */
+/** The number of steps that had the expected result, and the total number of steps. */
 export interface StepsReport {
   readonly heldCount: number;
   readonly stepCount: number;

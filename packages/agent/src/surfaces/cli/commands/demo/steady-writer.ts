@@ -3,7 +3,8 @@ import type { Cancel, Clock } from '@konsul/runtime';
 export interface SteadyWriterOptions {
   readonly clock: Clock;
   /**
-   * Writes a key. Resolves with true if the write was acknowledged. It must settle in bounded time.
+   * Writes a key. Resolves with true if the write was acknowledged. The promise must settle in
+   * bounded time.
    */
   readonly write: (key: string) => Promise<boolean>;
   /** The beginning of every key. A number follows, which increases with each write. */

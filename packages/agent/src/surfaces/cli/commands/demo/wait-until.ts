@@ -6,7 +6,7 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** Pause between two calls of `probe`. */
   readonly intervalMs: number;
-  /** Ends the wait early: it then rejects with the signal's reason. */
+  /** Aborting this signal ends the wait early. The wait then rejects with the signal's reason. */
   readonly signal: AbortSignal;
 }
 

@@ -28,7 +28,7 @@ export function readHistory({ client }: CommandContext, entry: string): Promise<
   return view('Error reading the history', client, { path: entryPath('history', entry) });
 }
 
-/** The revision number in a flag; undefined: the flag is not given. */
+/** Reads a revision number from a flag. Returns undefined if the flag is not given. */
 export function revisionFlag({ flags }: CommandContext, name: string): number | undefined {
   const text = flags.text(name)?.trim();
   if (text === undefined) return undefined;
@@ -36,7 +36,7 @@ export function revisionFlag({ flags }: CommandContext, name: string): number | 
   throw new AgentError('INVALID_USAGE', `-${name} must be the number of a revision, got "${text}"`);
 }
 
-/** The revision with a number; undefined: the history does not hold it. */
+/** Finds the revision with this number. Returns undefined if the history does not contain it. */
 export function findRevision(history: JsonView, number: number): JsonView | undefined {
   return history.items().find((revision) => revision.field('Revision').number() === number);
 }

@@ -36,7 +36,8 @@ export const globalUndo: CliCommand = {
     const [current = history] = history.items();
     const number = current.field('Revision').number() ?? 0;
     const wanted = findRevision(history, to ?? number - 1);
-    // Ask for no confirmation if the undo cannot succeed: the agent refuses it and says why.
+    // Skip the confirmation if the undo cannot succeed. The request is still sent, so that the
+    // agent refuses it and says why.
     const isPossible = wanted !== undefined && wanted.field('State').text() !== 'unknown';
     if (isPossible && !(await isConfirmed(context, planOf(current, wanted)))) return 2;
     const query = { cas: String(cas ?? number), to: to?.toString() };

@@ -21,8 +21,9 @@ export const kvExport: CliCommand = {
       value: value.toString('base64'),
     }));
     const json = JSON.stringify(pairs, undefined, '\t');
-    // Remove the quotes around the flags, so that they become JSON numbers. They were strings so
-    // far, because JavaScript's numbers would round them. The pattern cannot match any other line.
+    // Turn each `flags` value from a string into a JSON number by removing its quotes. The values
+    // were kept as strings because JavaScript's numbers would round them. The pattern cannot match
+    // any other line.
     say(json.replace(/^\t\t"flags": "(\d+)"/gm, '\t\t"flags": $1'));
     return 0;
   },

@@ -54,8 +54,8 @@ async function writeAll(
 }
 
 /**
- * Lines that say how many keys were imported before a failure. Returns no lines if there is nothing
- * to report.
+ * Returns the lines that report how many keys were imported before a failure, or no lines if there
+ * is nothing to report.
  */
 function standing(counts: {
   readonly doneCount: number;

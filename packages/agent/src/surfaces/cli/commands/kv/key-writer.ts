@@ -7,7 +7,7 @@ import { isGlobalKey, kvPath } from './pair.js';
 /** A change to one key. */
 export interface KeyWrite {
   readonly key: string;
-  /** The new value; undefined: delete the key. */
+  /** The new value, or undefined to delete the key. */
   readonly value: Buffer | undefined;
   readonly flags?: string;
   /** Write only if the key was last changed at this index; 0: only if the key does not exist. */
@@ -17,7 +17,7 @@ export interface KeyWrite {
 /** The result of a change. */
 export interface KeyOutcome {
   readonly key: string;
-  /** False: the condition was not met. */
+  /** Whether the change was made. False if its condition was not met. */
   readonly isDone: boolean;
 }
 
@@ -81,7 +81,10 @@ export class KeyWriter {
     }
   }
 
-  /** Sends changes as one transaction. @returns whether all were made; false: none was. */
+  /**
+   * Sends changes as one transaction.
+   * @returns true if all of them were made, false if none was.
+   */
   async #writeTogether(batch: readonly KeyWrite[]): Promise<boolean> {
     if (!this.#hasTransactions) return false;
     const body = `[${batch.map((write) => `{"KV":${operationText(write)}}`).join(',')}]`;

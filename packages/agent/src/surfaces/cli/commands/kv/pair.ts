@@ -49,7 +49,10 @@ export function requireKey(key: string): void {
   if (key === '') throw new AgentError('INVALID_USAGE', 'Error! Missing KEY argument');
 }
 
-/** The note that a write was turned into a rollout; undefined: it took effect at once. */
+/**
+ * Returns a note for the user if a write was turned into a rollout, or undefined if the write took
+ * effect at once.
+ */
 export function rolloutNote({ headers }: ApiAnswer): string | undefined {
   const id = headers['x-konsul-rollout'];
   if (id === undefined) return undefined;
@@ -69,8 +72,8 @@ export function globalKey(key: string): string {
 }
 
 /**
- * A warning if one of the keys begins with `global/` in another letter case, and is therefore local;
- * undefined: none does.
+ * Returns a warning if a key begins with `global/` in another letter case, such as `Global/`, and
+ * is therefore not global. Returns undefined if no key does.
  */
 export function letterCaseWarning(keys: readonly string[]): string | undefined {
   const key = keys.find((one) => !isGlobalKey(one) && isGlobalKey(one.toLowerCase()));

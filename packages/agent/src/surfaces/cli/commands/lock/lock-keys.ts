@@ -13,7 +13,7 @@ const WAIT_TIMEOUT_MS: number = WAIT_MS + WAIT_MS / 16 + WRITE_TIMEOUT_MS;
 /** The state of keys at one time. */
 export interface KeysSeen {
   readonly pairs: readonly ApiKvPair[];
-  /** The index after which to wait for the next change. */
+  /** The index to pass to the next blocking query. */
   readonly index: string;
 }
 

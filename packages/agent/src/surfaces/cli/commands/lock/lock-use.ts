@@ -1,7 +1,10 @@
 import { AgentError } from '../../../../errors.js';
 import type { ApiKvPair } from '../kv/pair.js';
 
-/** The flags of keys that are used as locks. Source: the conventions of Consul's clients. */
+/**
+ * The values of a key's `Flags` field that mark the key as a lock. Source: the conventions of
+ * Consul's clients.
+ */
 export const SINGLE_FLAGS = 0x2ddccbc058a50c18n;
 export const SHARED_FLAGS = 0xe0f69a2baa414de0n;
 

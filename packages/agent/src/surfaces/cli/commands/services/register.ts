@@ -11,7 +11,7 @@ import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { registrationOf, servicesOfFiles } from './service-files.js';
 
-/** The plain fields of a service that have a flag. Each is a text. */
+/** The simple fields of a service that can be set by a flag. Each flag's value is a string. */
 const plainOptions = fieldsOf(serviceFields).filter(({ option }) => option !== undefined);
 
 /** Flags that describe a service, so that no file is needed. */

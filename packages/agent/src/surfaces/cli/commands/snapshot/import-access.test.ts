@@ -157,7 +157,8 @@ test('callers without a token keep the rights that they had', async () => {
   const services = [{ ServiceName: 'web', Datacenters: null }];
   const anonymous = { SecretID: 'anonymous', ServiceIdentities: services, Local: false };
   expect(await importing(consulSnapshot([token(ANONYMOUS, anonymous)]))).toMatchObject({ code: 0 });
-  // A token without rights in the snapshot keeps the rights that it has in this cluster.
+  // If a token has no rights in the snapshot, the import leaves its existing rights in this cluster
+  // unchanged.
   await importing(consulSnapshot([token(ANONYMOUS, { SecretID: 'anonymous' })]));
   expect(await read(`/v1/acl/token/${ANONYMOUS}`)).toMatchObject({
     SecretID: 'anonymous',

@@ -60,7 +60,7 @@ export const snapshotInspect: CliCommand = {
   },
 };
 
-/** Where a snapshot comes from, for each of the two output formats. */
+/** The origin of a snapshot, described once for each of the two output formats. */
 interface Description {
   /** For the JSON output. */
   readonly origin: object;

@@ -30,7 +30,10 @@ export interface UsageWish {
   readonly filter: string;
 }
 
-/** Reads the flags of `snapshot inspect` about keys; undefined: there are none. */
+/**
+ * Reads the flags of `snapshot inspect` that ask for statistics on keys. Returns undefined if none
+ * of them is given.
+ */
 export function readUsageWish(flags: FlagValues): UsageWish | undefined {
   const depth = flags.text('kvdepth');
   const filter = flags.text('kvfilter');

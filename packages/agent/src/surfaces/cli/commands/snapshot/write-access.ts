@@ -54,7 +54,10 @@ export interface WrittenAccess {
   readonly problems: readonly string[];
 }
 
-/** The result that an import would have if nothing were refused. Used to show the plan. */
+/**
+ * Returns the result that an import would have if nothing were refused. The command prints it as
+ * its plan.
+ */
 export function promisedAccess(access: TakenAccess): WrittenAccess {
   const written = new Map(KINDS.map(({ key, plural }) => [plural, access[key].length]));
   return { written, untried: new Map(), notes: [], problems: [] };

@@ -123,7 +123,10 @@ async function readFirst(host: CliHost, kind: keyof PemBlocks, path: string): Pr
   }
 }
 
-/** The name with the lowest number that no certificate uses yet. */
+/**
+ * Returns the first file name `<prefix>-<number>` for which neither a certificate file nor a key
+ * file exists.
+ */
 async function freeName(host: CliHost, prefix: string): Promise<string> {
   for (let number = 0; number <= NUMBER_MAX; number += 1) {
     const name = `${prefix}-${number}`;

@@ -8,7 +8,7 @@ const nodes = ['amsterdam', 'new-york', 'singapore'].flatMap((name) => datacente
 const newYork = nodes[1] as DemoNode;
 const MET_WITHIN_MS = 20_000;
 
-/** Datacenters that are connected in pairs. */
+/** A demo of datacenters that are connected in pairs, by network areas. */
 export const areas: DemoModel = {
   topology: { nodes, hasWanPool: false, segments: [] },
   opening: 'Three datacenters with a server each are started',

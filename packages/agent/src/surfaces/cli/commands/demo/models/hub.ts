@@ -10,7 +10,10 @@ const [hubNode, shopNode] = nodes as [DemoNode, DemoNode];
 const LINKED_WITHIN_MS = 20_000;
 const ALLOWED_WITHIN_MS = 10_000;
 
-/** Datacenters that reach each other through a hub, as far as the hub allows it. */
+/**
+ * A demo of datacenters that reach each other only through a hub, which decides which calls it
+ * relays.
+ */
 export const hub: DemoModel = {
   topology: { nodes, hasWanPool: false, segments: [] },
   opening: 'A hub and three other datacenters are started, with a server each',
@@ -96,7 +99,7 @@ export const hub: DemoModel = {
   },
 };
 
-/** Reads a key of another datacenter, and shows that. */
+/** Reads a key of another datacenter, and shows the command and its output. */
 function read(stage: DemoStage, from: string, to: string, key: string): Promise<CommandLineResult> {
   return stage.konsul(from, 'kv', 'get', `-datacenter=${to}`, key);
 }

@@ -22,7 +22,7 @@ const LOCAL_QUERY = JSON.stringify({
   },
 });
 
-/** A datacenter whose client agents do not all reach each other. */
+/** A demo of network segments: one datacenter whose client agents cannot all reach each other. */
 export const segments: DemoModel = {
   topology: { nodes, hasWanPool: false, segments: ['payments', 'reports'] },
   opening:

@@ -8,7 +8,7 @@ import { meshStep } from '../steps/mesh-step.js';
 import { serviceSteps } from '../steps/service-steps.js';
 import { clientOf, tourTopology } from '../tour-topology.js';
 
-/** Two datacenters that are joined, lose a leader and share global data. */
+/** A demo in which two datacenters are joined, lose a leader and share global data. */
 export const tour: DemoModel = {
   topology: tourTopology,
   opening: 'Two datacenters of three servers and a client agent each are started',

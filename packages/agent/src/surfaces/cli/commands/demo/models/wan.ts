@@ -12,7 +12,7 @@ const QUERY = JSON.stringify({
   Service: { Service: 'redis', Failover: { Datacenters: ['san-francisco', 'amsterdam'] } },
 });
 
-/** Datacenters whose servers all reach each other. */
+/** A demo of the WAN pool: datacenters whose servers all reach each other. */
 export const wan: DemoModel = {
   topology: { nodes, hasWanPool: true, segments: [] },
   opening: 'Three datacenters with a server each are started',

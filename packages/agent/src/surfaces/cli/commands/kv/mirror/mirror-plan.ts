@@ -49,8 +49,8 @@ export function doubtOfDeletions({ hidden }: SourceAnswer): string | undefined {
 }
 
 /**
- * The index after which to wait for the next change. If the index went back, the source's data was
- * replaced, so start from the beginning.
+ * Returns the index for the next blocking query. If the source's index has decreased, its data was
+ * replaced; the result is then 0, so that the mirror starts over.
  */
 export function nextIndex(answered: number, waitedOn: number): number {
   return answered < waitedOn ? 0 : answered;

@@ -140,7 +140,7 @@ test.each([true, false])(
     );
     source.delete('app/__proto__');
     source.put('app/a', '3');
-    // A new mirror, as in another process, continues the work.
+    // A new `Mirror` object continues the work, as it would after a restart in another process.
     expect(await createMirror().round()).toMatchObject({ putCount: 1, deleteCount: 1 });
     expect(target.own()).toEqual({ 'copy/own': 'mine', 'copy/a': '3' });
   },

@@ -18,8 +18,8 @@ import { type MirrorStatus, STATUS_ROOT, type StatusKeeper } from './mirror-stat
 /** Maximum time that a request to the source waits for a change. */
 const WAIT_SECONDS = 60;
 /**
- * If the source sends nothing for this long, it counts as lost. It may wait a sixteenth longer than
- * requested.
+ * The source counts as unreachable if it sends nothing for this long. This exceeds `WAIT_SECONDS`,
+ * because the source may wait 1/16 longer than requested.
  */
 const ANSWER_TIMEOUT_MS = 90_000;
 
@@ -38,7 +38,10 @@ export interface MirrorOptions {
 
 /** The result of one round of copying. */
 export interface MirrorRound {
-  /** Why the source's answer was not trusted. Nothing was changed then. */
+  /**
+   * The reason why the source's answer was not trusted. If it is set, this round has changed
+   * nothing.
+   */
   readonly doubt: string | undefined;
   readonly putCount: number;
   readonly deleteCount: number;
