@@ -20,7 +20,10 @@ export const portFields = {
 
 export type PortSettings = SettingsOf<typeof portFields>;
 
-/** Addresses of single listeners, which replace `client_addr`. Several are separated by spaces. */
+/**
+ * The addresses of individual listeners. Each overrides `client_addr` for its listener, and may
+ * hold several addresses separated by spaces.
+ */
 export const addressFields = {
   http: [
     'text',
@@ -35,12 +38,12 @@ export type AddressSettings = SettingsOf<typeof addressFields>;
 
 /** A network segment that a server connects with the rest of the datacenter. */
 export interface SegmentSettings {
-  /** 1 to 64 of letters, digits, `-` and `_`. */
+  /** The segment's name: 1 to 64 letters, digits, `-` and `_`. */
   readonly name: string;
-  /** Default: the agent's bind address. */
+  /** The address on which the segment's gossip listens. Default: the agent's bind address. */
   readonly bindAddress: string | undefined;
   readonly port: number;
-  /** Default: the agent's advertise address. */
+  /** The address that is announced in the segment. Default: the agent's advertise address. */
   readonly advertiseAddress: string | undefined;
   /** Also serve RPC on the segment's bind address. Default false. */
   readonly hasRpcListener: boolean;
@@ -217,7 +220,7 @@ export interface TlsListenerSource extends Omit<TlsListenerSettings, 'minVersion
   readonly minVersion: TlsVersionName;
 }
 
-/** `tls`, and its older keys without a section. */
+/** The settings of the `tls` block, and of the older TLS keys outside that block. */
 export interface TlsSettings {
   readonly defaults: Partial<TlsListenerSource>;
   readonly internalRpc: Partial<TlsListenerSource>;

@@ -32,23 +32,23 @@ interface PlainNotes {
   /** The field's number in the object's record. Numbers are never reused. */
   readonly number?: number;
   /**
-   * The log format that introduced the field. Servers that only read older formats drop it, so an entry
-   * with the field must wait for them. Default: 1.
+   * The log format that introduced the field. A server that reads only older formats would drop the
+   * field, so an entry with it is not written until all servers are upgraded. Default: 1.
    */
   readonly format?: number;
   /** The option for the field on the command line, if there is one. */
   readonly option?: string;
-  /** The name in JSON, where it does not follow from the name in the model. */
+  /** The field's name in JSON. Set only if it cannot be derived from the name in the model. */
   readonly json?: string;
   /** Answers leave the field out while it is empty. */
   readonly isLeftOutEmpty?: true;
-  /** The default in words, for the reference of configuration files. */
+  /** The default value in words, as the reference page for configuration files shows it. */
   readonly otherwise?: string;
   /** The largest whole number. */
   readonly max?: number;
 }
 
-/** Table lines by the names of the fields in the model. */
+/** A table of plain fields: maps each field's name in the model to its declaration. */
 export type PlainTable = Readonly<Record<string, PlainLine>>;
 
 /**
@@ -119,7 +119,10 @@ export function eachField<Made>(
   return Object.freeze(Object.fromEntries(entries.filter((entry) => entry !== undefined)));
 }
 
-/** The part of an object that the table describes. Missing fields get their empty values. */
+/**
+ * Builds an object with exactly the table's fields, from the values in `given`. Missing fields get
+ * their empty values.
+ */
 export function plainPart<Table extends PlainTable>(
   table: Table,
   given: Partial<PlainPart<Table>>,
@@ -134,8 +137,8 @@ export function jsonNamesOf(table: PlainTable): readonly string[] {
 }
 
 /**
- * The newest log format that the fields of an object need, and at least `least`. Empty fields need
- * none.
+ * Returns the log format that an object needs: the newest format among its non-empty fields, and at
+ * least `least`.
  */
 export function formatOfPlain(table: PlainTable, object: object, least: number = 1): number {
   const values = object as Readonly<Record<string, unknown>>;

@@ -42,7 +42,8 @@ export function resolveConfig(settings: AgentSettings, options: ResolveOptions):
   const addresses = resolveAddresses({ settings, host, names, findings });
   checkGossipNetworks(settings, addresses, findings);
   const tls = resolveTls(settings, findings);
-  // Skip this check with a security file: its certificates are issued when the agent starts.
+  // Do not check the certificate files if there is a security file: the certificates are then
+  // issued only when the agent starts.
   if (settings.securityFile === undefined) {
     checkCertificateFiles(withoutFetchedCertificate(tls, settings), host, findings);
   }

@@ -12,7 +12,7 @@ export interface SecurityFile {
   readonly format: 1;
   readonly role: 'server' | 'client';
   readonly gossip_key: string;
-  /** The authorities that agents trust. */
+  /** The root certificates of the authorities that agents trust. */
   readonly roots: readonly string[];
   /**
    * For servers: the certificate that signs other certificates. For clients: the certificate that
@@ -21,8 +21,8 @@ export interface SecurityFile {
   readonly certificate: string;
   readonly key: string;
   /**
-   * Cross-signed certificates: they let agents that trust only former roots verify certificates of
-   * the new root.
+   * Cross-signed certificates. With them, agents that trust only former roots can verify
+   * certificates under the new root.
    */
   readonly bridges: readonly string[];
   readonly join_token: string;

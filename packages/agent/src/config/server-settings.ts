@@ -133,7 +133,7 @@ export const limitFields = {
     'Largest burst of requests that a client agent sends to servers.',
     { default: 1000, min: 1, isReloaded: true },
   ],
-  // Each value or transaction is one entry of the Raft log, so 64 MiB is the most.
+  // The upper bound is 64 MiB, because each value or transaction is a single entry of the Raft log.
   kvMaxValueBytes: [
     'count',
     'Bytes of the largest value of a key. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',
@@ -210,6 +210,6 @@ export const telemetryFields = {
 } as const;
 
 export interface TelemetrySettings extends SettingsOf<typeof telemetryFields> {
-  /** First part of every name. Default `consul`. */
+  /** The prefix of every metric's name. Default `consul`. */
   readonly metricsPrefix: string;
 }

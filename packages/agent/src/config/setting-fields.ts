@@ -17,7 +17,7 @@ export type ValueRuleName =
 
 /** Notes on a setting, besides those on its key. */
 export interface SettingNotes extends KeyNotes {
-  /** The key in files, where it does not follow from the setting's name. */
+  /** The key in configuration files. Set only if it cannot be derived from the setting's name. */
   readonly key?: string;
   /**
    * The setting's default value. A duration is written as a text such as `5s`, and null stands for
@@ -25,7 +25,7 @@ export interface SettingNotes extends KeyNotes {
    * empty value.
    */
   readonly default?: unknown;
-  /** The least number, or the shortest duration as a text. Default 0. */
+  /** The lower bound: a number, or a duration as a text. Default 0. */
   readonly min?: number | string;
   readonly max?: number;
   /** The only texts that are allowed. */
@@ -78,7 +78,10 @@ export function defaultsOf<Table extends SettingTable>(table: Table): SettingsOf
   }) as SettingsOf<Table>;
 }
 
-/** @throws RangeError if the text in a table is no duration. */
+/**
+ * Converts a duration in a settings table to milliseconds.
+ * @throws RangeError if the text is not a duration.
+ */
 export function durationOf(text: string): number {
   const ms = parseGoDurationMs(text);
   if (ms === undefined) throw new RangeError(`${text} is no duration`);

@@ -52,7 +52,7 @@ const FIELDS: Readonly<
   connect_leaf: { takes: ['service'], needs: 'service' },
 };
 
-/** The spelling of fields in files, where it differs. */
+/** The names of fields in configuration files, for those that differ from their names here. */
 const SPELLINGS: Readonly<Partial<Record<Field, string>>> = {
   serviceId: 'service_id',
   tags: 'tag',

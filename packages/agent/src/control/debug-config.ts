@@ -58,8 +58,8 @@ export function debugConfigOf(config: AgentConfig): Readonly<Record<string, unkn
 }
 
 /**
- * The addresses on which the agent listens, and those under which others reach it. API clients
- * strip `tcp://` and use the rest as an address to join.
+ * The addresses on which the agent listens, and those at which others reach it. API clients remove
+ * the prefix `tcp://` and use the rest as an address to join.
  */
 function addressesOf(config: AgentConfig): Readonly<Record<string, unknown>> {
   const { advertiseAddress, advertiseAddressWan, bindAddress, listeners, ports } = config;

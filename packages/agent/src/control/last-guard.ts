@@ -33,11 +33,11 @@ export interface LastGuard {
 /**
  * Logs errors that no code has caught, with their causes, and lets the process go on.
  *
- * @remarks That is safe because callbacks change no state that must be right: gossip and consensus
- * are cores whose drivers catch their errors and stop the agent by an event `fault`, and the
+ * @remarks Going on is safe, because an uncaught error cannot corrupt essential state. The drivers
+ * of gossip and consensus catch their own errors and stop the agent with a `fault` event, and the
  * replicated state is immutable. All other callbacks belong to sockets, checks, name servers and
- * requests. An error there loses one of them, and not the whole agent. Going on is not safe after
- * an `InvariantError`, which means that an assumption in Konsul's own code was wrong.
+ * requests, so an error there breaks only one of these. The exception is an `InvariantError`: it
+ * means that an assumption in Konsul's own code was wrong, so going on is not safe.
  */
 export function guardProcess({ source, logger, clock }: LastGuardOptions): LastGuard {
   const log = createOccasionalLog({ logger, clock });

@@ -125,7 +125,7 @@ describe('an agent without a copy of the state', () => {
     const verdict = authorizer.verdictOf('s');
     clock.advanceBy(1000);
     expect((await verdict)(onWeb)).toBe(true);
-    // The answer arrives late. Its age counts from its arrival.
+    // The servers' answer arrives after the cached one was used. Its age counts from its arrival.
     answer = () => notFound;
     give(notFound);
     await new Promise((resolve) => setImmediate(resolve));

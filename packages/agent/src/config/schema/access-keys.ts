@@ -30,7 +30,7 @@ import {
 /** Marks the keys of tokens as reloadable: a running agent applies changed tokens. */
 const changeable = { isReloaded: true };
 
-/** The reason in warnings about ACL keys without effect. */
+/** The reason that a warning gives for an ACL key that has no effect. */
 export const NO_ACL = 'access control does not look at it';
 
 export function defaultPolicy(): ValueKind<'allow' | 'deny'> {

@@ -37,7 +37,7 @@ const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
 
 const META_PAIR_COUNT_MAX = 64;
 
-/** At most 64 pairs. Consul's rules for keys apply. */
+/** Validates metadata: at most 64 key-value pairs, with Consul's rules for keys. */
 export const meta: ValueKind<Readonly<Record<string, string>>> = refined(textMap(), (schema) =>
   schema.superRefine((pairs, context) => {
     const entries = Object.entries(pairs);

@@ -25,9 +25,12 @@ export interface KeyNotes {
    * gives the reason.
    */
   readonly refused?: string;
-  /** The value that matches Konsul's fixed behaviour. Setting the key to it causes no warning. */
+  /**
+   * For a key that Konsul ignores or refuses: the value that describes what Konsul always does.
+   * Setting the key to this value causes no warning.
+   */
   readonly same?: unknown;
-  /** The default in words, if it follows from another setting. */
+  /** The default value in words, for a key whose default depends on another setting. */
   readonly otherwise?: string;
   /** Path of another setting that is turned on when this key is given. */
   readonly turnsOn?: string;

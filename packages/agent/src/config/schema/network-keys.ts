@@ -41,7 +41,10 @@ const FIXED_SIDECAR_PORTS =
   'the agent chooses from 21000 to 21255; set `port` in `sidecar_service` for another one';
 const NO_MESH = 'the built-in proxy has no such setting';
 
-/** The reason that warnings give when a configured folder with other web pages has no effect. */
+/**
+ * The reason that a warning gives when a folder with custom web pages is configured, which has no
+ * effect.
+ */
 export const OWN_PAGES = 'the pages are part of the agent';
 const NO_DASHBOARDS = 'the web interface shows no measurements';
 

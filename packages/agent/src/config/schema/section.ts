@@ -11,7 +11,8 @@ export type Fragment<T> = {
   readonly [K in keyof T]?: FragmentValue<Exclude<T[K], undefined>>;
 };
 
-// Lists and free maps are always given whole. Only sections can be given in part.
+// One value in a {@link Fragment}. Lists and maps with arbitrary keys must be complete; only
+// sections may be partial.
 type FragmentValue<V> = V extends readonly unknown[] | string | number | boolean
   ? V
   : string extends keyof V

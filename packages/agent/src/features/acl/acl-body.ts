@@ -98,7 +98,7 @@ const timeMs: JsonReader<number> = {
   read(value, field) {
     const time = text.read(value, field);
     const ms = time === '' ? 0 : Date.parse(time);
-    // Go clients send year 1 for a time that was never set.
+    // Go clients send the year 1 for a time that was never set. Read it as 0.
     if (time.startsWith('0001-01-01T00:00:00')) return 0;
     if (/^\d{4}-\d\d-\d\dT/.test(time) || time === '') {
       if (!Number.isNaN(ms)) return Math.max(0, ms);

@@ -64,7 +64,7 @@ describe('policies', () => {
     expect(log.apply({ ...update, name: 'DB', rules: 'acl = "read"' })).toMatchObject({
       value: { name: 'DB', createIndex: 4, modifyIndex: 6 },
     });
-    // Nothing changes, so no blocking query is woken.
+    // Repeating the update leaves the state object unchanged, so no blocking query is woken.
     const before = log.state;
     log.apply({ ...update, name: 'DB', rules: 'acl = "read"' });
     expect(log.state).toBe(before);

@@ -75,7 +75,9 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
   };
 }
 
-/** The token of anonymous callers until the first leader has created the real anonymous token. */
+/**
+ * A stand-in for the anonymous token. It is used until the first leader has created the real one.
+ */
 export const nobody: AclToken = { ...anonymousToken, createIndex: 0, modifyIndex: 0 };
 
 function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {

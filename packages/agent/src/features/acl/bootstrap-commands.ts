@@ -99,8 +99,9 @@ export interface BootstrapResult {
 }
 
 /**
- * Records the log index of another bootstrap. A separate command is needed because the bootstrap
- * token is replicated as global data, which does not include this record.
+ * Records the log index of a repeated ACL bootstrap. It is a separate command because in a
+ * federation the bootstrap token is written as global data, and global data does not include this
+ * index.
  */
 export const noteBootstrap: Command<'acl-bootstrap-noted', object> = defineCommand({
   type: 'acl-bootstrap-noted',

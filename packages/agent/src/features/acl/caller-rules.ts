@@ -9,8 +9,8 @@ import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/t
 import { policyTable, roleTable } from './table.js';
 
 /**
- * The rules of a token, and the two state trees from which they were computed. The rules are valid
- * until one of these trees changes.
+ * A cache entry: the rules of a token, and the trees of policies and roles from which they were
+ * computed. The entry is valid until one of these trees changes.
  */
 interface Known {
   readonly policies: unknown;

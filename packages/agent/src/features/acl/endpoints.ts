@@ -152,7 +152,8 @@ export function namesOf(
   state: State,
   watch: WatchSet,
 ): { role(role: AclRole): AclRole; token(token: AclToken): AclToken } {
-  // Watch all policies and all roles: any name may change, and names change rarely.
+  // Watch all policies and all roles, since any of them may be renamed. They change rarely, so this
+  // wakes few queries.
   listValues(state, policyTable, watch);
   listValues(state, roleTable, watch);
   const name = (

@@ -42,7 +42,8 @@ let log: StateLog;
 
 /**
  * Handles a write as the request path of the primary does.
- * @returns the answer; undefined: the write belongs in the datacenter's own log.
+ * @returns the answer, or undefined if the write is not global and so belongs in the datacenter's
+ * own log.
  */
 function ask<Request, Response>(
   endpoint: WriteEndpoint<Request, Response>,

@@ -84,8 +84,9 @@ export const importToken: Command<'acl-import-token', TokenDefinition, AclToken>
 export type ImportCommand = Tagged<typeof importPolicy | typeof importRole | typeof importToken>;
 
 /**
- * Returns a free name: the given one, with `-imported` appended until no other object in this
- * cluster has it. Rights that refer to the original name stay with the object that had it first.
+ * Returns a name for an imported object that no other object in this cluster has: the given name,
+ * with `-imported` appended as often as needed. Links to the original name therefore keep pointing
+ * to the object that had it first.
  */
 function freeName(
   things: NamedLookup<{ readonly id: string }>,

@@ -64,8 +64,8 @@ async function withTemplate(
 }
 
 /**
- * Rejects unless the caller may read policies, which it tests by reading them. Templates are not
- * secret, but need the same right.
+ * Rejects unless the caller may read policies. It finds that out by reading the policies with the
+ * caller's token. Templates are not secret, but the API requires the same right for them.
  */
 async function demandRead({ gateway }: RouteContext, request: ApiRequest): Promise<void> {
   await gateway.read(policyList, { id: '', name: '' }, request.options);

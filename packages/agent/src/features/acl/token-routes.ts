@@ -142,8 +142,8 @@ async function readExpanded<Query>(
 }
 
 /**
- * Create missing ids before the write and not in the log command, so that a repeated request does
- * not create a second token.
+ * Converts a request body into a token definition. Missing ids are generated here and not in the
+ * log command, so that a retried write does not create a second token.
  */
 function definitionOf(body: TokenBody, createTimeMs: number): TokenDefinition {
   const { lifetimeMs, ...definition } = body;

@@ -101,7 +101,7 @@ async function listMembers({ local }: RouteContext, request: ApiRequest): Promis
   const segment = request.text('segment');
   const members = local.control.members({
     isWan: request.isOn('wan'),
-    // An empty name stands for the default segment.
+    // Pass `segment` on even if it is empty: the empty name stands for the default segment.
     ...(!request.query.has('segment') || segment === ALL_SEGMENTS ? {} : { segment }),
   });
   const wanted = (members ?? []).filter((member) => filter.matches(memberView(member)));

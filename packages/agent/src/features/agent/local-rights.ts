@@ -29,9 +29,9 @@ export function onCheck(
 
 /**
  * Checks that the caller has the right `demand` on a service or check of this agent. `demand` is
- * undefined if the id is unknown, or if the owner is unknown because its file cannot be read. In
- * these cases a caller with write access to the node passes, and any other caller gets the error
- * given as `unknown`.
+ * undefined if the id is unknown, or if the stored file of the service or check cannot be read.
+ * Then only a caller with write access to the node passes; any other caller gets the error
+ * `unknown`.
  */
 export async function demandOwn(
   request: ApiRequest,

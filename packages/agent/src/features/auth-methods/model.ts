@@ -27,11 +27,11 @@ export const bindingRuleFields = {
   id: ['text', 'A UUID.', { number: 1 }],
   description: ['text', 'For people.', { number: 2 }],
   authMethod: ['text', 'Applies to logins by this method.', { number: 3 }],
-  // A filter over the fields that the method read from the proof.
+  // The selector is a filter over the fields that the auth method read from the login's proof.
   selector: ['text', 'Applies to logins that match; empty: to all.', { number: 4 }],
-  // `service`, `node`, `role`, `policy` or `templated-policy`.
+  // The type is `service`, `node`, `role`, `policy` or `templated-policy`.
   bindType: ['text', 'The kind of object that `bindName` names.', { number: 5 }],
-  // May contain `${...}` for values that the method read from the proof.
+  // The name may contain `${...}` for values that the auth method read from the login's proof.
   bindName: ['text', 'The object that gives the rights.', { number: 6 }],
 } as const;
 

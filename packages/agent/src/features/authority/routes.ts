@@ -119,8 +119,8 @@ async function answerLeaf(
   const options = { token, ...(signal === undefined ? {} : { signal }) };
   const demand = (): Promise<void> =>
     request.demand({ resource: 'service', name: service, access: 'write' });
-  // Check the caller's right before and after the wait: the agent may hold the private key already,
-  // but only permitted callers may have it.
+  // Check the caller's right here, because the agent may answer with a private key that it already
+  // holds, without asking a server. Check again after a wait, since the right may be gone by then.
   await demand();
   const leaf = await leaves.get({ service, options, minIndex, waitMs });
   if (minIndex !== 0) await demand();

@@ -7,7 +7,10 @@ const HOUR_MS = 3_600_000;
 const LEAF_TTL_MS_MIN = HOUR_MS;
 const LEAF_TTL_MS_MAX = 365 * 24 * HOUR_MS;
 const INTERMEDIATE_TTL_MS_MIN = 3 * HOUR_MS;
-/** The shortest lifetime of a certificate in tests. Renewing one takes half a minute. */
+/**
+ * The shortest lifetime of a certificate that tests may set. It cannot be shorter, because a
+ * renewal takes half a minute.
+ */
 const TEST_TTL_MS_MIN = 60_000;
 const TTL_MS_MAX = 100 * LEAF_TTL_MS_MAX;
 

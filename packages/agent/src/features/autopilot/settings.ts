@@ -21,7 +21,10 @@ export interface SettingsChange extends AutopilotSettings {
 }
 
 const THE_ONLY_KEY = tableKey('settings');
-/** The log format of the release that added this command. It stays 2 when newer formats follow. */
+/**
+ * The log format of the release that added the settings command. Do not raise it when newer formats
+ * are added.
+ */
 const SETTINGS_COMMAND_FORMAT = 2;
 
 const settingsFields: Fields<AutopilotSettings> = {

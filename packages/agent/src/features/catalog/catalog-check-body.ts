@@ -37,7 +37,7 @@ const settingFields = {
   TTL: converted(durationMs, (ttlMs) => Math.round(ttlMs * 1e6)),
 };
 
-/** The names of these fields. */
+/** The names of the fields in {@link settingFields}. */
 export const probeSettingNames: readonly string[] = Object.keys(settingFields);
 
 /**

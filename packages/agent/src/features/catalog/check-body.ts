@@ -92,8 +92,8 @@ function registrationOf(body: AgentCheckBody, status: CheckStatus | undefined): 
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => isSaid(value))),
     ...(body.H2PingUseTLS === undefined ? {} : { h2pingUseTls: body.H2PingUseTLS }),
   };
-  // A check of no other type is a TTL check. Keep its TTL even if that is 0, so that the error
-  // names the missing TTL.
+  // A check of no other type is a TTL check. Keep its TTL even if it is 0, so that validation
+  // reports a missing TTL.
   return hasKind(said) ? said : { ...said, ttlMs: plain.ttlMs };
 }
 

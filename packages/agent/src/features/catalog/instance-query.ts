@@ -11,7 +11,10 @@ export function nodeMetaFilter(wanted: TextMap): ((node: CatalogNode) => boolean
     pairs.every(([name, value]) => Object.hasOwn(meta, name) && meta[name] === value);
 }
 
-/** The instances that a request asks for, without their order. */
+/**
+ * Converts a request into the query that selects its instances. The request's sort order is not
+ * part of the query.
+ */
 export function serviceQueryOf({
   service,
   tags = [],

@@ -19,7 +19,10 @@ function nodeMetaOf(request: ApiRequest): TextMap {
   return Object.fromEntries(pairs);
 }
 
-/** Distances are known only within this datacenter, so answers from other datacenters are not sorted. */
+/**
+ * The node by whose distance the answer is sorted; empty for no such sorting. It is empty for
+ * requests to other datacenters, because distances are known only within this one.
+ */
 function nearOf(request: ApiRequest, config: HttpConfig): string {
   if (isElsewhere(request, config)) return '';
   const near = request.text('near');

@@ -120,8 +120,8 @@ export const serviceHealthCodec: Codec<readonly ServiceHealth[]> = listCodec(
 export const checksCodec: Codec<readonly HealthCheck[]> = listCodec(checkCodec);
 
 /**
- * The encoded form of a {@link NodePart}. The first release wrote a node and all its services into
- * one message.
+ * The encoded form of a {@link NodePart}. It can hold both a node and several services, because the
+ * first release wrote a node and all its services into one message.
  */
 interface PartMessage {
   readonly node?: CatalogNode;

@@ -53,7 +53,7 @@ export interface NamedPort {
 /** A datacenter that takes over when a service has no healthy instance in its own. */
 export interface FailoverTarget {
   readonly datacenter: string;
-  /** Maximum number of instances of this datacenter in an answer; 0: no limit. */
+  /** The maximum number of instances from the failover datacenter in one answer; 0: no limit. */
   readonly instanceCount: number;
 }
 
@@ -87,7 +87,10 @@ export interface ServiceDefinition extends ServiceFields {
   /** The share of DNS answers that the instance gets, by its health. */
   readonly weights: { readonly passing: number; readonly warning: number };
   readonly locality?: Locality;
-  /** The named ports. The list is never empty. If present, `port` is the default port. */
+  /**
+   * The named ports; absent rather than empty if there are none. If they are present, `port` holds
+   * the default port.
+   */
   readonly ports?: readonly NamedPort[];
   readonly proxy?: ServiceProxy;
   /** Whether the service speaks the mesh's protocol itself, without a proxy. */
@@ -130,7 +133,9 @@ export const probeFields = {
  */
 export interface CheckProbe extends PlainPart<typeof probeFields> {
   readonly header: Readonly<Record<string, readonly string[]>>;
-  /** All other settings, as JSON in the form of the API. Never empty. */
+  /**
+   * All other settings, as JSON in the form of the API; absent rather than empty if there are none.
+   */
   readonly settings?: string;
 }
 

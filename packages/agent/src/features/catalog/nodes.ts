@@ -50,9 +50,9 @@ function nodeById(transaction: StateTransaction, id: string): CatalogNode | unde
 }
 
 /**
- * Refuses a name that belongs to another node. A node may take over the name of a node that has
- * failed, that never was in the gossip pool, or that has no id. The exception for a missing id does
- * not apply if the registration renames an existing node.
+ * Refuses a node name that belongs to another node. The name may be taken over if its current owner
+ * has failed or was never in the gossip pool. It may also be taken over if the owner has no id,
+ * unless the registration renames an existing node.
  */
 function findConflict(
   transaction: StateTransaction,

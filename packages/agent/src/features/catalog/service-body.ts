@@ -74,7 +74,7 @@ const sidecar: JsonReader<DescribedService> = converted(
 
 const agentService = record({
   ...agentFields,
-  // An empty object also requests a sidecar proxy.
+  // `SidecarService` requests a sidecar proxy even if it is an empty object.
   Connect: record({ Native: flag, SidecarService: optional(sidecar), PeerMeta: ignored }),
 });
 
@@ -133,7 +133,7 @@ function definitionOf(body: ServiceBody, name: string): ServiceDefinition {
         isDefault,
       })),
     ),
-    // Go's client sends zeros if the user set no weights.
+    // Treat zero weights as not set: Consul's Go client sends zeros if the user set none.
     weights:
       weights === undefined || (weights.Passing === 0 && weights.Warning === 0)
         ? defaultWeights

@@ -118,7 +118,8 @@ export function nearestWithChecks(
   instances: Sifted<ServiceInstance>,
   { near, passingOnly }: { readonly near: string; readonly passingOnly: boolean },
 ): Sifted<ServiceHealth> {
-  // Look up the checks after sorting, because sorting holds all instances in memory.
+  // Sort first and add the checks afterwards: sorting holds all instances in memory, and the checks
+  // would make them larger.
   const sorted = sortByDistance(state, instances, { near, nodeOf: ({ node }) => node.node });
   const found = withChecks(state, sorted);
   return keep(found, passingOnly ? isPassing : undefined);

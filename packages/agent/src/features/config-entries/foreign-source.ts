@@ -6,7 +6,8 @@ import type { JsonObject } from './table.js';
  */
 export function isForeignSource(source: JsonObject): boolean {
   return Object.entries(source).some(([key, value]) => {
-    // An older release may have stored a field under the name that its configuration file used.
+    // Normalize the field's name: an older release may have stored it as a configuration file
+    // spelled it, such as `sameness_group`.
     const name = key.replaceAll('_', '').toLowerCase();
     if (!value) return false;
     if (name === 'namespace') return value !== 'default' && value !== '*';

@@ -3,7 +3,7 @@ import { compileFilter } from '../../kit/filter/filter-expression.js';
 import { serviceHealthSchema } from '../catalog/filter-schemas.js';
 import type { JsonObject } from './table.js';
 
-/** A subset's name is a label in DNS names and in the server names of TLS. */
+/** The valid names of subsets. A name is used as a label in DNS names and in TLS server names. */
 const SUBSET_NAME = /^[a-z0-9_-]{1,63}$/;
 
 /**

@@ -29,8 +29,8 @@ export function sortByDistance<Item>(
 }
 
 /**
- * Sorts items by distance. Reads all items before it returns the first one. The sorting itself
- * cannot pause, so it sorts only the distances, which is fast.
+ * Sorts items by distance. It must read all items before it yields the first one. The call of
+ * `sort` blocks the event loop, so it sorts only the distances as numbers, which is fast.
  */
 function* inOrder<Item>(
   items: Sifted<Item>,

@@ -9,8 +9,8 @@ import type { DatacenterFindings, ServerFinding } from './findings.js';
 const APART_MS_MIN = 3000;
 
 /**
- * Maps the cause that a remote server reports after failing to dial this server to the same cause
- * as seen from this server.
+ * A remote server that failed to dial this server reports the cause from its own point of view.
+ * This table translates such a cause to this server's point of view.
  */
 const BACKWARDS: Readonly<Record<string, CauseName | undefined>> = {
   'certificate-expired': 'own-certificate-expired',

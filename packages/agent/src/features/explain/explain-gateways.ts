@@ -7,7 +7,10 @@ export function isOfGateway(cause: string | undefined): cause is 'gateway-down' 
   return cause === 'gateway-down' || cause === 'gateway-wrong';
 }
 
-/** Whether a failure can come from an address that leads nowhere. */
+/**
+ * Whether the failure may mean that nothing listens at the address: the connection was refused, not
+ * answered, or had no route.
+ */
 export function isOfAddress(failure: LinkFailure | undefined): boolean {
   return failure !== undefined && ['refused', 'no-answer', 'no-route'].includes(failure.cause);
 }

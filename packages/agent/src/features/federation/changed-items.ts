@@ -3,8 +3,8 @@ import { globalKinds } from './kinds.js';
 import { versionTable } from './table.js';
 
 /**
- * Key prefixes of the global items in a table; its other rows are local to the datacenter. Each row
- * of the version table belongs to a global item.
+ * Returns the key prefixes under which a table holds global items; its other rows are local to the
+ * datacenter. The version table has the empty prefix, since all its rows belong to global items.
  */
 function prefixesOf(table: string): readonly string[] {
   if (table === versionTable.name) return [''];

@@ -24,11 +24,14 @@ export interface FederationInput {
   readonly datacenter: string;
   readonly command: RoleCommand;
   /**
-   * Ids of old forwarded writes to forget. The ids are stored to detect retries of a write, and
+   * The ids of forwarded writes that may be forgotten. Such ids are stored to detect retries, and
    * these writes are too old to be retried.
    */
   readonly forgottenWrites?: readonly string[];
-  /** Keys of items that this datacenter has stored undecoded, and that this log entry decodes. */
+  /**
+   * The keys of items that this datacenter has so far stored as raw bytes, and that this log entry
+   * decodes.
+   */
   readonly readKeys?: readonly string[];
 }
 
@@ -100,8 +103,9 @@ export const forgetSetAsideCommand: Command<'forget-set-aside', ForgetSetAside> 
 });
 
 /**
- * The time at which items were set aside. The entry that sets them aside has no field for the time,
- * since all releases must be able to read that entry.
+ * The input of the command that records when items were set aside. It is a separate command because
+ * the log entry that sets items aside cannot get a new field: all releases must be able to read
+ * that entry.
  */
 export interface DateSetAside {
   /** Log index at which the items were set aside. */

@@ -18,7 +18,10 @@ const VALUE = new Uint8Array(1);
 let state: State;
 let index: number;
 
-/** @returns the number of rows that were written one by one. */
+/**
+ * Applies a command.
+ * @returns the number of rows that it changed individually, rather than by prefix.
+ */
 function apply(command: Command): number {
   index += 1;
   const applied = applyCommand(state, encodeCommand(command), index);

@@ -64,7 +64,7 @@ class RuleReader {
   }
 
   #scalar(word: (typeof scalarWords)[number], value: unknown): void {
-    // Policy templates write an empty text for an access level that was not set.
+    // Skip an empty text: policy templates write it for an access level that was not set.
     if (value === '') return;
     const level = this.#level(word, value);
     if (level !== undefined) this.rules.push({ word, name: '', isPrefix: false, level });

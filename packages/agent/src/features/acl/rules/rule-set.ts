@@ -50,7 +50,8 @@ export class RuleSet {
       ruled = { exact: new Map(), prefixes: new Map(), lengths: [] };
       this.#ruled.set(resource, ruled);
     }
-    // Convert a key's name to a byte string, the form in which requests for rights name keys.
+    // Store the name of a key as a byte string, because `decide` gets the names of keys in that
+    // form.
     const asked = resource === 'key' ? toByteString(name) : name;
     (isPrefix ? ruled.prefixes : ruled.exact).set(asked, level);
   }

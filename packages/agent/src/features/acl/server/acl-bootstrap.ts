@@ -55,8 +55,9 @@ export async function bootstrap(
   await rm(path);
   logger.warn('making another bootstrap token, as the reset file allows', { path });
   const made = await writeEverywhere(options, bootstrapAcl, { token, resetIndex });
-  // In a federation, the token is replicated without the log index of its bootstrap. Record a new
-  // index in that case, or a reset file with the old index would allow another bootstrap.
+  // In a federation, the token is written as global data, which does not record the log index of
+  // the bootstrap. Record a new index separately in that case. Otherwise a reset file with the old
+  // index would allow yet another bootstrap.
   const isNoted = treeOf(holder.state, bootstrapTable).get('')?.resetIndex !== last;
   if (!isNoted) await options.consensus.propose(entryOf(noteBootstrap, {}));
   return made;

@@ -46,7 +46,8 @@ export class AclKeeper {
       task: () => this.#keep(),
       onError: (error) => logger.warn('failed to maintain access control', { error }),
     });
-    // A restored backup replaces the whole state, and may lack the built-in policies and tokens.
+    // Run the task again after a backup was restored (`touched` is undefined then): the backup may
+    // lack the built-in policies and tokens.
     this.#stopListening = holder.onChanged((touched) => {
       if (touched === undefined) this.#work.trigger();
     });

@@ -10,8 +10,8 @@ import { gatewaysOf, isDialOnly } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 
 /**
- * Remembers addresses of the other datacenter of each area, so that both sides find each other
- * again after both were down.
+ * Remembers, for each network area, the addresses of servers in the other datacenter. With them,
+ * the two datacenters find each other again after both were down.
  */
 export interface AreaMemory {
   /** Reads what an earlier process saved. An unreadable file is only logged, and its addresses are lost. */

@@ -42,9 +42,9 @@ interface RunningPool {
   readonly detach: () => void;
   readonly joins: Repeater;
   /**
-   * Stops joining the pool and recording the peer datacenter's addresses. Called before this server
-   * leaves the pool, because the peer datacenter responds by leaving too, and that must not erase
-   * the addresses that we have stored for it.
+   * Stops the join attempts, and stops recording the peer datacenter's addresses. Called before
+   * this server leaves the pool. The peer datacenter responds by leaving too, and recording that
+   * would erase its stored addresses.
    */
   readonly settle: () => void;
   readonly closeWays: () => void;

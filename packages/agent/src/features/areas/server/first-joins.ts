@@ -3,7 +3,10 @@ import type { Area } from '../table.js';
 
 export interface FirstJoinsOptions {
   readonly clock: Clock;
-  /** The longest time for which the log, or the first join of an area, is awaited. */
+  /**
+   * The longest time for which requests wait for the replay of the log, or for the first join of an
+   * area.
+   */
   readonly waitMs: number;
   /** The areas in the state. */
   readonly wantedAreas: () => readonly Area[];
@@ -17,9 +20,15 @@ export interface FirstJoinsOptions {
  */
 export class FirstJoins {
   readonly #options: FirstJoinsOptions;
-  /** The end of the log at the start, and until when it is awaited; undefined: not started yet. */
+  /**
+   * The last log index at the server's start, and the time until which requests wait for the replay
+   * up to that index. Undefined before `start`.
+   */
   #start: { readonly lastIndex: number; readonly untilMs: number } | undefined;
-  /** Until when each area is awaited, by its id. An area is missing until its pool is started. */
+  /**
+   * For each area id, the time until which requests wait for the area's first join. An area has no
+   * entry until its pool is started.
+   */
   readonly #untilMs = new Map<string, number>();
 
   constructor(options: FirstJoinsOptions) {
@@ -54,7 +63,7 @@ export class FirstJoins {
     const nowMs = clock.nowMs();
     const area = wantedAreas().find(({ peerDatacenter }) => peerDatacenter === datacenter);
     if (area !== undefined) return nowMs < (this.#untilMs.get(area.id) ?? Number.POSITIVE_INFINITY);
-    // A restarted server does not know its areas until it has applied its log.
+    // Wait while the log is replayed: until then, a restarted server does not know its areas.
     return nowMs < this.#start.untilMs && log().appliedIndex < this.#start.lastIndex;
   }
 }

@@ -22,9 +22,9 @@ export function claimsProblem(
   }
   const audiences = (Array.isArray(aud) ? aud : [aud]).filter((one) => typeof one === 'string');
   if (config.audiences.length === 0) {
-    // No audience is configured, so refuse a token that names one (unless the keys come from
-    // discovery). The token was made for another party, which could otherwise use it to log in
-    // here.
+    // No audience is configured, so refuse a token that names one. Such a token was made for
+    // another party, which could otherwise use it to log in here. This check is skipped if the keys
+    // come from OpenID Connect discovery.
     const isForOthers = audiences.length > 0 && config.keys.type !== 'discovery';
     return isForOthers ? `it is for ${shown(aud)}, and BoundAudiences names nobody` : undefined;
   }
@@ -64,8 +64,8 @@ export function identityOfClaims(claims: Claims, config: JwtConfig): Identity | 
   const variables = new Map<string, string>();
   for (const [claim, name] of Object.entries(config.claims)) {
     const found = claimAt(claims, claim) ?? undefined;
-    // As a variable in names, a missing claim becomes an empty text. It is left out of `values`, so
-    // that selectors can tell that it is missing.
+    // In bind names, the variable of a missing claim is an empty text. The claim is left out of
+    // `values`, so that selectors can tell that it is missing.
     variables.set(`value.${name}`, '');
     if (found === undefined) continue;
     const value = textOf(found);

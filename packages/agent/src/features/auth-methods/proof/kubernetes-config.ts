@@ -27,7 +27,7 @@ export function readKubernetesConfig(value: unknown): KubernetesConfig | string 
   const url = /^[a-z]+:\/\//i.test(host) ? host : `https://${host}`;
   const problem = urlProblem('Config.Host', url) ?? caProblem('Config.CACert', caCert);
   if (problem !== undefined) return problem;
-  // A token copied from a file ends with a line break.
+  // Trim the token: one that was copied from a file ends with a line break.
   const serviceAccountJwt = given.trim();
   if (serviceAccountJwt === '') return 'Config.ServiceAccountJWT is required';
   if (!JWT_SHAPE.test(serviceAccountJwt)) return 'Config.ServiceAccountJWT is not a valid JWT';

@@ -47,7 +47,8 @@ async function soon(context: RootsContext, options: RequestOptions): Promise<Cac
     return await Promise.race([fresh, kept]);
   } finally {
     cancel();
-    // The read that lost the race may still fail later, so handle its error.
+    // The promise that lost the race may still reject later. Catch that, so that it is no unhandled
+    // rejection.
     fresh.catch(() => undefined);
     kept.catch(() => undefined);
   }

@@ -26,7 +26,7 @@ export interface Leaf extends SignedCertificate {
   readonly serial: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Measured on the agent's monotonic clock. */
+  /** When the certificate was issued, on the agent's monotonic clock. */
   readonly issuedAtMs: number;
 }
 
@@ -148,7 +148,10 @@ export class Leaves {
     }
   }
 
-  /** The known roots, or nothing if no server answers. A service gets its certificate even then. */
+  /**
+   * Returns the ids of the known roots, or empty ones if no server answers, so that a service gets
+   * its certificate even then.
+   */
   async #roots(options: RequestOptions): Promise<KnownIds> {
     try {
       const { index, value } = (await knownRoots(this.#world, options)).answer;

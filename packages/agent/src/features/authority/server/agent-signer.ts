@@ -46,14 +46,17 @@ export async function issueOwnCertificate(
 /** The settings and data that are needed to issue a client agent's certificate. */
 export interface ClientSigning {
   readonly config: SignerConfig;
-  /** Whether an address belongs to another member, which the client could then impersonate. */
+  /**
+   * Whether an address belongs to another member. A client with that address in its certificate
+   * could impersonate the member.
+   */
   readonly isOfAnother: (address: string) => boolean;
   readonly nowMs: number;
 }
 
 /**
- * The addresses that belong to other members. The address of a server always counts as another
- * member's, even if the client gives that server's name: a client can claim any name.
+ * The addresses of all alive members except the client `clientName`. Servers are always included,
+ * even one with that name, because a client can claim any name.
  */
 export function addressesOfOthers(
   members: readonly PoolMember[],

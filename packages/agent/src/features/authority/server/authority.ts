@@ -188,9 +188,9 @@ export class Authority {
     const { datacenter } = config;
     const token = config.acl.tokens.replication ?? '';
     const next = await requestIntermediate(this.#gateway, root, { primary, datacenter, token });
-    // If the new certificate cannot be verified against the root, keep the current one while it is
-    // not due for renewal. A primary with an older release issues such an unusable chain every
-    // time.
+    // A primary with an older release may issue a certificate that cannot be verified against the
+    // root, and would do so on every request. In that case keep the current certificate until it is
+    // due for renewal.
     if (isInTime && !isFoundBelow(next, root)) return;
     await this.#commit(entryOf(replaceSigner, next));
     logger.info('this datacenter signs with an intermediate of its own', { primary });
@@ -291,8 +291,8 @@ export class Authority {
     }
     await this.#inTurn(() => this.#succeed());
     const { leafTtlMs } = authoritySettings(state());
-    // Certificates of a former root expire within the lifetime of a leaf. Wait twice as long, to
-    // allow for clocks that differ.
+    // Forget a former root two leaf lifetimes after it was replaced. Its certificates have expired
+    // after one lifetime; the second allows for clocks that differ.
     const endMs = clock.wallMs() - 2 * leafTtlMs;
     const ids = trustedRoots(state())
       .filter(({ isActive, replacedAtMs }) => !isActive && replacedAtMs < endMs)
@@ -309,8 +309,9 @@ export class Authority {
   async #succeed(): Promise<void> {
     const state = this.#options.state();
     const root = activeRoot(state);
-    // This check is only correct after all earlier changes have finished: while a new root is being
-    // made, the state already has the root, but not yet its key.
+    // The following check for the root's key is only correct after all earlier changes have
+    // finished: while a new root is being made, the state already has the root, but not yet its
+    // key.
     if (root === undefined) return;
     if (treeOf(state, signerTable).get('')?.certificatePem === root.certificatePem) return;
     const { trustDomain } = root;

@@ -21,7 +21,7 @@ export const CERTIFICATE_PROTOCOL = 'certificate';
 
 /** The size limit of a request; far more than a certificate request needs. */
 const REQUEST_BYTES_MAX = 65_536;
-/** The time limit for sending a request, and then for answering it. */
+/** The time limit for the client to send its request. The same limit then applies to the answer. */
 const PATIENCE_MS = 10_000;
 
 /**

@@ -14,7 +14,7 @@ import { activeRoot } from '../trusted-roots.js';
 const CHECK_ID = 'konsul-certificates';
 const REPORT_INTERVAL_MS = 30_000;
 const TTL_MS = 600_000;
-/** A certificate with less than this part of its life left should have been renewed already. */
+/** A certificate with less than this fraction of its lifetime left is overdue for renewal. */
 const LIFE_LEFT_RATIO_MIN = 0.2;
 
 interface Life {

@@ -67,9 +67,9 @@ export async function makeRoot(
 }
 
 /**
- * Cross-signs a new root, so that programs that trust only former roots accept it. It signs with
- * the datacenter's current signing key. That need not be the latest root's key, which can be lost
- * when a leader fails.
+ * Cross-signs a new root, so that programs that trust only former roots accept it. Signs with the
+ * datacenter's current signing key, which may belong to an older root than the latest: the latest
+ * root's key can be lost when a leader fails.
  */
 async function vouchFor(
   certificatePem: string,
@@ -78,8 +78,8 @@ async function vouchFor(
 ): Promise<readonly string[]> {
   const signing = roots.find(({ id }) => id === signer?.rootId);
   if (signer === undefined || signing === undefined) return [];
-  // The former root's path length constraint must allow the new root below it, and also the signer
-  // if that is an intermediate.
+  // Do not cross-sign unless the former root's path length constraint allows it. The chain below
+  // that root holds the new root, and also the signer if the signer is an intermediate.
   const isRoot = signer.certificatePem === signing.certificatePem;
   if (pathLengthOf(signing.certificatePem) < (isRoot ? 1 : 2)) return [];
   return [

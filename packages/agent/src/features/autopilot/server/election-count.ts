@@ -6,7 +6,7 @@ const SPAN_MS = SPAN_MINUTES * 60_000;
  */
 const COUNT_MAX = 5;
 
-/** Counts how often the servers have elected a leader lately. Pure. */
+/** Counts how often the servers have elected a leader lately. It does no I/O and reads no clock. */
 export class ElectionCount {
   #timesMs: readonly number[] = [];
 

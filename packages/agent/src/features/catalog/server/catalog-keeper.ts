@@ -101,7 +101,8 @@ export class CatalogKeeper {
       commands.push(commandFor(action, { datacenter, known: isNew ? undefined : current?.node }));
     }
     const hasMetAll = clock.nowMs() - this.#startedAtMs >= MEETING_TIME_MS;
-    // Until then, only a pruned member is known to be gone.
+    // Until this server has had time to learn of all members, remove only the nodes of pruned
+    // members: any other unlisted member may still be alive.
     const nodes = hasMetAll
       ? gossipNodes(holder.state)
       : nodesOf(holder.state, pruned.missingFrom(present));

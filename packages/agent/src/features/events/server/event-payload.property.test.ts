@@ -15,8 +15,8 @@ const event: UserEvent = {
 };
 
 /**
- * Encodes fields in the same order and with the same types as HashiCorp's encoder: strings as str,
- * bytes as bin, empty fields left out.
+ * The expected bytes of the event. Its fields have the same order and MessagePack types as with
+ * HashiCorp's encoder: strings as `str`, bytes as `bin`, and empty fields left out.
  */
 const BYTES = Buffer.concat([
   Buffer.from([0x85, 0xa2]),

@@ -24,8 +24,8 @@ import { touch } from './touch.js';
 
 const DIAL_TIMEOUT_MS = 2000;
 /**
- * Shorter than the normal dial timeout, because the server that requested the dial-back is waiting
- * for the result.
+ * The timeout of a dial-back. It is shorter than the normal dial timeout, because the server that
+ * requested the dial-back is waiting for the result.
  */
 const DIAL_BACK_TIMEOUT_MS = 1500;
 const TOUCH_TIMEOUT_MS = 500;
@@ -232,8 +232,8 @@ export class Prober {
       return { ...place, condition, aheadMs };
     };
     try {
-      // Retry on a renewed connection: the pooled one may still be backing off after a failure,
-      // although a new connection succeeded just now.
+      // If the call fails, renew the pooled connection and retry. The pool may still be backing off
+      // after an earlier failure, although the probe has just connected successfully.
       return await answerWithin(LOOK_TIMEOUT_MS, clock, () =>
         ask().catch(async (error) => {
           if (linkFailure(error).cause === 'overloaded') throw error;

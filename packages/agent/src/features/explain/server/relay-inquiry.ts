@@ -90,10 +90,10 @@ export class RelayInquiry {
   }
 
   /**
-   * Returns the cause `relay-denied` if the neighbour may be told it. The cause reveals that the
-   * target datacenter exists, which a hub hides from unrelated neighbours. So it is returned only
-   * if the neighbour and the target both belong to the federation, or if the neighbour's relay list
-   * has a name that is unknown here and thus probably mistyped.
+   * Returns the cause `relay-denied`, or nothing if the neighbour must not learn of it. That cause
+   * reveals that the target datacenter exists, which a hub hides from unrelated neighbours. So it
+   * is returned only in two cases: the neighbour and the target both belong to the federation, or
+   * the neighbour's relay list has a name that is unknown here and thus probably mistyped.
    */
   #denial(neighbour: string, datacenter: string): readonly Cause[] {
     const { holder, use } = this.#server;

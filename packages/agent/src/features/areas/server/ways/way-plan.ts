@@ -10,8 +10,8 @@ const PAUSE_MS_MIN = 200;
 const PAUSE_MS_MAX = 5_000;
 
 /**
- * If a connection stayed open and idle for this long before it was lost, that is taken as proof
- * that the peer accepts our idle connections.
+ * A connection that stayed open and idle for this long proves that the peer accepts our idle
+ * connections. When it is lost, the backoff starts again at the shortest pause.
  */
 const STABLE_MS = 10_000;
 
@@ -51,7 +51,7 @@ interface Server {
   isDialling: boolean;
   failureCount: number;
   openedAtMs: number;
-  /** No dial before this instant. */
+  /** The time before which this server must not be dialled again. */
   pausedUntilMs: number;
   readonly allowance: TokenBucket;
 }
@@ -94,7 +94,10 @@ export class WayPlan implements ProtocolCore<WayInput, WayEffect> {
     return [...closed.map((name): WayEffect => ({ type: 'close', name })), ...dials];
   }
 
-  /** @returns the servers whose idle connections are to be closed. */
+  /**
+   * Updates the state from an input.
+   * @returns the servers whose idle connections must be closed.
+   */
   #note(input: WayInput, nowMs: number): readonly string[] {
     if (input.type === 'tick') return [];
     if (input.type === 'servers') return this.#onServers(input.names, nowMs);
@@ -103,7 +106,10 @@ export class WayPlan implements ProtocolCore<WayInput, WayEffect> {
     return this.#onNews(input, server, nowMs) ? [input.name] : [];
   }
 
-  /** @returns whether the server's idle connections are to be closed. */
+  /**
+   * Updates one server's state from an event.
+   * @returns whether its idle connections must be closed.
+   */
   #onNews(news: ServerNews, server: Server, nowMs: number): boolean {
     switch (news.type) {
       case 'opened':
