@@ -82,7 +82,7 @@ export type RaftErrorReason =
   | 'unreadable'
   /** A backup is being restored. */
   | 'restore-in-progress'
-  /** A member runs a release that does not support backups in the log. */
+  /** A member runs a release that does not support restoring a backup through the log. */
   | 'not-understood-by-all';
 
 /** The details that a {@link RaftError} may carry besides its message. */

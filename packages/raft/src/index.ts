@@ -1,8 +1,8 @@
-// For every user: one server of a group, and its parts.
+// The API for all users: a Raft server, and the parts that it is built from.
 export type { RaftConfig, RaftConfigOptions, ReloadableRaftConfig } from './config.js';
 export { defaultConfig, resolveConfig } from './config.js';
 export type { Role } from './core/effect.js';
-// For authors of transports and stores; `@konsul/raft/testing` checks their work.
+// For authors of transports and stores, who can test them with `@konsul/raft/testing`.
 export type { Entry, EntryKind, HardState, SnapshotMetadata } from './core/entry.js';
 export type { Configuration, LearnerAddress, ServerAddress } from './core/membership.js';
 export type { MembershipChange } from './core/membership-change.js';

@@ -2,8 +2,8 @@ import { VirtualClock } from '@konsul/simulation';
 
 const MICROTASKS_PER_EVENT = 40;
 /**
- * The rounds of microtasks to allow while no event is scheduled. A start without delays schedules
- * no event but needs more than one round.
+ * How many rounds of microtasks may run while no event is scheduled. Starting a node without delays
+ * schedules no event, but needs more than one round.
  */
 const IDLE_ROUNDS_MAX = 10;
 const PATIENCE_MS = 60_000;

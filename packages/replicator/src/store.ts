@@ -21,8 +21,8 @@ export interface ReplicationSource extends ItemReader {
 /** A store that replication also writes to. */
 export interface ReplicationTarget extends ReplicationSource {
   /**
-   * The maximum number of items that one log entry may name. Must be the same as in the context of
-   * the reducer.
+   * The maximum number of items that one log entry may list. Must equal `namedMax` in the reducer's
+   * `RoleContext`.
    */
   readonly namedMax?: number | undefined;
   /**

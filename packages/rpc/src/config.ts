@@ -29,7 +29,10 @@ export const DEFAULT_CALL_COUNT_MAX = 16_384;
 /** Default limit for the requests of open calls, per connection, at either end: 64 MiB. */
 export const DEFAULT_REQUEST_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** Default number of bytes that streamed answers may be ahead of their reader: 256 KiB. */
+/**
+ * Default flow control window, that is, the bytes of streamed answers that may be sent before the
+ * reader consumes them: 256 KiB.
+ */
 export const DEFAULT_WINDOW_BYTES: number = 256 * 1024;
 
 /** Bounds of every limit for a frame's size: 4 KiB to 256 MiB. */

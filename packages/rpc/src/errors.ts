@@ -56,7 +56,10 @@ export class RpcError extends Error {
   readonly mayHaveRun: boolean;
   /** With `REMOTE`: the handler's error. */
   readonly remote: RemoteFailure | undefined;
-  /** The code of a refusal: with `HANDSHAKE_FAILED` the peer's, with `DIAL_FAILED` a gateway's. */
+  /**
+   * The code with which the connection was refused: by the peer for `HANDSHAKE_FAILED`, or by a
+   * gateway for `DIAL_FAILED`.
+   */
   readonly refusalCode: string | undefined;
 
   constructor(code: RpcErrorCode, detail: string, options: RpcErrorOptions = {}) {

@@ -237,8 +237,8 @@ describe('a streaming answer', () => {
     // Make round trips on the same connection, to give the stream time to send all that its window
     // allows.
     for (let round = 0; round < 50; round += 1) await pool.call(peer, 'echo', text(''));
-    // The handler may have produced a full window, one answer beyond it, the answer that was
-    // consumed, and one in progress.
+    // The limit allows for a full flow control window of answers and three more: one beyond the
+    // window, the one that was consumed, and one in progress.
     expect(given).toBeLessThanOrEqual(13);
     await answers.return?.();
     while (!ended) await pool.call(peer, 'echo', text(''));

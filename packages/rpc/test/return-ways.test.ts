@@ -32,7 +32,10 @@ interface Sides {
   /** The certificates of the reachable side, and of the one that only dials. */
   readonly reachable?: TlsMaterial;
   readonly hidden?: TlsMaterial;
-  /** False leaves the connections without TLS, although both sides have certificates. */
+  /**
+   * If false, the idle connections that the dial-only side opens do not use TLS, although both
+   * sides have certificates.
+   */
   readonly isWayEncrypted?: boolean;
 }
 

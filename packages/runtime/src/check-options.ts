@@ -8,8 +8,8 @@ export interface OptionRule {
    */
   (value: unknown, key: string): string | undefined;
   /**
-   * The names of the inner options, if the value is an object of options. With them, an inner
-   * option that was written one level too high is recognised.
+   * The names of the nested options, if the value is an object of options. They are used to
+   * recognise a nested option that the caller wrote one level too high.
    */
   readonly keys?: readonly string[];
 }
@@ -18,7 +18,7 @@ type OptionalKey<Options> = {
   [Key in keyof Options]-?: object extends Pick<Options, Key> ? Key : never;
 }[keyof Options];
 
-/** One rule for each option. The types demand a rule for every option that is added. */
+/** One rule for each option. The type makes the compiler report an option that has no rule. */
 export interface OptionRules<Options> {
   readonly required: Readonly<Record<Exclude<keyof Options, OptionalKey<Options>>, OptionRule>>;
   readonly optional: Readonly<Record<OptionalKey<Options>, OptionRule>>;
@@ -96,8 +96,8 @@ interface AnyRules {
 }
 
 /**
- * Whether an object cannot be a set of options: an array, a map, or a class instance without fields
- * of its own. It would otherwise be mistaken for an empty set of options.
+ * Whether an object is unsuitable as a set of options: an array, a map, or a class instance without
+ * fields of its own. Without this check, it would be mistaken for an empty set of options.
  */
 export function isOtherThing(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);

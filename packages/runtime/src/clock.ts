@@ -32,8 +32,8 @@ export const systemClock: Clock = {
       timer = setTimeout(fire, Math.min(delayMs, LONGEST_DELAY_MS)).unref();
     };
     const fire = (): void => {
-      // Node measures a delay from the start of the turn, so a timer may fire up to 1 ms early. Set
-      // it again then.
+      // Node measures a delay from the start of the event loop's turn, so a timer may fire up to 1
+      // ms early. In that case, set it again.
       if (performance.now() < atMs) arm();
       else callback();
     };

@@ -29,8 +29,8 @@ function decode(encoding: 'utf-8' | 'utf-16le' | 'utf-16be', bytes: Uint8Array):
 }
 
 /**
- * A hint for the error message: the first invalid byte read as Windows-1252, the usual encoding of
- * files that are not Unicode.
+ * A hint for the error message: the character that the first invalid byte would be in Windows-1252,
+ * the usual encoding of files that are not Unicode.
  */
 function otherwise(bytes: Uint8Array, before: string): string {
   const markBytes = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0;

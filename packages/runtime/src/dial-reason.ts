@@ -1,6 +1,9 @@
 import { type Endpoint, formatEndpoint } from './core/endpoint.js';
 
-/** The texts of Go programs for failed system calls. Consul and its tools print the same. */
+/**
+ * The messages that Go programs print for failed system calls. Consul and its tools print the same
+ * ones.
+ */
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'connect: permission denied',
   EADDRNOTAVAIL: 'connect: cannot assign requested address',
@@ -35,7 +38,9 @@ export function dialReason(to: Endpoint, cause: unknown): string {
   return `dial tcp ${formatEndpoint(to)}: ${systemReason(cause)}`;
 }
 
-/** The alert from the other end of a TLS connection, without OpenSSL's own file and line. */
+/**
+ * The text of a TLS alert that the peer sent, without the source file and line that OpenSSL adds.
+ */
 function alertOf(cause: Error): string | undefined {
   if (!systemCode(cause).startsWith('ERR_SSL_') || !('reason' in cause)) return undefined;
   return typeof cause.reason === 'string' ? cause.reason : undefined;

@@ -13,8 +13,8 @@ export interface DriverOptions<Input, Effect> {
   readonly afterTurn?: () => void;
   /**
    * Let timers fire a little late, so that the cores of one process wake together. The delay is at
-   * most an eighth of the remaining time, and at most 64 ms. With a hundred cores, waking up is
-   * half of their CPU cost. Default false.
+   * most an eighth of the remaining time, and at most 64 ms. This saves CPU: with a hundred
+   * protocol cores in a process, waking up is half of their cost. Default false.
    */
   readonly areWakesShared?: boolean;
   /**
@@ -40,7 +40,10 @@ export class Driver<Input, Effect> {
   #isStopped = false;
   #armedForMs: number | undefined;
   #cancelTimer: Cancel | undefined;
-  /** This function is created only once, since the clock gets it in every turn. */
+  /**
+   * The callback for the end of a turn. It is created once and reused, since it is passed to the
+   * clock in every turn.
+   */
   readonly #onTurnEnd = (): void => {
     this.#isDrainScheduled = false;
     this.#drain();

@@ -50,8 +50,8 @@ test('asynchronous loggers and metrics may reject', async () => {
   });
   guarded.info('a');
   metrics.increment('b');
-  // Node reports an unhandled rejection before the next round of the event loop, and the
-  // report fails the test run.
+  // Wait one turn of the event loop. Node would report an unhandled rejection in that time, which
+  // would fail the test run.
   await new Promise((resolve) => setImmediate(resolve));
   expect(told).toEqual(['metrics threw']);
 });

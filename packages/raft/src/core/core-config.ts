@@ -44,9 +44,9 @@ export interface RaftCoreConfig {
    */
   readonly leaseClockRatioMax: number;
   /**
-   * After a commit, the leader waits this long for an append that could carry the new commit index.
-   * If there is none, it sends the index to the idle follower in a heartbeat. Default 5; 0 to
-   * 3,600,000.
+   * After a commit, the leader waits this long for an append that could carry the new commit index
+   * to a follower. If no append is sent in that time, the leader sends the index in a heartbeat.
+   * Default 5; 0 to 3,600,000.
    */
   readonly commitNoticeDelayMs: number;
   /**
@@ -83,9 +83,8 @@ export interface RaftCoreConfig {
   readonly applyBytesMax: number;
   /**
    * Bytes of durable entries kept in memory for followers that are slightly behind. Older entries
-   * are read from the log. With a higher limit, entries outlive the garbage collector's young
-   * generation, and its pauses grow.
-   * Default 1 MiB; 0 to 4,096 MiB.
+   * are read from disk. A higher limit makes garbage collection pauses longer, because entries then
+   * outlive the collector's young generation. Default 1 MiB; 0 to 4,096 MiB.
    */
   readonly cacheBytesMax: number;
   /**

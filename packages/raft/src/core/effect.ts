@@ -28,9 +28,12 @@ export interface PersistEffect {
    * The number of this write, one higher than the previous one. The `persisted` input repeats it.
    */
   readonly sequence: number;
-  /** Present when it differs from the one written last. */
+  /** The term, vote and commit index; present only when they differ from those written last. */
   readonly hardState?: HardState;
-  /** Replaces everything at and after `entries[0].index`; empty leaves the log as it is. */
+  /**
+   * The entries to write. They replace everything at and after `entries[0].index`; an empty list
+   * leaves the log as it is.
+   */
   readonly entries: readonly Entry[];
   /**
    * Present when a snapshot is being installed. The same atomic write then empties the log, and
@@ -38,8 +41,8 @@ export interface PersistEffect {
    */
   readonly snapshot?: SnapshotMetadata;
   /**
-   * False when only the commit index moved: the unit is written but not flushed. It is answered by
-   * `persisted` all the same.
+   * Whether the write must be flushed. False when only the commit index moved; such a write is
+   * still answered by a `persisted` input.
    */
   readonly mustSync: boolean;
 }
@@ -47,7 +50,7 @@ export interface PersistEffect {
 /** Gives committed, locally durable entries to the state machine, in order. Answered by `applied`. */
 export interface ApplyEffect {
   readonly type: 'apply';
-  /** Entries of all kinds; the state machine uses the commands alone. */
+  /** Entries of all kinds; the state machine uses only the commands among them. */
   readonly entries: readonly Entry[];
 }
 
@@ -80,7 +83,7 @@ export interface ReceiveSnapshotEffect {
   readonly snapshot: SnapshotMetadata;
 }
 
-/** Stops receiving: the offer is obsolete. No answer is wanted. */
+/** Stops receiving a snapshot whose offer is obsolete. The core expects no answer. */
 export interface AbortSnapshotEffect {
   readonly type: 'abort-snapshot';
   readonly from: string;
@@ -113,7 +116,7 @@ export interface ReadReadyEffect {
   readonly index: number;
 }
 
-/** Why a read got no index. The caller may try again after each of them. */
+/** Why a read failed to get a read index. The caller may retry after any of these failures. */
 export type ReadFailure = 'no-leader' | 'leadership-lost' | 'timed-out' | 'overloaded';
 
 export interface ReadFailedEffect {
@@ -159,7 +162,7 @@ export type ServerRejection =
   /** The server is no member of the group. */
   | 'unknown-server'
   | 'already-voter'
-  /** The server is a learner, and has no vote to lose. */
+  /** The server is a learner, so it cannot be demoted. */
   | 'not-a-voter'
   /** Identifier and address must have 1 to 255 characters. */
   | 'invalid-server'
@@ -174,7 +177,7 @@ export type MembershipRejection =
   /** Another change, or the leader's first entry, is not committed yet. */
   | 'change-in-progress'
   | 'transfer-in-progress'
-  /** `expectedConfigurationIndex` is not the current one. */
+  /** The request's `expectedConfigurationIndex` is not the index of the current configuration. */
   | 'configuration-changed'
   /** No voter would be left. */
   | 'no-voters'
@@ -188,8 +191,8 @@ export type MembershipRejection =
   | 'overloaded';
 
 /**
- * The outcome of a membership change. `appended` means that it is in the log at (term, index); a
- * later `configuration-committed` reports its commit.
+ * The outcome of a membership change. `appended` means that the change is in the log at (term,
+ * index); a later `configuration-committed` notification reports its commit.
  */
 export interface MembershipOutcomeEffect {
   readonly type: 'membership-outcome';
@@ -252,8 +255,8 @@ export type RaftNotification =
     }
   | { readonly type: 'leader-changed'; readonly leader: string | undefined; readonly term: number }
   /**
-   * A configuration is in force on this server: it was appended, installed, or restored by a
-   * rollback.
+   * Another configuration is in force on this server: it was appended to the log, installed with a
+   * snapshot, or became the latest again because the log was truncated.
    */
   | {
       readonly type: 'configuration-changed';

@@ -23,8 +23,8 @@ export interface Entry {
 }
 
 /**
- * The state besides the log that must survive a restart. It is written in one stream with the
- * entries, so that a term can never be lost while an entry of that term is kept.
+ * The state besides the log that must survive a restart. It is written to the same ordered stream
+ * as the entries, so a crash can never keep an entry and lose the record of its term.
  *
  * Source: dissertation, section 3.8.
  */
@@ -56,11 +56,13 @@ export interface SnapshotMetadata {
   readonly configurationIndex: number;
   /** Bytes of the state machine's image. */
   readonly sizeBytes: number;
-  /** Names the image in its store; never reused. */
+  /** The name of the snapshot in its store; never reused. */
   readonly id: string;
 }
 
-/** An entry's cost against byte limits: its data and a fixed allowance for everything else. */
+/**
+ * The fixed number of bytes that each entry counts against byte limits, in addition to its data.
+ */
 export const entryOverheadBytes = 24;
 
 /** The bytes an entry counts for against every byte limit. */

@@ -16,11 +16,12 @@ const LEADER_SAYS: ReadonlySet<RaftMessage['type']> = new Set<RaftMessage['type'
  * this server's group.
  *
  * Two groups that were bootstrapped separately may have logs that match by index and term, so only
- * their members tell them apart. If this server is the only voter, nobody can lead its group
- * without its vote, and voting would have told it the term. So a leader with a higher term belongs
- * to another group. A message with an older term may also be a late one from a former leader that
- * removed itself. Neither message is answered: an answer would depose the rightful leader of the
- * other group, and a leader that removed itself steps down anyway.
+ * their members tell them apart. If this server is the only voter, any leader of its group needed
+ * its vote, so this server knows that leader's term. A leader with a higher term must therefore
+ * belong to another group. A message with an older term may come from another group too, or may be
+ * a late one from a former leader that removed itself. Rejected messages are not answered: an
+ * answer would depose the rightful leader of the other group, and a leader that removed itself
+ * steps down anyway.
  *
  * @returns the reason for refusing the message; undefined when the message is acceptable.
  *

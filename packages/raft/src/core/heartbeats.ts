@@ -22,7 +22,10 @@ export function sendHeartbeat(state: RaftState, leader: LeaderRole, progress: Pr
   });
 }
 
-/** Begins a contact round with all followers, and allows each probe to be sent again. */
+/**
+ * Begins a contact round: sends a heartbeat to every follower. An unanswered probe (an append that
+ * tests where the logs agree) may then be sent again.
+ */
 export function beginHeartbeatRound(state: RaftState, leader: LeaderRole): void {
   leader.rounds.begin(state.nowMs);
   leader.heartbeatDueAtMs = state.nowMs + state.config.heartbeatIntervalMs;

@@ -46,7 +46,7 @@ export interface ChangeMembershipInput {
    * configuration.
    */
   readonly changes: readonly MembershipChange[];
-  /** Refuse the changes unless the entry at this index made the current configuration. */
+  /** If set, the changes are refused unless this is the log index of the current configuration. */
   readonly expectedConfigurationIndex?: number;
 }
 
@@ -58,7 +58,10 @@ export interface TransferLeadershipInput {
   readonly to?: string;
 }
 
-/** A `persist` effect has become durable. Units complete in the order of their sequence. */
+/**
+ * The write of a `persist` effect has become durable. Writes complete in the order of their
+ * `sequence`.
+ */
 export interface PersistedInput {
   readonly type: 'persisted';
   readonly sequence: number;

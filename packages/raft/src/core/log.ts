@@ -2,7 +2,10 @@ import { invariant } from '@konsul/runtime/core';
 import { type Entry, entryBytes } from './entry.js';
 import type { TermRuns } from './term-runs.js';
 
-/** Eviction goes down to this share of the limit, so that it happens rarely and in bulk. */
+/**
+ * Eviction shrinks the entries in memory to this fraction of their byte limit, so that it happens
+ * rarely and in bulk.
+ */
 const evictionTargetRatio = 0.75;
 
 /**
@@ -15,7 +18,7 @@ const evictionTargetRatio = 0.75;
  */
 export class RaftLog {
   readonly #terms: TermRuns;
-  /** The window: `#entries[0]` has index `#windowFirstIndex`. */
+  /** The window (the entries in memory): `#entries[0]` has index `#windowFirstIndex`. */
   #entries: Entry[] = [];
   #windowFirstIndex: number;
   #windowBytes = 0;
@@ -101,7 +104,7 @@ export class RaftLog {
     this.#writingIndex = Math.min(this.#writingIndex, index - 1);
   }
 
-  /** Returns the entries for the next persist unit and counts them as being written. */
+  /** Returns the entries for the next disk write and marks them as being written. */
   takeUnwritten(): readonly Entry[] {
     const entries = this.hasUnwritten ? this.#window(this.#writingIndex + 1, this.lastIndex) : [];
     this.#writingIndex = this.lastIndex;

@@ -44,7 +44,10 @@ function isMember(draft: Draft, id: string): boolean {
   return (find(draft.voters, id) ?? find(draft.learners, id)) !== undefined;
 }
 
-/** Why a change is refused; undefined when the draft includes it. */
+/**
+ * The reason why a change is refused; undefined when the change has been applied to the draft
+ * configuration.
+ */
 type Refusal = { readonly reason: ServerRejection; readonly server: string } | undefined;
 
 function addLearner(draft: Draft, learner: LearnerAddress): Refusal {
@@ -107,8 +110,8 @@ function setVoters(draft: Draft, voters: readonly ServerAddress[]): Refusal {
 }
 
 /**
- * Refuses a new address that another member already has: each would receive the other's messages.
- * Unchanged addresses are not checked, since an old group may have been bootstrapped with
+ * Refuses a new address that another member already has: the two servers would receive each other's
+ * messages. Unchanged addresses are not checked, since an old group may have been bootstrapped with
  * duplicates.
  */
 function findTakenAddress(before: Configuration, draft: Draft): Refusal {

@@ -31,8 +31,8 @@ export interface Configuration {
   /** The old voters of a joint configuration; empty otherwise. */
   readonly votersOutgoing: readonly ServerAddress[];
   /**
-   * May also name a server of `votersOutgoing`, which then becomes a learner when the joint
-   * configuration ends.
+   * The servers that receive the log and do not vote. The list may also name a server of
+   * `votersOutgoing`, which becomes a learner when the joint configuration ends.
    */
   readonly learners: readonly LearnerAddress[];
 }

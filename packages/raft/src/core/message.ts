@@ -50,7 +50,10 @@ export interface AppendRequest extends Envelope {
    * receiver is removed and added again. The response repeats it.
    */
   readonly session: number;
-  /** The leader's current contact round; the answer repeats it. */
+  /**
+   * The number of the leader's current contact round (round of heartbeats); the response repeats
+   * it.
+   */
   readonly round: number;
   readonly previousIndex: number;
   readonly previousTerm: number;
@@ -70,8 +73,8 @@ export interface AppendResponse extends Envelope {
   readonly round: number;
   readonly isAccepted: boolean;
   /**
-   * Accepted: the log is durable and equal to the leader's up to here.
-   * Refused: the `previousIndex` that did not match.
+   * If the append was accepted: the index up to which the follower's log is durable and matches the
+   * leader's. If it was refused: the `previousIndex` that did not match.
    */
   readonly index: number;
   /**
@@ -79,7 +82,9 @@ export interface AppendResponse extends Envelope {
    * accepted.
    */
   readonly hintIndex: number;
-  /** Refused: the receiver's term at `hintIndex`; accepted: 0. */
+  /**
+   * In a refusal: the term of the follower's entry at `hintIndex`. 0 if the append was accepted.
+   */
   readonly hintTerm: number;
 }
 
@@ -91,7 +96,7 @@ export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
   readonly session: number;
   readonly round: number;
-  /** Never above the last entry that the receiver is known to hold. */
+  /** The leader's commit index, capped at the last entry that the receiver is known to hold. */
   readonly commitIndex: number;
 }
 
@@ -140,8 +145,9 @@ export interface TimeoutNow extends Envelope {
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'read-index-request';
   /**
-   * Chosen by the asking server, never a user's token; the answer repeats it. Each start of a
-   * server begins at a random number, so that a late answer from before a restart matches no read.
+   * An id that the asking server chooses (it is not the `token` of a user's read); the response
+   * repeats it. After each start a server counts from a new random number, so that a late response
+   * from before a restart matches no read.
    */
   readonly readId: number;
 }
@@ -150,7 +156,7 @@ export interface ReadIndexRequest extends Envelope {
 export interface ReadIndexResponse extends Envelope {
   readonly type: 'read-index-response';
   readonly readId: number;
-  /** False when the receiver does not lead or could not confirm that it does. */
+  /** False when the server that was asked is not the leader, or could not confirm that it is. */
   readonly isConfirmed: boolean;
   readonly index: number;
 }

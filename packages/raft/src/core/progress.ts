@@ -22,16 +22,16 @@ export interface PromotionRounds {
 /**
  * A leader's record of one follower. A follower that is removed and added again gets a new record.
  *
- * Invariant: 0 <= `matchIndex` < `nextIndex`. A lost message changes neither: the next heartbeat's
- * answer makes the leader ask again.
+ * Invariant: 0 <= `matchIndex` < `nextIndex`. A lost message changes neither index; the leader
+ * sends again when the follower answers the next heartbeat.
  *
  * Source: dissertation, section 3.5 (nextIndex, matchIndex); states and window are extensions.
  */
 export class Progress {
   readonly id: string;
   /**
-   * Unique within the leader's term. A response with another session dates from before the follower
-   * was removed and added again.
+   * Identifies this record within the leader's term. A response with another `session` was sent
+   * before the follower was removed and added again.
    */
   readonly session: number;
   state: ProgressState = 'probe';
@@ -41,20 +41,24 @@ export class Progress {
    */
   matchIndex = 0;
   /**
-   * The contact round in which `matchIndex` last changed. A refusal of acknowledged entries from a
-   * later round means that the follower lost its disk; any other is merely late.
+   * The contact round in which `matchIndex` last changed. If the follower refuses entries that it
+   * had acknowledged, and does so in a later round, it has lost its disk. A refusal from this round
+   * or an earlier one is just a delayed message.
    */
   matchRound = 0;
   /** The next entry to send. In `replicate` it runs ahead of the acknowledgements. */
   nextIndex: number;
   readonly inflight: InflightWindow = new InflightWindow();
-  /** In `probe`: the one append has been sent and not answered. */
+  /**
+   * In state `probe`, where the leader sends one append at a time: true while it waits for the
+   * answer.
+   */
   isProbeSent = false;
   /** The highest round the follower has answered. */
   answeredRound = 0;
   /**
-   * The beginning of the latest round that the follower has answered: it was in contact at that
-   * time or later.
+   * The start time of the latest contact round that the follower has answered. The follower was in
+   * contact with the leader at that time or later.
    */
   contactAtMs: number;
   /** The highest commit index that the follower has been told. */

@@ -18,8 +18,8 @@ import type {
 import { TermRuns } from './term-runs.js';
 
 /**
- * After each start, a server's read ids begin at a random multiple of this number. 2^32 such
- * multiples fit into a safe integer.
+ * After each start, a server's read ids begin at a random multiple of this number. It is small
+ * enough that 2^32 different multiples are safe integers.
  */
 const readIdStride = 2 ** 20;
 
@@ -81,8 +81,9 @@ export class RaftState {
    */
   ledUntilMs: number | undefined;
   /**
-   * This server grants no vote before this time. Before it restarted, it may have answered a leader
-   * whose lease relies on it not voting. Source: Extension.
+   * This server grants no vote before this time. Before it restarted, it may have answered a
+   * leader's heartbeat, and that leader's lease is only safe if this server does not vote for a
+   * while. Source: Extension.
    */
   readonly votesFromMs: number;
   /** This log is known to equal the log of the current term's leader up to here. */
@@ -109,8 +110,8 @@ export class RaftState {
   unforwardedTokens: number[] = [];
   readonly forwardedReads: Map<number, ForwardedRead> = new Map();
   /**
-   * Begins at a random number at each start, so that a late answer to a read from before a restart
-   * matches no read of this run.
+   * The id of the last read that was forwarded to a leader. It begins at a random number at each
+   * start, so that a late answer from before a restart matches no current read.
    */
   lastReadId: number;
   confirmedReads: ConfirmedRead[] = [];

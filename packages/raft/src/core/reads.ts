@@ -72,8 +72,8 @@ export function releaseConfirmedReads(state: RaftState): void {
 }
 
 /**
- * Begins one round for all reads of this turn: a leader asks a quorum whether it still leads, a
- * follower asks its leader.
+ * Starts confirming all reads of this turn together: a leader asks a quorum whether it still leads,
+ * and a follower asks its leader for a read index.
  *
  * Source: dissertation, section 6.4 (steps 1 to 3); one round serves any number of reads.
  */
@@ -84,8 +84,8 @@ export function flushReads(state: RaftState): void {
 
 function beginReadRound(state: RaftState, leader: LeaderRole): void {
   const isWaiting = leader.waitingTokens.length > 0 || leader.waitingRemote.length > 0;
-  // Until it has committed an entry of its own term, a leader may not know the latest commit index
-  // of its predecessors.
+  // A new leader delays reads until it has committed an entry of its own term. Before that, it may
+  // not know the latest commit index of earlier leaders.
   if (!isWaiting || state.commitIndex < leader.termStartIndex) return;
   leader.readBatches.push({
     round: leader.rounds.begin(state.nowMs),
@@ -138,8 +138,8 @@ function forwardReads(state: RaftState): void {
 }
 
 /**
- * Fails the reads that nobody has confirmed in time, or that this server has confirmed but cannot
- * answer in time.
+ * Fails the reads whose deadline has passed: those that are still unconfirmed, and confirmed ones
+ * that still wait for this server's state machine to reach their index.
  */
 export function expireReads(state: RaftState): void {
   for (const [readId, read] of state.forwardedReads) {

@@ -78,7 +78,10 @@ export interface LeaderRole {
   /** Reads whose round is under way, oldest first. */
   readBatches: ReadBatch[];
   transfer: LeadershipTransfer | undefined;
-  /** True once a server was told to campaign in this term. The message cannot be called back. */
+  /**
+   * True once this leader has told another server to campaign in this term. It stays true, because
+   * that message may still arrive at any time.
+   */
   hasInvitedSuccessor: boolean;
   uncommitted: UncommittedBatch[];
   uncommittedBytes: number;
@@ -97,8 +100,8 @@ export interface ForwardedRead {
 export interface ConfirmedRead {
   readonly index: number;
   /**
-   * The time at which the read fails. Followers need this: a leader applies the entry sooner or
-   * later, but a cut-off follower may never receive it.
+   * The time at which the read fails. Only followers need a deadline: a leader applies the entry at
+   * `index` sooner or later, but a follower that is cut off may never receive it.
    */
   readonly deadlineMs: number;
   readonly tokens: readonly number[];

@@ -40,8 +40,9 @@ export function abandonIncoming(state: RaftState): void {
 }
 
 /**
- * Discards a log that lacks the last entry of a received snapshot. Metadata, log and hard state
- * change in one durable step; the state machine is restored afterwards.
+ * Discards this server's log in favour of a received snapshot whose last entry the log lacks. The
+ * snapshot's metadata, the log and the hard state change in one durable write; the state machine is
+ * restored afterwards.
  *
  * Source: dissertation, section 5.1.
  */

@@ -8,7 +8,8 @@ import type { LeaderRole } from './roles.js';
  * Source: dissertation, section 5.1.
  */
 export function offerSnapshot(state: RaftState, leader: LeaderRole, progress: Progress): void {
-  // No snapshot may be sent yet: the next heartbeat round tries again.
+  // Mark the probe as sent, which pauses sending to this follower. If no snapshot can be offered
+  // yet, the next heartbeat round then tries again.
   progress.isProbeSent = true;
   if (state.snapshot === undefined || state.nowMs < progress.snapshotRetryAtMs) {
     if (progress.state !== 'probe') progress.becomeProbe(progress.nextIndex);

@@ -24,8 +24,9 @@ export interface RaftStatus {
   readonly votedFor: string | undefined;
   readonly leader: string | undefined;
   /**
-   * When this server last heard from the leader, or was itself a leader with a quorum. Its data may
-   * be stale since then. Undefined on a leader, and if neither has happened yet.
+   * When this server last heard from the leader, or was last a leader in contact with a quorum. Its
+   * data may lack changes made since then. Undefined while it leads, and before either has
+   * happened.
    */
   readonly leaderContactAtMs: number | undefined;
   readonly commitIndex: number;

@@ -27,11 +27,12 @@ export function sendTimeoutNow(state: RaftState, to: string): void {
 }
 
 /**
- * Stops leading although no higher term is known, and invites the best follower to take over, so
- * that the group is not without a leader for a whole election timeout.
+ * Makes the leader step down although it knows no higher term. It tells the most up-to-date
+ * follower to campaign at once, so that the group is not without a leader for a whole election
+ * timeout.
  *
- * Source: dissertation, section 4.2.2 (a leader that removed itself); the stalled disk is an
- * extension.
+ * Source: dissertation, section 4.2.2 (a leader that removed itself); stepping down for a stalled
+ * disk is an extension.
  */
 export function stepDown(state: RaftState, leader: LeaderRole, reason: RoleChangeReason): void {
   const successor = bestSuccessor(state, leader);

@@ -53,7 +53,10 @@ export function startTransfer(
   pursueTransfer(state, leader);
 }
 
-/** Tells the target to campaign once it holds every entry, and again with every heartbeat round. */
+/**
+ * Tells the target of a leadership transfer to campaign once it holds every entry, and repeats that
+ * with every heartbeat round.
+ */
 export function pursueTransfer(state: RaftState, leader: LeaderRole): void {
   const transfer = leader.transfer;
   if (transfer === undefined) return;

@@ -52,7 +52,7 @@ export class ApplyLoop<Result> {
   /** Settles when the present job has ended, if that job is asynchronous. Never rejects. */
   #pending: Promise<void> = Promise.resolve();
   #applied: LogPosition;
-  /** Bytes of entries applied since this was last set to 0. */
+  /** Bytes of entries applied since the owner of this loop last reset this counter to 0. */
   appliedBytes = 0;
 
   constructor(options: ApplyLoopOptions<Result>) {
@@ -270,8 +270,8 @@ export function requireResults(results: unknown, commandCount: number): void {
 }
 
 /**
- * True for entries that the state machine sees: configurations and no-ops concern the group only,
- * and an empty command is a barrier.
+ * True for entries that are passed to the state machine. Configurations, no-ops and barriers (empty
+ * commands) are not.
  */
 function isShown(entry: Entry): entry is Entry & CommandEntry {
   return entry.kind === 'command' && entry.data.length > 0;

@@ -35,8 +35,8 @@ const anyChecksum = option.integer(0, 0xffff_ffff);
 
 const PIECE_BYTES_MAX = 256 * 1024;
 /**
- * The most pieces that wait for commit at a time. Together they fill at most half of
- * `uncommittedBytesMax`.
+ * The most pieces of a backup that may wait for commit at a time. Together they fill at most half
+ * of `uncommittedBytesMax`.
  */
 const PIECES_OPEN_MAX = 8;
 
@@ -64,7 +64,7 @@ export async function openBackup(
  * Refuses to write a backup to the log unless every member is known to run a release that supports
  * such entries.
  *
- * @throws RaftError REFUSED naming the other members.
+ * @throws RaftError REFUSED naming the members that are not known to support them.
  */
 export function requireUnderstood(
   configuration: Configuration,
@@ -174,8 +174,8 @@ function propose(
 }
 
 /**
- * Turns OUTCOME_UNKNOWN into DROPPED. A restore that fails before its `end` piece is proposed can
- * never take effect.
+ * Turns OUTCOME_UNKNOWN into DROPPED, because the outcome is known: a restore that fails before its
+ * `end` piece is proposed can never take effect.
  */
 function withoutEffect(error: unknown): unknown {
   if (!isRaftError(error, 'OUTCOME_UNKNOWN')) return error;

@@ -24,7 +24,7 @@ import type { StagingOutcome } from './restore-staging.js';
 import { SnapshotTaker } from './snapshot-taker.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
 
-/** The log's size triggers a snapshot only from this number of bytes on. */
+/** The fewest bytes applied since the last snapshot that can trigger a new one by size. */
 const SNAPSHOT_LOG_BYTES_MIN = 64 * 1024 * 1024;
 
 /** The parts of a member that differ between starts of a node. */
@@ -59,7 +59,7 @@ export class GroupMember<Result> {
   #addresses = new Map<string, string>();
   #isLeader = false;
   #isRunning = true;
-  /** Automatic snapshots wait until this index is applied, so a failure is not retried at once. */
+  /** No automatic snapshot before this index is applied, so a failed one is not retried at once. */
   #snapshotDueIndex = 0;
 
   constructor(environment: RaftEnvironment<Result>, { recovered, events, logId }: MemberStart) {

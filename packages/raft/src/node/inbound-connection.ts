@@ -31,7 +31,7 @@ export interface InboundConnectionOptions {
   readonly isShared: boolean;
   readonly handshakeTimeoutMs: number;
   readonly stallTimeoutMs: number;
-  /** This node's address, which its answer to a hello tells the peer. */
+  /** This node's address; it is sent to the peer in the answer to the peer's hello. */
   readonly address: string;
   /** The peer has sent its identifier, address and protocol. */
   readonly onHello: (hello: Hello) => void;
@@ -186,8 +186,9 @@ export class InboundConnection {
   }
 
   #rejectMessage(reason: DecodeRejection): void {
-    // Skip a kind of message that only newer peers know. Any other defect means that the rest of
-    // the stream cannot be read.
+    // Skip a message of a kind that only newer peers know, or one for another group on a shared
+    // connection. Any other defect closes the connection, since the rest of the stream cannot be
+    // read.
     const isOtherGroup = reason === 'other-group' && this.#options.isShared;
     if (reason === 'unknown-kind' || isOtherGroup) this.#options.onRejected(reason);
     else this.#close(reason);

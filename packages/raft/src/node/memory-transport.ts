@@ -12,12 +12,15 @@ export interface MemoryRaftNetwork {
   connect(id: string): void;
 }
 
-/** Longer than any process lives, and within the limit of Node's timers. */
+/**
+ * The period of the timer that only keeps the process alive: about 12 days, which is within the
+ * limit of Node's timers.
+ */
 const KEEP_ALIVE_INTERVAL_MS = 2 ** 30;
 
 /**
- * Messages arrive in the next turn of the event loop, in order, unless a node is cut off. A
- * started transport keeps the process alive, as an open socket would.
+ * Creates a network in memory. Messages arrive in the next turn of the event loop, in order, unless
+ * a node is cut off. A started transport keeps the process alive, as an open socket would.
  */
 export function createMemoryRaftNetwork(clock: Clock = systemClock): MemoryRaftNetwork {
   const nodes = new Map<string, RaftTransportHandlers>();

@@ -27,7 +27,7 @@ const stateOf: Readonly<Record<Role, string>> = {
 export class Meters {
   readonly #metrics: Metrics;
   readonly #clock: Clock;
-  /** Labels by peer, so that a message does not need a new object. */
+  /** The metric labels of each peer, cached so that counting a message allocates no object. */
   readonly #labels = new Map<string, MetricLabels>();
   #levelsAtMs = Number.NEGATIVE_INFINITY;
   /** The times at which the log reached certain indexes, as observed by this process. */

@@ -6,8 +6,8 @@ import type { LogState, SnapshotStore, StoredSnapshot } from '../storage/raft-st
  * snapshot from an earlier log of the same server has an index and term that the new log can reach
  * too. Mistaking it for a snapshot of the new log would lose acknowledged entries.
  *
- * A crash just after receiving a snapshot may leave it with an empty log; its `logId` then proves
- * that they belong together.
+ * A crash just after receiving a snapshot may leave a server with that snapshot and an empty log;
+ * the snapshot's `logId` then proves that the two belong together.
  *
  * @throws RaftError STORAGE_FOREIGN when a snapshot belongs to another log, or when the log is
  * empty and nothing proves that they belong together; STORAGE_FAILED when `list` fails; a RaftError

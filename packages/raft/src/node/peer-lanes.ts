@@ -30,14 +30,14 @@ export class PeerLanes {
     return this.#main.endpoint;
   }
 
-  /** The group for which the connections were dialled. */
+  /** The Raft group for which the connections were opened. */
   get group(): number {
     return this.#main.group;
   }
 
   send(message: RaftMessage, group: number): void {
-    // Send all appends over the same connection, since a follower refuses one that overtakes
-    // another.
+    // Send all appends over the same connection, so that they arrive in order: a follower refuses
+    // an append that overtakes an earlier one.
     const isAppend = message.type === 'append-request';
     const lane = isAppend && this.#options.hasReceipts() ? this.#entries : this.#main;
     lane.send(message, group);

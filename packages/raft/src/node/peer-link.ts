@@ -164,7 +164,8 @@ export class PeerLink {
 
   #onAnswer(body: Uint8Array): void {
     const answer = decodeHello(body);
-    // Ignore everything else that a newer peer may send.
+    // Ignore any frame that is not the expected peer's answer to our hello: a newer peer may send
+    // other frames.
     if (answer === undefined || answer.from !== this.#options.hello.to) return;
     this.heard();
     this.#options.onAnswer(answer);

@@ -78,7 +78,7 @@ export class Proposals<Result> {
     this.#appended.push(batch);
   }
 
-  /** The state machine has passed `index`; `result` is present if the entry was a command. */
+  /** Handles an entry that has been applied; `result` is present if the entry was a command. */
   onApplied(index: number, term: number, result: Result | undefined): void {
     for (;;) {
       const batch = this.#appended[0];

@@ -130,8 +130,8 @@ class RaftNode<Result> implements Raft<Result> {
     const log = await this.#open();
     if (log.lastIndex > 0 || log.hardState.term > 0) throw this.#founded();
     await ownSnapshots(log, this.#environment.snapshotStore);
-    // Do not await between this check and stopping the member. It could otherwise grant a vote or
-    // acknowledge an entry that its replacement would not know about.
+    // Do not await anything between this check and stopping the member. In that gap the member
+    // could grant a vote or acknowledge an entry, and the member that replaces it would not know.
     const status = this.#member?.status();
     if (status !== undefined && (status.lastIndex > 0 || status.term > 0)) throw this.#founded();
     const founding = bootstrapState(configuration);
@@ -206,7 +206,7 @@ class RaftNode<Result> implements Raft<Result> {
       const leader = this.#member?.leader();
       if (leader !== undefined) call.resolve(leader);
     };
-    // A node may hear a leader before it has the configuration with the leader's address.
+    // Listen to both events: the leader's address may arrive later, with a configuration.
     const news = ['leader-changed', 'configuration-changed'] as const;
     for (const name of news) this.#events.on(name, onChange);
     this.#waiting.add(call);

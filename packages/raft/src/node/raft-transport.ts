@@ -28,7 +28,7 @@ export interface RaftTransportHandlers {
 export interface SendSnapshotOptions {
   /** Ends the transfer when it fires. */
   readonly signal: AbortSignal;
-  /** 0 sends as fast as the connection allows. */
+  /** The rate limit of the transfer; 0 sends as fast as the connection allows. */
   readonly bytesPerSecond: number;
 }
 

@@ -16,8 +16,8 @@ import type { StateMachine } from './state-machine.js';
 /** The options of {@link createRaft}. */
 export interface RaftOptions<Result> {
   /**
-   * This server's identifier. Never reuse one: not that of another server, and not this server's
-   * own after it has lost its disk.
+   * This server's identifier. It must never be reused: not for another server, and not for this
+   * server after it has lost its disk.
    */
   readonly id: string;
   /** The address at which peers reach this server. */
@@ -83,8 +83,9 @@ export interface RaftNodeStatus {
   /** The leader and its address; undefined until this node knows both. */
   readonly leader: ServerAddress | undefined;
   /**
-   * Milliseconds since this node last heard from the leader, or was itself a leader with a quorum.
-   * Its data may be stale by that much. 0 on the leader; undefined if neither has happened yet.
+   * Milliseconds since this node last heard from the leader, or was last a leader in contact with a
+   * quorum. Its data may be stale by that much. 0 on the leader; undefined before either has
+   * happened.
    */
   readonly leaderContactMs: number | undefined;
   readonly commitIndex: number;
@@ -216,17 +217,18 @@ export interface Raft<Result> extends EventSource<RaftEvents> {
    */
   backup(): Promise<RaftBackup>;
   /**
-   * Replaces the state of every server by a backup, of this group or another one, through the log:
-   * all servers take it at the same entry, or none does. Other commands are refused with DROPPED
-   * meanwhile. Leader only; every member must run a release that supports it.
+   * Replaces the state of every server by a backup, of this group or another one. The backup is
+   * replicated through the log, so all servers restore it at the same entry, or none does. Other
+   * commands are refused with DROPPED meanwhile. Leader only; every member must run a release that
+   * supports restores.
    *
    * The state machine's `checkBackup` reads the image before it takes effect. Without that method,
-   * an image that makes the state machine's `restore` throw stops every server, and again at each
-   * start until its program can read the image. Try a backup from another program or release on a
-   * separate group first.
+   * an image that makes the state machine's `restore` throw stops every server. Each server then
+   * stops again at every start, until it runs a program that can read the image. So try a backup
+   * from another program or release on a separate group first.
    *
-   * The restore ends without effect when `data` gives nothing for 30 s. The signal ends it too,
-   * until all data has come.
+   * The restore ends without effect when `data` yields nothing for 30 s, or when the signal fires
+   * before all data has arrived.
    *
    * @throws RaftError NOT_LEADER, REFUSED, DROPPED, ABORTED, SNAPSHOT_CORRUPT (certainly not
    * restored); OUTCOME_UNKNOWN (it may yet be)

@@ -14,7 +14,7 @@ export class Reads {
   readonly #leader: () => ServerAddress | undefined;
   readonly #waiting = new Map<number, Call<number>[]>();
   #lastToken = 0;
-  /** Batches that may still grow; the key is `isLeaseEnough`. */
+  /** The batches that can still accept more reads; the key is the reads' `isLeaseEnough`. */
   #open = new Map<boolean, Call<number>[]>();
 
   constructor(input: (input: RaftInput) => void, leader: () => ServerAddress | undefined) {

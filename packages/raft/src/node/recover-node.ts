@@ -33,7 +33,8 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
   const appliedIndex = await durableIndex(options);
   const damage: string[] = [];
   for (const { logId: _, ...metadata } of snapshots) {
-    // A crash came between receiving and installing this snapshot: the leader will offer it again.
+    // Skip a snapshot that does not match the log. The node crashed between receiving and
+    // installing it, and the leader will offer it again.
     if (termAt(log, metadata.index) !== metadata.term) continue;
     // The state machine persisted its own state, and the log has all later entries, so no snapshot
     // is needed.

@@ -19,7 +19,7 @@ interface OpenChange {
   readonly call: Call<number>;
   /** The server that must have become a voter before the change is complete, if any. */
   readonly promotedId: string | undefined;
-  /** Undefined until the core has appended it. */
+  /** The log index of the change; undefined until the core has appended it. */
   index: number | undefined;
 }
 

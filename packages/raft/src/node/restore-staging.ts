@@ -18,8 +18,8 @@ export function isBackupId(id: string): boolean {
 }
 
 /**
- * The result of a piece: `staged` waits for the next one, `complete` has the whole image, `refused`
- * ends the restore and leaves the state machine as it is.
+ * The result of applying one piece of a backup. `staged`: more pieces must follow. `complete`: the
+ * whole image has arrived. `refused`: the restore ends and the state machine stays as it is.
  */
 export type StagingOutcome =
   | { readonly type: 'staged' | 'refused' }
@@ -45,8 +45,8 @@ export class RestoreStaging {
   #checksum = 0;
 
   /**
-   * True while the end of a backup is missing: an image of the state machine taken now would lack
-   * its pieces.
+   * True while a backup has begun and its `end` piece has not arrived. A snapshot of the state
+   * machine taken in that time would lack the pieces received so far.
    */
   get isOpen(): boolean {
     return this.#open !== undefined;

@@ -113,8 +113,8 @@ class SnapshotSender {
     for await (const chunk of (await this.#options.open(offsetBytes)).data) {
       for (const bytes of piecesOf(chunk, bytesPerSecond)) {
         if (this.#isOver) return;
-        // Count a successful write as progress: a connection that accepts everything at once never
-        // emits a drain event.
+        // Count a successful write as progress for the stall watchdog: a connection that accepts
+        // everything at once never emits a drain event.
         if (this.#say({ type: 'data', bytes })) this.#watchdog.feed();
         else await this.#drained();
         sentBytes += bytes.length;

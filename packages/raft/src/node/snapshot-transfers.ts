@@ -124,8 +124,8 @@ export class SnapshotTransfers {
       input({ type: 'snapshot-received', ...about });
     } catch (error) {
       logger.warn('a snapshot was not received', { ...about, error });
-      // Cancel the transfer: the offer may not have been answered yet, and its sender would keep
-      // waiting.
+      // Cancel the transfer explicitly: if the offer has not been answered yet, its sender would
+      // otherwise keep waiting.
       reception.incoming.cancel();
       input({ type: 'snapshot-receive-failed', ...about });
     }
@@ -163,7 +163,7 @@ export class SnapshotTransfers {
     for await (const chunk of reception.incoming.accept(sink.offsetBytes)) {
       if (!reception.isWanted) throw new Error('it is no longer wanted');
       receivedBytes += chunk.length;
-      // Check before writing: a sender may send more than it announced.
+      // Check the size before writing: a sender may send more than it announced.
       if (receivedBytes > snapshot.sizeBytes) return receivedBytes;
       await sink.write(chunk);
       if (clock.nowMs() - reportedAtMs < PROGRESS_INTERVAL_MS) continue;

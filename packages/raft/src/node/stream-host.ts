@@ -67,8 +67,8 @@ export class StreamRaftHost {
   readonly #isShared: boolean;
   readonly #groups = new Map<number, GroupPort>();
   /**
-   * The outgoing link to each peer. A peer that supports only one group per connection gets its
-   * further links in `#extraLinks`, by peer and group.
+   * `#links` has the outgoing link to each peer. A peer that supports only one group per connection
+   * needs a further link for each other group; those are in `#extraLinks`, by peer and group.
    */
   readonly #links = new Map<string, PeerLanes>();
   readonly #extraLinks = new Map<string, Map<number, PeerLanes>>();
@@ -138,7 +138,8 @@ export class StreamRaftHost {
   }
 
   #send(port: GroupPort, message: RaftMessage): void {
-    // This group's transport is closed, but its connections may remain for other groups.
+    // Send nothing once this group's transport is closed, although the connections may still be
+    // open for other groups.
     if (port.handlers === undefined) return;
     const link = this.#linkFor(message.to, port.group);
     if (link === undefined) this.#reportUnreachable(port, message.to);

@@ -260,7 +260,7 @@ describe('a snapshot', () => {
   };
   let closedCount = 0;
 
-  /** All of the image in one piece. */
+  /** Opens a snapshot whose data comes in a single chunk. */
   async function open(): Promise<SnapshotReader> {
     async function* data(): AsyncGenerator<Uint8Array> {
       try {

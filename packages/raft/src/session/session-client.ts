@@ -201,7 +201,8 @@ class Client<Result> implements SessionClient<Result> {
   }
 
   async #open(deadlineMs: number): Promise<Session> {
-    // Retrying is safe: if an answer is lost, the session that it opened simply expires.
+    // Retrying the `open` command is safe: if an answer is lost, the session that the lost attempt
+    // opened simply expires.
     const sent = { isPossiblyDone: false };
     const answer = await this.#send((timeMs) => ({ type: 'open', timeMs }), deadlineMs, sent);
     if (answer.type === 'opened') return new Session(answer.sessionId);

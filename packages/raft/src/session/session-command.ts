@@ -47,7 +47,7 @@ export function encodeSessionCommand(said: SessionCommand): Uint8Array {
   return writer.view();
 }
 
-/** @returns undefined when the bytes are not what {@link encodeSessionCommand} makes. */
+/** @returns undefined when the bytes are not an output of {@link encodeSessionCommand}. */
 export function decodeSessionCommand(bytes: Uint8Array): SessionCommand | undefined {
   const reader = new ByteReader(bytes);
   if (reader.u8() !== VERSION) return undefined;

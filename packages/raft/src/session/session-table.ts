@@ -23,7 +23,10 @@ export interface SessionBounds {
   readonly sessionsMax: number;
   /** The most answers that one client may leave unconfirmed. */
   readonly responsesMax: number;
-  /** A session expires after this much silence, measured by the log's time. In milliseconds. */
+  /**
+   * A session expires after this many milliseconds without activity. Time is measured by the
+   * timestamps of the commands in the log.
+   */
   readonly timeoutMs: number;
 }
 
@@ -46,8 +49,9 @@ export type Admission<Result> =
   | { readonly type: 'expired' | 'answered' | 'overloaded' };
 
 /**
- * The sessions of a replicated state machine. The table depends on the log alone: its time is the
- * latest that any command has carried, so all servers forget the same session at the same entry.
+ * The sessions of a replicated state machine. The table depends on the log alone: its clock is the
+ * latest timestamp that any command has carried. So all servers expire the same session at the same
+ * entry.
  *
  * Source: dissertation, section 6.3.
  */
@@ -65,7 +69,7 @@ export class SessionTable<Result> {
     return this.#sessions.size;
   }
 
-  /** Advances the log's time to that of a command, and drops expired sessions. */
+  /** Advances the table's clock to a command's timestamp, and drops expired sessions. */
   advance(timeMs: number): void {
     this.#timeMs = Math.max(this.#timeMs, timeMs);
     for (const session of this.#sessions.values()) {
@@ -134,7 +138,8 @@ export class SessionTable<Result> {
       for (const [serial, slot] of session.responses) {
         writer.u64(serial);
         const encoded = codec.encode(slot.result as Result);
-        // A wrong codec is a mistake of the state machine: the node stops and reports this error.
+        // A codec that returns no bytes is a bug in the state machine: the node stops and reports
+        // this error.
         if (!isBytes(encoded)) {
           throw new Error(`an encoded result must be a Uint8Array; it is ${nameOf(encoded)}`);
         }

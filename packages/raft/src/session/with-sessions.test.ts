@@ -89,7 +89,7 @@ describe('a state machine with sessions', () => {
     const harness = new Harness({ timeoutMs: 1_000 });
     const id = await harness.open();
     const other = await harness.open(900);
-    // The time in another client's command advances the log's time.
+    // The timestamp in another client's command advances the clock by which sessions expire.
     await harness.apply(run(other, 1, { timeMs: 1_001 }));
     expect(await harness.apply(run(id, 1, { timeMs: 0 }))).toEqual([{ type: 'expired' }]);
     expect(await harness.apply({ type: 'keep', timeMs: 0, sessionId: other })).toEqual([

@@ -52,9 +52,9 @@ const HEADER_BYTES = 12;
  * and every attempt gets the result of that execution. `createSessionClient` sends such commands,
  * and `encodeSessionCommand` encodes them.
  *
- * The `restore` of a backup ends every session. The log's time is the latest that any client has
- * sent: a client whose clock is far ahead makes other sessions expire, and commands repeated in
- * those end with OUTCOME_UNKNOWN.
+ * The `restore` of a backup ends every session. Sessions expire by the latest timestamp that any
+ * client has sent. So a client whose clock is far ahead makes other sessions expire, and commands
+ * that are retried in those sessions end with OUTCOME_UNKNOWN.
  *
  * Sessions live in memory and in snapshots, so the wrapper suits only state machines that are
  * restored from snapshots; `lastApplied` of the inner one is not used.
@@ -109,7 +109,8 @@ class SessionMachine<Result> implements StateMachine<SessionResult<Result>> {
   }
 
   async snapshot(): Promise<StateMachineSnapshot> {
-    // Encode the table before awaiting the image: both must belong to the same entry.
+    // Encode the session table before awaiting the inner state machine's image: both must reflect
+    // the same log entry.
     const table = this.#table.encode(this.#codec);
     const image = await this.#inner.snapshot();
     const header = new ByteWriter(HEADER_BYTES);
@@ -123,8 +124,9 @@ class SessionMachine<Result> implements StateMachine<SessionResult<Result>> {
   async restore(metadata: SnapshotMetadata, data: AsyncIterable<Uint8Array>): Promise<void> {
     const bytes = new PrefixReader(data);
     const tableBytes = await this.#readTable(bytes, this.#table);
-    // Close all sessions from a backup. Their ids come from the log in which they were opened. A
-    // client of this log may have the same id and would get another client's answers.
+    // Close all sessions that came with a backup. Their ids were assigned by the log of the group
+    // that made the backup. A client of this group may have the same id, and would then get another
+    // client's answers.
     if (isBackupId(metadata.id)) this.#table.closeAll();
     const sizeBytes = metadata.sizeBytes - HEADER_BYTES - tableBytes;
     await this.#inner.restore({ ...metadata, sizeBytes }, bytes.rest());

@@ -36,7 +36,7 @@ export interface FileSnapshotStoreOptions {
   readonly clusterId: string;
   /** This server's identifier; snapshots of another server are refused. At most 200 bytes. */
   readonly nodeId: string;
-  /** Default: the machine's file system. */
+  /** The file system to use. Default: the machine's file system. */
   readonly disk?: Disk;
 }
 
@@ -294,9 +294,9 @@ async function readFooter(file: DiskFile): Promise<SnapshotFooter | undefined> {
 }
 
 /**
- * Keeps the undamaged blocks of an earlier attempt and removes the rest. A block that can be read
- * may still not be durable, and after a failed flush another flush would not make it so. The blocks
- * are therefore written again.
+ * Keeps the undamaged blocks of an earlier attempt and removes the rest. It writes the kept blocks
+ * again, because a readable block may not be durable: if an earlier flush failed, flushing again
+ * would not save it.
  *
  * @returns the number of blocks kept.
  */

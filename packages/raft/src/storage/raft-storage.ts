@@ -7,7 +7,7 @@ export interface LogPosition {
   readonly term: number;
 }
 
-/** The end of a log that was cut off when the log was opened after a crash. */
+/** Describes the torn end of a log, which was cut off when the log was opened after a crash. */
 export interface RepairReport {
   /** Bytes of the batch that was being written. It had never been reported as durable. */
   readonly cutBytes: number;

@@ -52,7 +52,8 @@ function walOnVirtualDisk(): LogStoreMedium {
 }
 
 describe('log stores', () => {
-  // The memory store has no medium that could fail, and no second store can open it.
+  // These cases do not apply to the memory store: it has no medium that could fail, and no second
+  // store can open it.
   const needsMedium =
     /crash|appended without|failed write|torn last|damaged before|to a second one/;
 

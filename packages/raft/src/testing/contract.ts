@@ -2,9 +2,9 @@
 const TIMEOUT_MS = 4_000;
 
 /**
- * The outcome of a case. `not-applicable` means that nothing was checked, because the subject lacks
- * something that the case needs. A test should report it, for example by
- * `context.skip(outcome.reason)`.
+ * The outcome of a case. `not-applicable` means that nothing was checked, because the
+ * implementation under test lacks something that the case needs. A test should report this outcome,
+ * for example by `context.skip(outcome.reason)`.
  */
 export type ContractOutcome =
   | { readonly type: 'holds' }
@@ -30,7 +30,7 @@ export interface ContractCase<Subject> {
 /** Awaits `work` within the case's time limit. On a timeout, the error names `what`. */
 export type Wait = <T>(what: string, work: () => Promise<T>) => Promise<T>;
 
-/** Thrown when a subject lacks something that a case needs. */
+/** Thrown when the implementation under test lacks something that a case needs. */
 export class NotApplicable {
   readonly reason: string;
 
@@ -68,8 +68,8 @@ export function contractCase<Subject, Setting>(
         process.emitWarning(`not checked: ${name}: ${reason}`, 'ContractWarning');
         return { type: 'not-applicable', reason };
       } finally {
-        // Ignore failures to close: a faulty subject may be unable to, and the case already has its
-        // result.
+        // Ignore failures to close: a faulty implementation may be unable to close, and the case
+        // already has its result.
         const closing = used.map((made) => setting.dispose(made));
         await bounded(timeoutMs, () => Promise.all(closing)).catch(() => undefined);
       }

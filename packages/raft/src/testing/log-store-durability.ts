@@ -20,7 +20,10 @@ function stateOf(term: number): HardState {
   return { term, votedFor: 'n', commitIndex: 0 };
 }
 
-/** Lets the event loop turn, so that each crash interrupts the store at another point. */
+/**
+ * Waits for `count` turns of the event loop. Tests vary the count, so that each crash interrupts
+ * the store at a different point.
+ */
 async function turns(count: number): Promise<void> {
   for (let turn = 0; turn < count; turn += 1) {
     await new Promise((resolve) => setImmediate(resolve));

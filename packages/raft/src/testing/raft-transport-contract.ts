@@ -108,8 +108,8 @@ const messageCases: readonly ContractCase<RaftTransportPair>[] = [
       await bench.wait('the message that followed the appends, and one of them', async () => {
         while (!bench.b.has(5_000) || countTaken() < 1) await bench.quiet();
       });
-      // Wait until no more appends arrive: the message may have overtaken some that are still in
-      // flight.
+      // Wait until no more appends arrive: the last message may have overtaken appends that are
+      // still in flight.
       let taken: number;
       do {
         taken = countTaken();

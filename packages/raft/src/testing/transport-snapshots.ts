@@ -4,7 +4,7 @@ import type { SnapshotReader } from '../storage/raft-storage.js';
 import type { ContractCase } from './contract.js';
 import { fails, image, offer, type RaftTransportPair, transportCase } from './transport-bench.js';
 
-/** More than a connection's buffers can hold. */
+/** A snapshot size that is more than a connection's buffers can hold. */
 const LARGE_BYTES = 16 * 1024 * 1024;
 const IMAGE_BYTES = 1_000_000;
 

@@ -21,7 +21,9 @@ interface Member {
   readonly disk: SimulatedDisk;
   core: RaftCore;
   isUp: boolean;
-  /** Work that the core has asked for, except writing: applying, loading, snapshots. */
+  /**
+   * Pending work that the core has asked for: applying, loading and snapshots, but not disk writes.
+   */
   work: (() => void)[];
   applied: Entry[];
   isWriting: boolean;
@@ -196,7 +198,7 @@ export class InteractionGroup {
     this.input(id, { type: 'persisted', sequence });
   }
 
-  /** Does the work that a server's core has asked for, except writing. */
+  /** Does the pending work that a server's core has asked for, except its disk writes. */
   work(id: string): void {
     const member = this.member(id);
     const work = member.work;

@@ -78,8 +78,8 @@ describe('a backup', () => {
     });
     await put(cluster, leader, [41, 41]);
     const controller = new AbortController();
-    // A source whose restore is aborted must be told to close its file, even if nothing was read
-    // from it.
+    // When a restore is aborted, its data source must be told to close its file, even if nothing
+    // was read from it.
     const letGo = vi.fn(() => Promise.resolve({ done: true, value: undefined } as const));
     const unread = { next: () => new Promise<never>(() => undefined), return: letGo };
     const data = { [Symbol.asyncIterator]: () => unread };
@@ -275,7 +275,8 @@ describe('a backup', () => {
     }
     const restoring = leader.raft.restore(kept.metadata, slow());
     await cluster.eventually(() => leader.raft.status().role !== 'leader');
-    // Node reports unhandled rejections between two turns of the real event loop.
+    // Wait for one turn of the real event loop, because Node reports unhandled rejections between
+    // turns.
     await new Promise((resolve) => setImmediate(resolve));
     goOn();
     await expect(cluster.until(restoring)).rejects.toMatchObject({ code: 'DROPPED' });

@@ -292,7 +292,8 @@ describe('a disk that is full or fails', () => {
     'at $operation with $code ends the node for good, and is not tried again (R64)',
     async (fault) => {
       const { cluster, server } = await failing(fault);
-      // The disk failed once only: a store that tried again would wrongly report success.
+      // The disk failed only once, so a store that retried would succeed. The node must refuse the
+      // command anyway.
       const later = server.raft.propose(command('later', 'v'));
       await expect(cluster.until(later)).rejects.toMatchObject({ code: 'STOPPED' });
       expect(server.raft.status().isRunning).toBe(false);

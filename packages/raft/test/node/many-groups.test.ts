@@ -148,7 +148,7 @@ describe('many groups in one process', () => {
     for (const group of [4, 9]) {
       for (const { id, host } of hosts) await bench.join(id, group, host.transport(group));
     }
-    // A server of the first release has one group per port.
+    // Server `a` runs the first release, which supports only one group per port.
     await bench.join('a', 9, bench.firstRelease('a', 9));
     for (const group of [4, 9]) {
       await bench.eventually(() => bench.leaderOf(group) !== undefined);

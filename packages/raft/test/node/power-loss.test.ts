@@ -75,6 +75,6 @@ it('no acknowledged command is lost, whichever servers lose power and connection
   const seeds = only === undefined ? Array.from({ length: SEEDS }, (_, at) => at + 1) : [only];
   let acknowledgedCount = 0;
   for (const seed of seeds) acknowledgedCount += await run(seed);
-  // Commands must have been acknowledged between the faults, or nothing was tested.
+  // Check that commands were acknowledged between the faults; otherwise the runs tested nothing.
   expect(acknowledgedCount).toBeGreaterThan(seeds.length * ROUNDS * 2);
 }, 120_000);

@@ -71,7 +71,8 @@ async function run(seed: number): Promise<number> {
     () => new Set(servers.map(({ raft }) => raft.status().appliedIndex)).size === 1,
   );
   for (const { machine } of servers) {
-    // Every command has its own key, so a command that took effect twice was counted twice.
+    // Every command has its own key, so a command that took effect twice would make the count
+    // exceed the number of keys.
     expect(machine.appliedCount, `SEED=${seed}`).toBe(machine.values.size);
     for (const key of answered) expect(machine.values.has(key), `SEED=${seed}`).toBe(true);
   }

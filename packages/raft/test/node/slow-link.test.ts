@@ -15,7 +15,10 @@ const MEBIBYTE = 1024 * 1024;
 const ids = ['a', 'b', 'c'];
 const voters = ids.map((id) => ({ id, address: `${id}.test:8300` }));
 
-/** Three servers whose links carry 10 Mbit/s: a mebibyte takes longer than any election timeout. */
+/**
+ * Three servers whose links carry 10 Mbit/s, so that sending 1 MiB takes longer than any election
+ * timeout.
+ */
 class SlowGroup extends VirtualTime {
   readonly nodes: Raft<number>[] = [];
   /** The roles that servers took, in order. */

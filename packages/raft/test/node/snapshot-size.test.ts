@@ -27,7 +27,7 @@ class LargeMachine extends KeyValueMachine {
   }
 }
 
-/** A group of one whose log never has enough entries for a snapshot. */
+/** A group of one server that never reaches the entry count for a snapshot. */
 class Lone extends VirtualTime {
   readonly raft: Raft<number>;
   snapshotCount = 0;

@@ -53,7 +53,7 @@ function makeServer(id: string, endpoint: Endpoint): Server {
       clusterId,
       address,
     }),
-    // The machine may be busy: a slow flush must not look like a dead leader.
+    // Use long timeouts: on a busy machine, a slow flush must not look like a dead leader.
     config: {
       timeMultiplier: 4,
       storageStallTimeoutMs: 60_000,
@@ -65,7 +65,7 @@ function makeServer(id: string, endpoint: Endpoint): Server {
   return { id, endpoint, machine, raft };
 }
 
-/** Proposes to the leader, and again after an error: these commands may take effect twice. */
+/** Proposes commands to the leader and retries after errors, so a command may take effect twice. */
 async function proposeAll(servers: readonly Server[], from: number, to: number): Promise<void> {
   const propose = async (key: number): Promise<void> => {
     for (;;) {
@@ -111,7 +111,8 @@ it('three servers over TCP elect, replicate, survive their leader and catch up b
   await back.raft.start();
   const all = [...rest, back];
   await eventually(() => all.every(({ machine }) => machine.values.size === 2000));
-  // The first restore is from its own snapshot at the start, the second from the leader's.
+  // The restarted server restores twice: from its own snapshot at the start, and then from the
+  // leader's.
   expect(back.machine.restoredCount).toBe(2);
   for (const { raft } of all) await raft.stop();
 });

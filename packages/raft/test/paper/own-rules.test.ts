@@ -79,7 +79,7 @@ describe('elections (chapters 3, 4 and 9)', () => {
     group.heal();
     group.drop();
     group.elect('a');
-    // No other server has the entry, so only this one can complete the removal.
+    // No other server has the entry that removes `a`, so only `a` can complete the removal.
     group.nowMs += defaultCoreConfig.heartbeatIntervalMs;
     for (let round = 0; round < 5; round += 1) {
       group.tick('a');
@@ -202,7 +202,8 @@ describe('entries that are no longer in memory', () => {
     group.stabilize();
     expect(group.status('c').lastIndex).toBe(group.status('a').lastIndex);
     expect(loadCount).toBeGreaterThan(2);
-    // One load for each of two followers, and one for each of three state machines.
+    // At most five disk reads may be open at once: one for each of the two followers, and one for
+    // each of the three state machines.
     expect(openMost).toBeLessThanOrEqual(5);
   });
 });

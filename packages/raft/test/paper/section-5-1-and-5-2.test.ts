@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { defaultCoreConfig, type RaftEffect, type RaftMessage } from '../../src/core/index.js';
 import { InteractionGroup } from '../interaction/interaction-group.js';
 
-// Claims of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended
-// Version)", sections 5.1 and 5.2, in their order. R numbers name this package's rules
-// (`rules.test.ts`) where they go further.
+// Tests the claims of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm
+// (Extended Version)", sections 5.1 and 5.2, in their order. Numbers such as R17 refer to this
+// package's own rules in `rules.test.ts`, where these go further than the paper.
 
 const three = (): InteractionGroup => new InteractionGroup({ voters: ['a', 'b', 'c'] });
 

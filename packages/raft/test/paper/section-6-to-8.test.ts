@@ -466,7 +466,7 @@ describe('8 Client interaction', () => {
     const answer = { from: 'a', to: 'b', term, readId, isConfirmed: true, index } as const;
     group.receive({ type: 'read-index-response', ...answer });
     const heartbeat = { from: 'a', to: 'b', term, session: 2, round: 0, commitIndex: 0 } as const;
-    // Keep sending heartbeats, so that no election timeout wakes the follower.
+    // Keep sending heartbeats, so that the follower's election timer never fires.
     const deadlineMs = group.nowMs + 1_000;
     while (group.nowMs < deadlineMs) {
       expect(group.output.some((line) => line.startsWith('b: read 1'))).toBe(false);

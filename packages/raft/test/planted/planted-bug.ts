@@ -28,8 +28,8 @@ export type PlantedBug =
   | 'pre-vote-resets-timer';
 
 /**
- * Known ways to break the protocol. With them, tests prove that the simulator finds such bugs. Some
- * implementation has had each of these defects. Source: Extension.
+ * Known ways to break the protocol. Tests plant them in the core to prove that the simulator finds
+ * such bugs. Each has occurred in some real implementation. Source: Extension.
  */
 export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A follower acknowledges entries that are not durable. */
@@ -144,7 +144,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: 'this.#durableIndex = Math.min(this.#writeEndIndex, this.lastIndex);',
     },
   ],
-  /** A joint configuration asks only the new voters. */
+  /** In a joint configuration, a majority of the new voters alone counts as a quorum. */
   'single-quorum-in-joint': [
     {
       file: 'commit.ts',
@@ -160,7 +160,7 @@ export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
       to: 'const isOwnCommitted = true;',
     },
   ],
-  /** Only the leader that entered a joint configuration leaves it. */
+  /** Only the leader that began a joint configuration ends it; a later leader does not. */
   'leave-joint-by-starter-only': [
     {
       file: 'commit.ts',

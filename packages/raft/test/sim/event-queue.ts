@@ -3,7 +3,7 @@ import type { Rng } from '@konsul/runtime/core';
 interface QueuedEvent {
   readonly atMs: number;
   /**
-   * A random number that orders events of one instant, so that different seeds try different
+   * A random number that orders events due at the same time, so that different seeds try different
    * orders.
    */
   readonly lot: number;
@@ -31,8 +31,8 @@ export class EventQueue {
   }
 
   /**
-   * Schedules an event after all others of its instant. It draws no random number, so it does not
-   * change the order of the others.
+   * Schedules an event after all others that are due at the same time. It draws no random number,
+   * so it does not change the order of the others.
    */
   scheduleLast(atMs: number, run: () => void): void {
     this.#push(atMs, Number.POSITIVE_INFINITY, run);

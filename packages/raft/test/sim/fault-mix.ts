@@ -12,7 +12,7 @@ export interface FaultMix extends Conditions {
   readonly crashRate: number;
   /**
    * The probability that a new leader crashes early. The next two fields are the probabilities that
-   * it gets a membership change at once, and that the network splits.
+   * a new leader gets a membership change at once, and that the network splits at its election.
    */
   readonly crashOnElectionRatio: number;
   readonly changeOnElectionRatio: number;
@@ -30,8 +30,8 @@ export interface FaultMix extends Conditions {
 }
 
 /**
- * Draws the faults of one run. Each kind is off in some runs, since frequent faults hide the
- * effects of others.
+ * Draws the faults of one run. Each kind of fault is turned off in some runs, since frequent faults
+ * of one kind hide the effects of others.
  */
 export function drawFaultMix(rng: Rng): FaultMix {
   const maybe = (chance: number, max: number): number =>
@@ -69,8 +69,8 @@ export function drawFaultMix(rng: Rng): FaultMix {
     snapshotEvery: randomRatio(rng) < 0.6 ? 1 + randomBelow(rng, 60) : 0,
     trailingEntries: randomBelow(rng, 12),
     laggingEntries: randomBelow(rng, 50),
-    // Use a long timeout in most runs. It exposes snapshot transfers that the leader forgot, since
-    // only the timeout would end them.
+    // Use a long timeout in most runs. A snapshot transfer that the leader forgot then stays stuck
+    // long enough to be noticed, since only the timeout would end it.
     snapshotTimeoutMs: randomRatio(rng) < 0.3 ? 1_000 : 60_000,
     messageBytesMax: isTiny ? 1 : 64 * 1024,
     inflightMessagesMax: isTiny ? 1 + randomBelow(rng, 3) : 32,

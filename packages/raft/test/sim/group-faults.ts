@@ -11,7 +11,7 @@ import type { FaultMix } from './fault-mix.js';
 import { memberIds, type SimulatedGroup } from './simulated-group.js';
 import type { SimulatedServer } from './simulated-server.js';
 
-/** Schedules the calls of users and all faults of a group, until the group is healed. */
+/** Schedules a group's client calls and faults, until the run's fault phase ends. */
 export class GroupFaults {
   readonly #group: SimulatedGroup;
   readonly #mix: FaultMix;
@@ -134,13 +134,14 @@ export class GroupFaults {
     if (pairs.length > 0) this.#group.perform({ type: 'cut', pairs }, durationMs);
   }
 
-  /** Destroys a disk. A server with a new name replaces the one that lost it (R41). */
+  /** Destroys a server's disk, and replaces that server by one with a new name (rule R41). */
   #wipe(): void {
     const group = this.#group;
     const leader = this.#leader();
     if (leader === undefined || group.wipedId !== undefined) return;
     const { configuration, configurationIndex, commitIndex } = leader.core.status();
-    // A group of three survives one lost disk, but not during a membership change.
+    // Destroy a disk only if the group can survive it: with at least three voters, and no
+    // membership change in progress.
     if (configuration.voters.length < 3 || configurationIndex > commitIndex) return;
     const members = memberIds(configuration);
     const isAgreed = members.every((id) => {

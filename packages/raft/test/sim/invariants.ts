@@ -9,7 +9,9 @@ import {
 } from '../../src/core/index.js';
 import type { SimulatedServerView as SimulatedServer } from './simulated-server.js';
 
-/** A violated guarantee of the protocol; its name is the invariant's number. */
+/**
+ * The error for a violated guarantee of the protocol. It is identified by the invariant's number.
+ */
 export class Violation extends Error {
   readonly invariant: string;
 
@@ -287,7 +289,7 @@ export class Invariants {
   }
 }
 
-/** Questions about the whole group that the checks ask. */
+/** The queries about the whole group that the invariant checks need. */
 export interface Servers {
   durablyHolds(id: string, index: number, term: number): boolean;
   /**

@@ -6,13 +6,16 @@ export interface BugHunt {
   readonly bug: PlantedBug;
   /** The rule that the bug breaks. */
   readonly rule: string;
-  /** The most seeds to try. At present the simulator finds the bug with fewer. */
+  /** The most seeds to try; the simulator currently needs fewer to find the bug. */
   readonly seedsMax: number;
-  /** Fixed conditions, for a bug that fully random ones would seldom reveal. */
+  /**
+   * Conditions to use instead of random ones, for a bug that fully random conditions would seldom
+   * reveal.
+   */
   readonly focus?: Partial<FaultMix>;
   /**
-   * True for bugs that are found quickly. Every test run looks for them; the others only when
-   * `SIM_SEEDS` is set.
+   * True for bugs that are found quickly. Every test run looks for these bugs; it looks for the
+   * others only when `SIM_SEEDS` is set.
    */
   readonly isFast: boolean;
 }
@@ -207,8 +210,8 @@ export const bugHunts: readonly BugHunt[] = [
 ];
 
 /**
- * The fault mixes that are used to find planted bugs. Without a planted bug, no run of them may
- * break an invariant.
+ * The fault mixes that are used to find planted bugs. With a correct core, no run of these mixes
+ * may break an invariant.
  */
 export const focuses: Readonly<Record<string, Partial<FaultMix>>> = {
   turmoil,

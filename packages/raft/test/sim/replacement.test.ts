@@ -15,7 +15,8 @@ const shrinkTriesMax = 300;
 const sayEverySeeds = 50;
 
 /**
- * Describes a failure and how to repeat it; for a failure under faults, also as a script to keep.
+ * Describes a failure and how to reproduce it. For a failure during the fault phase, it adds a
+ * script that can be kept as a regression test.
  */
 async function explain({ seed, violation, script }: ReplacementResult): Promise<string> {
   const where = `SEED=${seed} npx vitest run test/sim/replacement.test.ts`;
@@ -51,14 +52,14 @@ describe('a group whose servers are all replaced under load and faults', () => {
       }
       expect(failures).toEqual([]);
       if (onlySeed !== undefined) return;
-      // The operator must have replaced servers during the faults, or nothing was tested.
+      // Check that servers were replaced during the faults; otherwise the runs tested nothing.
       expect(underFaultsCount / seeds.length).toBeGreaterThan(1);
       expect(committedCount / seeds.length).toBeGreaterThan(100);
     },
     isSweep ? 12 * 3_600_000 : 300_000,
   );
 
-  // Bugs that replacing members reveals best; looked for only in long runs.
+  // Bugs that are best revealed by replacing members. Only long test runs look for them.
   const hunts: readonly (readonly [bug: PlantedBug, seedsMax: number])[] = [
     ['single-quorum-in-joint', 60],
     ['leave-joint-by-starter-only', 120],

@@ -71,8 +71,8 @@ export class Replacement {
     const turn = this.#turn ?? this.#begin();
     if (turn === undefined) return;
     const { configuration, configurationIndex, commitIndex } = leader.core.status();
-    // While a membership change is in progress the leader refuses another, so make a request only
-    // one time in four.
+    // The leader refuses a membership change while another is in progress, so in that case make the
+    // request only one time in four.
     const isSettled =
       configurationIndex <= commitIndex && configuration.votersOutgoing.length === 0;
     if (!isSettled && randomBelow(this.#rng, 4) > 0) return;

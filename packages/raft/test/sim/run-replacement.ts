@@ -25,8 +25,8 @@ export interface ReplacementResult {
 }
 
 /**
- * How long the operator may take for the remaining servers after the faults have ended: five new
- * servers may need some thousand entries each, one at a time.
+ * How long the operator may take for the remaining servers after the faults have ended. It is long
+ * because five new servers may each need to copy thousands of entries, one at a time.
  */
 const FINISH_MS = 600_000;
 
@@ -93,9 +93,9 @@ function finish(group: SimulatedGroup, replacement: Replacement): void {
 }
 
 /**
- * Checks that no committed entry is lost. The states of all servers have been compared at every
- * index that two of them reached, so it is enough that each member has applied everything ever
- * committed.
+ * Checks that no committed entry is lost. It only checks that each member has applied everything
+ * ever committed. That suffices, because the servers' states were already compared at every index
+ * that two of them reached.
  */
 function checkNothingLost(group: SimulatedGroup): void {
   const { commitIndex } = group.invariants;

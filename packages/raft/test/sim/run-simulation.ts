@@ -90,7 +90,9 @@ function live(
   };
 }
 
-/** I18: with all faults off, the group recovers and stays able to work. */
+/**
+ * Checks liveness (invariant I18): with all faults off, the group recovers and stays able to work.
+ */
 export function checkLiveness(group: SimulatedGroup, healMs: number): void {
   const deadlineMs = group.queue.nowMs + healMs;
   let reason = 'never looked';
@@ -110,7 +112,8 @@ export function checkLiveness(group: SimulatedGroup, healMs: number): void {
       reason = 'no leader';
       continue;
     }
-    // The write may be lost when its leader is replaced, so each new leader gets another one.
+    // Propose a new test write to each new leader, since the previous write may have been lost with
+    // the previous leader.
     const { term } = leader.core.status();
     if (writeTerm !== term) {
       leader.propose(Uint8Array.of(1, 2, 3));

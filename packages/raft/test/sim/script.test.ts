@@ -71,7 +71,8 @@ describe('a run that breaks an invariant', () => {
       expect(runScript(parseScript(scenario), wanted.bug).violation?.invariant).toBe(
         violation?.invariant,
       );
-      // The printed scenario must already have the outcome of a correct core.
+      // The outcome in the printed scenario must be that of a correct core, so recording it again
+      // changes nothing.
       expect(recordScript(scenario)).toBe(scenario);
       if (isSweep) console.log(`${wanted.bug}: ${script.acts.length} acts before\n${scenario}`);
     },

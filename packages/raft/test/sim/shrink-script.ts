@@ -20,7 +20,9 @@ export interface ShrunkScript {
   readonly tryCount: number;
 }
 
-/** Runs reserved for rounding the numbers at the end. */
+/**
+ * The number of runs reserved for the last step of shrinking, which rounds the script's numbers.
+ */
 const roundingTries = 60;
 
 /**

@@ -71,8 +71,8 @@ export class SimulatedGroup implements SimulatedWorld {
   }
 
   /**
-   * Returns a random source that is reseeded every few milliseconds. Removing an act from a script
-   * then does not change later random numbers.
+   * Returns a random source that is reseeded every few milliseconds, so that removing an act from a
+   * script does not change later random numbers.
    */
   rngFor(concern: string): Rng {
     let slot = -1;

@@ -19,8 +19,8 @@ import { SimulatedDisk } from './simulated-disk.js';
 import { ChainedState } from './state-machine.js';
 
 /**
- * Rejections that late or repeated messages may cause; any other one is a defect in this
- * simulation.
+ * Rejections that late or repeated messages may cause. In this simulation, any other rejection
+ * indicates a bug.
  */
 const HARMLESS_REJECTIONS: ReadonlySet<MessageRejection> = new Set<MessageRejection>([
   'unknown-peer',

@@ -53,7 +53,7 @@ describe('a group under faults', () => {
       });
       expect(swept.failures).toEqual([]);
       if (onlySeed !== undefined || environment['MIX'] !== undefined) return;
-      // Commands and reads must have succeeded, or nothing was tested.
+      // Check that commands and reads succeeded; otherwise the runs tested nothing.
       expect(swept.committedCount / swept.seedCount).toBeGreaterThan(50);
       expect(swept.readCount / swept.seedCount).toBeGreaterThan(10);
     },

@@ -21,7 +21,10 @@ export interface SweepOptions {
   readonly mix: string;
   readonly seeds: readonly number[];
   readonly plantedBug?: PlantedBug;
-  /** Gets a line on progress now and then, and one on each failure at once. */
+  /**
+   * Called with a line of progress now and then, and with a line for each failure as soon as it
+   * occurs.
+   */
   readonly say?: (line: string) => void;
   readonly onRun?: (result: SimulationResult) => void;
 }
@@ -30,7 +33,7 @@ const sayEverySeeds = 50;
 const shrinkTriesMax = 600;
 const shrinkSecondsMax = 60;
 const toldLengthMax = 110;
-/** Failures of one cause look alike, so shrink only the first few. */
+/** Shrink only the first few failures, since failures with the same cause look alike. */
 const shrunkMax = 3;
 
 /** Runs many seeds of one mix. */
@@ -75,7 +78,10 @@ export function sweepLine(swept: Sweep): string {
   return `${name}: ${what}, ${committedCount} commits, ${readCount} reads, ${seconds.toFixed(0)} s`;
 }
 
-/** Describes how to repeat a failure: by its seed, and as a script to keep. */
+/**
+ * Describes how to reproduce a failure: by its seed, and by a script that can be kept as a
+ * regression test.
+ */
 async function explain(
   result: SimulationResult,
   how: { mix: string; isShrunk: boolean; plantedBug: PlantedBug | undefined },

@@ -6,10 +6,10 @@ import { type FirstHello, readFirstHello, readFirstMessage } from './version-one
 const frameBytesMax = 96 * 1024 * 1024;
 
 /**
- * Streams that make the present transport look like one of the first release. Its hello has no
- * versions or capabilities. It ignores those in other hellos, does not answer a hello, and does not
- * read an answer. It closes a connection on kinds of entries and groups that the first release does
- * not know.
+ * Wraps streams so that the current transport looks like that of the first release. The wrapped
+ * transport sends a hello without versions or capabilities, and ignores them in other hellos. It
+ * does not answer a hello and does not read an answer. It closes a connection that carries an entry
+ * kind or a group that the first release does not know.
  *
  * @param faults gets a line for every frame that the first release could not have sent or accepted.
  */
@@ -79,8 +79,8 @@ class FirstReleaseStream implements ByteStream {
     } else if (hello?.isSnapshot === true) {
       this.#canWrite = this.#stream.write(framed(body));
     } else if (readFirstHello(body) === undefined) {
-      // Silently drop an answer to a hello, which the first release does not send. Any other frame
-      // is an error here.
+      // Silently drop an answer to a hello, since the first release sends none. Any other frame is
+      // an error here.
       this.#refuse('said something on a connection of its peer');
     }
   }

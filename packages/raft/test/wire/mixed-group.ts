@@ -16,7 +16,8 @@ import { VirtualTime } from '../virtual-time.js';
 import { asFirstRelease } from './first-release.js';
 
 /**
- * `careless` is the present release, except that it treats every peer as one of its own release.
+ * The release that a server runs. `careless` is the current release, except that it assumes that
+ * every peer runs the current release too.
  */
 export type Release = 'first' | 'present' | 'careless';
 

@@ -68,8 +68,8 @@ describe('a rolling upgrade', () => {
         await group.put(keys.at(-1) ?? '');
       }
       await group.until(group.servers.get(id)?.raft.stop() ?? never());
-      // The stopped server misses these entries, and gets them in a snapshot from a server of the
-      // other release.
+      // The stopped server misses these entries, and later gets them in a snapshot from a server
+      // that runs the other release.
       for (let at = 0; at < 30; at += 1) {
         keys.push(`${id}-${release}-away-${at}`);
         await group.put(keys.at(-1) ?? '');
@@ -99,7 +99,8 @@ describe('a rolling upgrade', () => {
     );
     await group.eventually(() => transport.peerProtocol?.('a') !== undefined);
     expect(transport.peerProtocol?.('a')?.capabilities.size).toBe(0);
-    // A backup must not enter the log while a member of the first release could not read it.
+    // A backup must not enter the log while a member runs the first release, which could not read
+    // it.
     const { metadata, data } = await group.until(next.backup());
     await expect(group.until(next.restore(metadata, data))).rejects.toMatchObject({
       code: 'REFUSED',

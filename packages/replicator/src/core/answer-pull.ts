@@ -98,8 +98,8 @@ function tell(view: CommittedData, pull: Pull, parts: Parts): Told {
     return { content, upTo: top, isDone: false };
   };
   if (wish.type === 'digests') return compare(wish.nodes);
-  // If the source has begun a new run (a period as primary) since it sent the first part of the
-  // data, restart the comparison.
+  // Restart the comparison if this datacenter has begun a new run (a period as primary) since it
+  // sent the first part of the data.
   const isOther = pull.by !== undefined && pull.by !== parts.last.run;
   if (isOther || position === undefined || !isKnown(view, pull, position)) {
     return compare(wish.type === 'changes' ? wish.nodes : undefined);
@@ -123,23 +123,23 @@ function isIdle(pull: Pull, { content }: Told, { parcel, last, top }: Parts): bo
 }
 
 /**
- * Whether this datacenter can list all changes since a position. The position must be part of its
- * history, and no later tombstone may have been removed.
+ * Whether this datacenter can list all changes since a position. That requires that the position is
+ * part of its history, and that it still has the tombstones of all later deletions.
  */
 function isKnown(view: CommittedData, pull: Pull, position: Position): boolean {
   const { state } = view;
   const { line, horizon } = state;
   // A future primary that merges data may also pull from a datacenter that accepts no writes. Such
-  // a source does not get its changes in version order, so the position is only valid while the
-  // source's revision is unchanged.
+  // a source does not receive its own changes in version order, so a position in its data is only
+  // valid while its `revision` is unchanged.
   if (pull.isRecovery && pull.revision !== state.revision) return false;
   if (pull.isRecovery && !isWriter(view)) return true;
   if (!covers(line, position)) return false;
   if (horizon === undefined) return true;
   const order = compareVersions(line, position, horizon);
-  // `horizon` is the newest deletion whose tombstone was removed. A position with a `key` covers
-  // only part of its version, so it must be strictly newer: the rest of that version may include
-  // removed tombstones.
+  // `horizon` is the version of the newest deletion whose tombstone was removed. A position with a
+  // `key` means that the requester has only some items of that version. Such a position must be
+  // strictly newer than `horizon`, since the remaining items may include removed tombstones.
   return position.key === undefined ? order >= 0 : order > 0;
 }
 
@@ -191,8 +191,8 @@ type BucketPull = Pull & {
 };
 
 /**
- * Adds whole buckets to the answer, each with its present items. The last part also contains
- * everything that has changed since the first part.
+ * Adds the current items of the requested buckets to the answer. The last answer of a comparison
+ * also contains everything that has changed since the first one.
  */
 function tellBuckets(
   view: CommittedData,
@@ -240,7 +240,7 @@ function addBucket(
   for (const key of index.liveKeys(bucket)) {
     if (after !== undefined && key <= after) continue;
     const head = headIn(items, key);
-    // Items from before this datacenter joined do not belong to the federation's data.
+    // Skip items from before this datacenter joined: they are not part of the federation's data.
     if (head === undefined || placeOf(state.line, head.version.run) < 0) continue;
     const item = known.keep(index.digestOf(key)) ? undefined : items.get(key);
     if (item !== undefined && !parcel.add(item)) return { reached, isWhole: false };

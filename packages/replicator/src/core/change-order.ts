@@ -97,8 +97,8 @@ export class ChangeOrder {
   }
 
   /**
-   * Removes outdated entries. This is only done when the list has twice as many new entries as
-   * there are keys.
+   * Removes outdated entries. It is only called once the list has grown to more than twice its size
+   * after the last compaction.
    */
   #compact(): void {
     let count = 0;

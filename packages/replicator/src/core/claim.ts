@@ -4,8 +4,8 @@
  */
 export interface Claim {
   /**
-   * The number of datacenters removed from the federation so far. It is compared first, so the
-   * claims of a removed datacenter, which does not count its own removal, always lose.
+   * The number of datacenters removed from the federation so far. Claims are compared by this
+   * number first. A removed datacenter has not counted its own removal, so its claims always lose.
    */
   readonly cuts: number;
   /** How often the primary has changed. */

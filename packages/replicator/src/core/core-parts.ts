@@ -19,7 +19,7 @@ import type { RoleState } from './role-state.js';
 export interface ReplicatorStore extends ItemReader {
   readonly state: RoleState;
   /**
-   * The maximum number of items that one command may name. Must equal `RoleContext.namedMax` of the
+   * The maximum number of items that one command may list. Must equal `RoleContext.namedMax` of the
    * host's reducer.
    */
   readonly namedMax?: number | undefined;
@@ -56,8 +56,8 @@ export class CoreParts implements CommittedData {
    */
   readonly doubted: Set<string> = new Set();
   /**
-   * The revision of the state at which all items were found to have versions from this datacenter's
-   * history (`line`).
+   * The `revision` of the state at the time when a check found that every item has a version from
+   * this datacenter's history (`line`).
    */
   settledRevision: number | undefined;
   #effects: ReplicatorEffect[] = [];
@@ -118,7 +118,7 @@ export class CoreParts implements CommittedData {
 
   /**
    * Pauses this datacenter's own pulling for a while. A future primary with this claim is copying
-   * all data from it, so the data must not change.
+   * all of this datacenter's data, which must not change meanwhile.
    */
   holdStill(claim: Claim, nowMs: number): void {
     this.still = { claim, untilMs: nowMs + this.config.callTimeoutMs };
@@ -126,7 +126,7 @@ export class CoreParts implements CommittedData {
 
   /**
    * Builds a command from an action by adding a random id and the list of known datacenters. The
-   * reducer must be deterministic, so it cannot get them itself.
+   * reducer must be deterministic, so it cannot produce these two values itself.
    */
   commandOf(action: RoleAction): RoleCommand {
     return { action, random: drawId(this.rng), pool: this.pool };

@@ -6,7 +6,7 @@ import type { Pull } from './messages.js';
 import { beatOf } from './role/hearing.js';
 import { isPrimary, type RoleState, seenBy } from './role-state.js';
 
-/** Maximum time for which a request for changes waits, even if it demands more. */
+/** The longest time that a request for changes is held here, even if it asks for a longer wait. */
 const WAIT_MS_MAX = 600_000;
 
 interface WaitingPull {

@@ -8,7 +8,8 @@ import { isSameVersion, type Position } from './version.js';
 export interface FollowerStatus {
   readonly datacenter: string;
   /**
-   * The time since the secondary was last up to date, or else since this leader began to track it.
+   * The time since the secondary was last up to date. If it never was, the time since this leader
+   * began to track it.
    */
   readonly lagMs: number;
 }

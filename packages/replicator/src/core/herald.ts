@@ -10,9 +10,9 @@ interface OpenCall {
 }
 
 /**
- * Makes this datacenter's calls about its state: heartbeats, `Ask` messages for the others'
- * versions before it becomes the primary, and `Prove` messages that check that its successor has
- * all writes.
+ * Sends this datacenter's status calls to the others: heartbeats, `Ask` messages that collect their
+ * versions before this datacenter becomes the primary, and `Prove` messages that check that the
+ * next primary has all writes.
  */
 export class Herald {
   readonly #parts: CoreParts;

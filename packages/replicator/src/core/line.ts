@@ -10,8 +10,8 @@ export interface Run extends Claim {
   /** The log index of the primary at which the run began. */
   readonly start: number;
   /**
-   * This datacenter has all writes of the run up to this log index. With 0, none of them is
-   * guaranteed.
+   * This datacenter has all writes of the run up to this log index. 0 means that it may have none
+   * of them.
    */
   readonly end: number;
 }
@@ -34,8 +34,9 @@ export function placeOf(line: Line, run: RunId): number {
 }
 
 /**
- * Whether a datacenter with this history has applied the write with this version. If so, an item
- * that it lacks was deleted or overwritten since. If not, it never had the item.
+ * Whether a datacenter with this history has applied the write with this version. This explains why
+ * the datacenter lacks an item: if it applied the write, the item was deleted or overwritten since;
+ * otherwise it never had the item.
  */
 export function covers(line: Line, version: Version): boolean {
   const run = line[placeOf(line, version.run)];
@@ -75,8 +76,8 @@ export function uniteLines(one: Line, other: Line): Line {
 }
 
 /**
- * The history of a datacenter that has copied only part of a source's data. It includes the
- * source's runs, but without claiming any more of their writes.
+ * The history of a datacenter that has copied only part of a source's data. The source's runs are
+ * added with `end` 0, so the history does not claim any writes that it did not have before.
  */
 export function foreseeLine(own: Line, source: Line): Line {
   return uniteLines(

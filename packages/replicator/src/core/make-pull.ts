@@ -8,11 +8,11 @@ import { type CatchUp, seenBy } from './role-state.js';
 import type { Version } from './version.js';
 
 /**
- * How many buckets one request may name. Their numbers fit into a small request, and their items
- * usually need several answers.
+ * The most buckets that one request may list. That many bucket numbers still make a small request,
+ * while their items usually fill several answers.
  */
 const BUCKETS_PER_PULL = 4_096;
-/** The limit on the digests of this datacenter's items in one request; that many take 64 KiB. */
+/** The most item digests that this datacenter sends in one request; that many take 64 KiB. */
 const KEYS_PER_PULL = 8_192;
 
 /** The inputs of `makePull`, other than the datacenter's committed data. */

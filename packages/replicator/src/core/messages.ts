@@ -20,8 +20,8 @@ export interface Beat {
 }
 
 /**
- * The question of a datacenter that is about to become the primary: which versions do the others
- * have?
+ * A request from a datacenter that is about to become the primary. It asks which versions the
+ * receiver has.
  */
 export interface Ask {
   readonly type: 'ask';
@@ -91,13 +91,14 @@ export interface Pull {
   readonly isRecovery: boolean;
   readonly position: Position | undefined;
   /**
-   * During an unfinished transfer: the source's newest run at the time when it sent the first part.
+   * While a transfer of several answers is unfinished: the source's newest run (period as primary)
+   * when it sent the first answer.
    */
   readonly by: RunId | undefined;
   readonly last: Run | undefined;
   /**
-   * The newest versions that the requester has ever held. With `isRecovery`, those that the source
-   * has reported instead.
+   * The newest versions that the requester has ever held. If `isRecovery` is set, it holds the
+   * versions that the source has reported instead.
    */
   readonly seen: readonly Version[];
   /** In a merge: the revision of the source's state when it sent the first part. */
@@ -113,8 +114,8 @@ export interface Pull {
 
 /**
  * The digests of the buckets under one node of the digest tree, 8 bytes each. If the requester has
- * no items under the node, a 32-byte bitmap instead: one bit per bucket, lowest first, 1 if the
- * bucket has items.
+ * no items under that node, `buckets` is a 32-byte bitmap instead: one bit per bucket, lowest
+ * first, 1 if the source has items in the bucket.
  */
 export interface NodeDigests {
   readonly node: number;
@@ -127,9 +128,10 @@ export type AnswerContent =
   /** The digests of all buckets in the nodes that differ. */
   | { readonly type: 'digests'; readonly nodes: readonly NodeDigests[] }
   /**
-   * The answer carries the items in these buckets that the requester lacks; with `isDone`, also the
-   * changes since the position. If the first bucket is partial, it starts after the key `after`; if
-   * the last one is, it ends at `until`.
+   * The answer carries the items in these buckets that the requester lacks. With `isDone`, it also
+   * carries the changes since the requested position. If the answer covers only part of the first
+   * bucket, that part starts after the key `after`; if it covers only part of the last bucket, that
+   * part ends at the key `until`.
    */
   | {
       readonly type: 'buckets';

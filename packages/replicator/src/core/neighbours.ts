@@ -11,12 +11,15 @@ const BEATS_MISSED_MAX = 4;
  */
 const COUNT_MAX = 1_000;
 
-/** The knowledge of a leader about the other datacenters. */
+/** The information that a datacenter's leader keeps about the other datacenters. */
 export class Neighbours {
   readonly #parts: CoreParts;
   readonly #heardAtMs: Map<string, number> = new Map();
   readonly #records: Map<string, FederationRecord> = new Map();
-  /** The time from which silence is counted; undefined before the first turn. */
+  /**
+   * The start time for counting how long a datacenter has been silent; undefined before the first
+   * turn.
+   */
   #sinceMs: number | undefined;
 
   constructor(parts: CoreParts) {
@@ -36,8 +39,8 @@ export class Neighbours {
   }
 
   /**
-   * Reports, only once, that a datacenter belongs to another federation. Usually a configuration
-   * mistake made it create its own.
+   * Reports, only once, that another datacenter belongs to a different federation. The usual cause
+   * is a configuration mistake that made it create its own federation.
    */
   noteRecord(datacenter: string, record: FederationRecord): void {
     if (!this.#heardAtMs.has(datacenter)) return;

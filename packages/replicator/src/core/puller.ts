@@ -69,8 +69,8 @@ export class Puller {
   #pull: OpenPull | undefined;
   #commit: OpenCommit | undefined;
   /**
-   * The progress of a transfer that is not in the replicated state yet. The progress of a merge is
-   * only ever kept here.
+   * The progress of a transfer, as long as it is not recorded in the replicated state. The progress
+   * of a merge is never recorded there, so it is always kept in this field.
    */
   #begun: Begun | undefined;
   #mustCompare = false;
@@ -118,7 +118,8 @@ export class Puller {
   go(nowMs: number): void {
     const { state } = this.#parts;
     if (this.#pull !== undefined && this.#pull.revision !== state.revision) {
-      // The state has changed since this request was sent, so its answer would not fit any more.
+      // Abandon the request: the state has changed since it was sent, so its answer would not fit
+      // any more.
       this.#parts.forgetCall(this.#pull.callId);
       this.#pull = undefined;
       this.#nextAtMs = nowMs;
@@ -251,8 +252,8 @@ export class Puller {
 
   #onAnswer(open: OpenPull, answer: Answer, nowMs: number): void {
     if (!this.#parts.isSettled) {
-      // Without a complete index the answer cannot be checked. The next request demands the same
-      // data again.
+      // Drop the answer: it cannot be checked without a complete index. The next request asks for
+      // the same data again.
       this.#pull = undefined;
       this.#nextAtMs = nowMs;
       return;
@@ -302,7 +303,7 @@ export class Puller {
 
   /**
    * Checks by digest that this datacenter has the same data as its source. An answer without a
-   * digest ends a full comparison, which has already proved that.
+   * digest also counts as proof, because it ends a full comparison.
    */
   #prove({ source, digest, isCompared }: Outcome, nowMs: number): void {
     if (!this.#parts.index.isComplete) return;

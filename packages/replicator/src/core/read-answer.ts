@@ -27,8 +27,8 @@ export type Reading =
   | { readonly type: 'refused'; readonly reason: string };
 
 /**
- * A request that was sent, and the buckets that must still be compared. The request names some of
- * them.
+ * A request that was sent, and all buckets that must still be compared (`todo`). The request asks
+ * for some of those buckets.
  */
 export interface SentPull {
   readonly pull: Pull;
@@ -81,8 +81,8 @@ function findProblem(pull: Pull, answer: Answer): string | undefined {
   const { content, line } = answer;
   if (answer.number !== pull.number) return 'it answers another pull';
   if (!isSameClaim(answer.claim, pull.claim)) return 'the source follows another claim';
-  // Refuse the answer if the source lacks versions that we have seen: it was reset to an older
-  // state. Our request makes it notice that and stop accepting writes.
+  // Refuse the answer if the source lacks versions that we have seen: the source was reset to an
+  // older state. The source notices this from our request, and stops accepting writes.
   const isBack =
     !pull.isRecovery &&
     pull.last !== undefined &&

@@ -14,8 +14,8 @@ import { Settler } from './settler.js';
 
 interface OpenCommand {
   /**
-   * The purpose of the command. While it is running, no second command with the same purpose is
-   * proposed.
+   * A key for the purpose of the command. While the command is pending, no second one with the same
+   * key is proposed.
    */
   readonly subject: string;
   readonly requestId: number | undefined;
@@ -23,7 +23,7 @@ interface OpenCommand {
   readonly pull: { readonly from: string; readonly message: Pull } | undefined;
 }
 
-/** The contact of a datacenter with the others, and how far it is behind. */
+/** A datacenter's replication status: its contact with the others, and how far it is behind. */
 export interface ReplicatorStatus {
   /** The number of other datacenters that have sent something within the last four heartbeats. */
   readonly connectedCount: number;
@@ -42,23 +42,24 @@ export interface ReplicatorStatus {
   /** The number of failures in a row. */
   readonly failureCount: number;
   /**
-   * Another datacenter that lists this one as a member, although this one belongs to no federation.
-   * This one has lost its data and written new data since, so it does not rejoin automatically. Do
-   * not create a new federation then: that would split the datacenters.
+   * The name of another datacenter that lists this one as a member, although this one belongs to no
+   * federation. It is set when this datacenter has lost its data and written new data since, which
+   * prevents an automatic rejoin. Do not create a new federation while it is set: that would split
+   * the datacenters.
    */
   readonly listedBy: string | undefined;
   /** How far each of the other members is behind; empty unless this datacenter is the primary. */
   readonly followers: readonly FollowerStatus[];
 }
 
-/** Maximum number of answers that wait for a commit. */
+/** Maximum number of proposed commands that may wait for their commit. */
 const OPEN_COMMANDS_MAX = 1_024;
 
 /**
- * The work of a datacenter's leader for global data. It sends heartbeats, answers requests for
- * changes, and copies changes itself. It only proposes changes of the datacenter's role;
- * `reduceRole` decides about them in the log. Everything that a new leader needs is in the
- * replicated state.
+ * The replication of global data, as run by a datacenter's Raft leader. It sends heartbeats,
+ * answers requests for changes, and copies changes from other datacenters. It never changes the
+ * datacenter's role directly: it proposes commands, and `reduceRole` decides about them when they
+ * are applied from the log. Everything that a new leader needs is in the replicated state.
  */
 export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorEffect> {
   readonly #parts: CoreParts;

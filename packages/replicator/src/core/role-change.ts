@@ -19,11 +19,11 @@ export interface RoleContext {
    */
   isKnownWrite(id: string): boolean;
   /**
-   * The maximum number of items that one command may name; set by hosts with very many items. Such
-   * a host must treat items without a run as having the version in the state's `origin`, and must
-   * delete everything under the prefixes in `cleared`. Its leader splits all other large changes
-   * into several `settle` actions. Without `namedMax`, every outcome names each item that it
-   * changes.
+   * The maximum number of items that one command may list; set by hosts with very many items. Such
+   * a host has two duties: it must treat items without a run as having the version in the state's
+   * `origin`, and it must delete everything under the prefixes in the outcome's `cleared`. Its
+   * leader splits all other large changes into several `settle` actions. Without `namedMax`, every
+   * outcome lists each item that it changes.
    */
   readonly namedMax?: number | undefined;
 }
@@ -65,8 +65,8 @@ export interface RoleOutcome {
   /** The id of a write. Store it, so that the write is not applied again. */
   readonly writeId: string | undefined;
   /**
-   * Set if this datacenter has begun a new run (a period as primary). Locks held by sessions of
-   * another primary are then invalid.
+   * The new run (period as primary), if this datacenter has just begun one. Locks held by sessions
+   * of another primary are then invalid.
    */
   readonly opened: Run | undefined;
 }

@@ -35,8 +35,8 @@ export interface GlobalWrite {
 }
 
 /**
- * The changes that follow from a source's answer. They were computed for the state with this
- * revision, and must not be applied to any other.
+ * The changes to make in this datacenter as the result of a source's answer. They were computed for
+ * the state with this `revision`, and must not be applied to any other.
  */
 export interface TakeOver {
   readonly revision: number;
@@ -92,8 +92,9 @@ export type RoleAction =
    */
   | ({ readonly type: 'merge'; readonly from: string } & TakeOver)
   /**
-   * Begins a new run (a period as primary). A Raft leader proposes this if it has followed no other
-   * leader since its process started, because its data directory may then be an old copy.
+   * Begins a new run (a period as primary). A Raft leader proposes this if it has not followed
+   * another leader since its process started, because it may then have started from an old copy of
+   * its data directory.
    */
   | { readonly type: 'cold-start' }
   /**
@@ -121,7 +122,7 @@ export type RoleAction =
 
 /**
  * An action together with a random id and the list of known datacenters. The reducer must be
- * deterministic, so it cannot get them itself.
+ * deterministic, so it cannot produce these two values itself.
  */
 export interface RoleCommand {
   readonly action: RoleAction;

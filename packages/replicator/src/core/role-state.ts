@@ -11,7 +11,10 @@ export interface CatchUp {
    * The newest run of the source. If the source begins another one, the comparison starts again.
    */
   readonly by: RunId;
-  /** The source's newest version from which this datacenter may already have some items. */
+  /**
+   * An upper bound on the versions copied so far: this datacenter may already have some items of
+   * the source up to this version.
+   */
   readonly top: Version;
   /** The buckets that must still be compared, in order. */
   readonly todo: readonly number[];
@@ -38,8 +41,9 @@ export interface Heard {
 export type ClosedReason = 'emptied' | 'restored' | 'behind' | 'promotion';
 
 /**
- * The datacenters that a new primary may skip before it accepts writes: `nobody` (it needs all),
- * `silent` (those that do not answer), or `unmerged` (also those that cannot send their data).
+ * Which datacenters a new primary may skip before it accepts writes. `nobody`: it waits for all.
+ * `silent`: it may skip those that do not answer. `unmerged`: it may also skip those that answer
+ * but cannot send their data.
  */
 export type Patience = 'nobody' | 'silent' | 'unmerged';
 
@@ -57,7 +61,10 @@ export interface Closed {
   readonly line: Line;
   readonly heard: readonly Heard[];
   readonly without: Patience;
-  /** Whether data was merged. The resulting state exists in no other datacenter. */
+  /**
+   * Whether data from other datacenters was merged in. The resulting state then exists in no other
+   * datacenter.
+   */
   readonly hasMerged: boolean;
   /** Whether all items have versions from this datacenter's own history. */
   readonly isSettled: boolean;
@@ -91,8 +98,8 @@ export interface RoleState {
    */
   readonly origin?: Version | undefined;
   /**
-   * The last removal of this datacenter. Claims from before it do not make the datacenter a member
-   * again.
+   * The last removal of this datacenter from a federation. It is remembered so that an older claim,
+   * which still lists this datacenter, cannot make it a member again.
    */
   readonly removal?: Removal | undefined;
   /** Increases with each change that makes older commands invalid. */
@@ -142,8 +149,8 @@ export function seenBy(state: RoleState): readonly Version[] {
   const last = state.line.at(-1);
   const seen: Version[] = last === undefined ? [] : [{ run: last.run, index: last.end }];
   if (state.catchUp !== undefined) seen.push(state.catchUp.top);
-  // After a merge, also return this datacenter's last run from before it. No other datacenter may
-  // know that run, and the merged history need not end with it.
+  // After a merge, also return the last run that this datacenter had before the merge. It may be
+  // the only datacenter that knows that run, and the merged history need not end with it.
   const own = state.closed?.hasMerged === true ? state.closed.line.at(-1) : undefined;
   if (own !== undefined) seen.push({ run: own.run, index: own.end });
   return seen;
@@ -151,8 +158,8 @@ export function seenBy(state: RoleState): readonly Version[] {
 
 /**
  * Returns the catch-up state for a datacenter that gives up becoming the primary. If it has merged
- * data, that data comes from several histories and no single version describes it. The result then
- * forces a full comparison.
+ * data, that data comes from several histories and no single version describes it. The returned
+ * state then forces a full comparison with the primary.
  */
 export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | undefined {
   if (closed?.hasMerged !== true) return catchUp;

@@ -4,7 +4,8 @@ import type { RoleState } from './role-state.js';
 
 /**
  * Removes the secrets of a federation from a message, unless it is a call to a member. Answers
- * contain no secrets, since a caller may use any name. Only `joined` reveals them, to a new member.
+ * contain no secrets, since a caller can claim any name. The only exception is the `joined` answer,
+ * which gives them to a new member.
  */
 export function withoutSecrets<Sent extends Message>(message: Sent, calledMember?: string): Sent {
   if (message.type !== 'beat' && message.type !== 'ask') return message;
@@ -88,8 +89,9 @@ export function heardAs<Heard extends Message>(
   if (isOpenToAll(message)) return message;
   if (record === undefined) {
     if (message.type !== 'beat' && message.type !== 'ask') return message;
-    // A member that lost its data has no secrets with which to check the sender. So it trusts a
-    // message that is sealed with the secret in that same message, unless joins must be explicit.
+    // A member that lost its data has no secrets with which to verify the sender. So it trusts a
+    // message whose seal was made with the newest secret that the message itself carries, unless
+    // `isJoinExplicit` is set.
     const isBelieved = !isJoinExplicit && placeOfSeal(message.record.secrets[0] ?? '') === 0;
     return isBelieved ? message : withoutSecrets(message);
   }

@@ -40,8 +40,8 @@ export class Settler {
     const found = index.keysOutside(lasting, KEYS_PER_ENTRY);
     const keys = found.slice(0, countForEntry(this.#parts.items, found, KEYS_PER_ENTRY));
     const isNothingLeft = keys.length === 0 && closed === undefined && lasting === line;
-    // Stop if the same first key comes up again: the host has not changed that item, and it must
-    // not be proposed for ever.
+    // Stop if the same key comes first again: the host did not change that item in the last batch,
+    // and proposing it again would loop forever.
     if (isNothingLeft || (keys[0] !== undefined && keys[0] === this.#lastKey)) {
       this.#parts.settledRevision = revision;
       this.#lastKey = undefined;

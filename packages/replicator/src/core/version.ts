@@ -21,8 +21,8 @@ export function isSameVersion(one: Version, other: Version): boolean {
 /** A position in the sequence of changes: a version, and the last key of it that was read. */
 export interface Position extends Version {
   /**
-   * If several items have this version, the reader has those up to this key. Without a key, it has
-   * all of them.
+   * If several items have this version, the reader has those up to this key. If `key` is undefined,
+   * the reader has all of them.
    */
   readonly key?: string | undefined;
 }

@@ -110,8 +110,8 @@ export class LeaderDriver {
 
   handle(from: string, bytes: Uint8Array): Promise<Uint8Array> {
     const message = this.#read(bytes, { kind: 'call', from });
-    // Do not answer a sender that has missed the removal of a datacenter. It learns of the removal
-    // when a member calls it.
+    // Do not answer a sender that has not heard of the latest removal of a datacenter. It learns of
+    // that removal when a member calls it.
     if (message === undefined && bytes.length > 0) return Promise.resolve(NOTHING);
     if (message === undefined || isMalformed(message) || !isRequest(message)) {
       this.#reject(from, isMalformed(message) ? message.reason : 'it is no request');
@@ -163,8 +163,8 @@ export class LeaderDriver {
     const isOtherData =
       (before.record === undefined) !== (record === undefined) || before.origin !== origin;
     if (isOtherData) this.#readAll();
-    // Index the keys before the core runs. It reads the store's present state, and would miss
-    // changes otherwise.
+    // Index the changed keys before the core runs. The core reads the store's current state, and
+    // with an outdated index it would miss changes.
     else if (record !== undefined) this.#keeper.take(keys, many);
     this.#driver.input({ type: 'committed', keys: [] });
   }

@@ -124,7 +124,10 @@ export function createReplicator(options: ReplicatorOptions): Replicator {
   return new RunningReplicator(options);
 }
 
-/** Longer than any process lives, but within the limit of Node's timers. */
+/**
+ * The period of the timer that only keeps the process alive: about 12 days, which is within the
+ * limit of Node's timers.
+ */
 const KEEP_ALIVE_INTERVAL_MS = 2 ** 30;
 
 class RunningReplicator implements Replicator {

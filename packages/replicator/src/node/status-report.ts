@@ -20,7 +20,8 @@ export class StatusReport {
     this.#metrics.gauge('federation.connected_datacenters', connectedCount);
     this.#publishFollowers(status.followers);
     const source = record?.primary === this.#datacenter ? undefined : record?.primary;
-    // Reset the metrics of a former source, which would otherwise show its lag for ever.
+    // When the source changes, reset the former source's metrics. They would otherwise show the
+    // last lag forever.
     if (source !== this.#source) this.#forget(0);
     this.#source = source;
     if (lagMs !== undefined) this.#gauge('lag_seconds', lagMs / 1_000);

@@ -2,8 +2,8 @@ import { Reader } from '@konsul/rpc/protobuf';
 import { reject } from './malformed.js';
 
 /**
- * Maximum size of one message: the largest answer that a configuration allows, and room for the
- * fields besides its items.
+ * Maximum size of one message: the largest answer that any configuration allows, plus space for the
+ * fields other than items.
  */
 export const MESSAGE_BYTES_MAX = 34_603_008;
 /** Maximum number of parts in one message. No answer has that many items. */
@@ -39,7 +39,7 @@ export function checkSize(bytes: Uint8Array): void {
   }
 }
 
-/** The number of fields in a part; 0 for a text, which has none. */
+/** The number of protobuf fields in a nested part of a message; 0 for a string, which has none. */
 function countFields(bytes: Uint8Array): number {
   const reader = Reader.create(bytes);
   let count = 0;

@@ -103,8 +103,8 @@ export function readRun(raw: Part<'Run'>): Run {
 }
 
 export function readLine(raw: readonly Raw<'Run'>[] | null | undefined): Run[] {
-  // Allow more runs than a primary's history can have: before a datacenter opens as primary, its
-  // data may come from several histories.
+  // Allow more runs than a primary's history can have: a datacenter that is about to become the
+  // primary may have merged several histories.
   return readList(raw, 4 * LINE_LENGTH_MAX, readRun);
 }
 

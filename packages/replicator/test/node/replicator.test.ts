@@ -184,7 +184,8 @@ describe('the secret of a federation', () => {
       const answer = await dc1?.replicator.handle('dc3', join);
       return Buffer.from(answer ?? []).toString('latin1');
     };
-    // A preview shows the record if the host allows it, but only joining reveals the secret.
+    // A preview shows the federation's record if the host allows it, but only a real join reveals
+    // the secret.
     const all = [...heard, await answerTo(true)];
     expect(all.filter((text) => text.includes('dc1') && !text.includes(secret))).toEqual(all);
     expect(await answerTo(false)).toContain(secret);

@@ -129,7 +129,7 @@ describe('a primary that lost its data or was reset to older data', () => {
     emptied.do({ type: 'found', secret: draw() });
     emptied.set('own', 'x');
     emptied.do({ type: 'join', record: dc1.beat.record });
-    // Another datacenter remembers a time when the emptied one was primary.
+    // dc3 has a record from a time when the emptied datacenter was the primary.
     const record = { ...dc3.beat.record, epoch: 2, primary: 'dc2' };
     emptied.hear(dc3, { ...dc3.beat, record });
     dc3.state = { ...dc3.state, record };

@@ -60,7 +60,8 @@ export interface Proposal {
   /** The id under which the core expects this command's result. */
   readonly commandId: number | undefined;
   /**
-   * The number of the client's write, and for compare-and-set the write that the client had read.
+   * The number of the client's write. For compare-and-set, `was` is the number of the write whose
+   * value the client had read.
    */
   readonly write: { readonly number: number; readonly was: number | undefined } | undefined;
   readonly truth: Truth | undefined;

@@ -126,7 +126,7 @@ export class Judge {
     }
   }
 
-  /** Checks that the new primary has everything. */
+  /** Checks that the new primary of a handover has every write of the old one. */
   #checkSuccessor(name: string, { known }: Data): void {
     const successor = this.datacenters.find((datacenter) => datacenter.name === name);
     const isLevel = [...known].every((write) => successor?.data.known.has(write));
@@ -222,13 +222,14 @@ export class Judge {
       const isExplained = this.#isExplained(value, truth.data);
       const isOurs =
         this.#writtenIn.get(value)?.has(before.role.record?.id ?? '') === true &&
-        // A backup may bring lost values back, even to a federation that never had them.
+        // Exempt values that were in a state when it was rolled back: a backup may bring such lost
+        // values back, even to a federation that never had them.
         !this.#doomed.has(value);
       if (given.has(value) && !this.isForced && !isExplained && isOurs) {
         fail(`${key}=${value} was given up in ${datacenter.name} although nobody promoted`);
       }
-      // A datacenter that was in two federations, one after the other, may bring the value back as
-      // a key of its own.
+      // A value that was written in two federations is exempt from the next check: a datacenter
+      // that was in both, one after the other, may bring it back as a local key.
       const isOnlyOurs = isOurs && this.#writtenIn.get(value)?.size === 1;
       if (given.has(value) && isExplained && isOnlyOurs && !this.isForced && !this.isHurt) {
         fail(`${key}=${value} was given up in ${datacenter.name} although its source had ended it`);
@@ -286,8 +287,8 @@ export class Judge {
       fail(`${one.name} follows ${record?.primary}, ${other.name} ${theirs?.primary}`);
     }
     const primary = find(record?.primary ?? '');
-    // Either the primary was emptied and has other data, or a member is gone for good. Both need an
-    // operator.
+    // Skip the remaining checks in two cases that only an operator can resolve: the primary was
+    // emptied and has other data, or it waits for a member that is gone for good.
     if (primary === undefined || !isAllied(one, primary)) return;
     const isAlone = record?.members.some((name) => !isAllied(one, find(name)));
     if (primary.data.role.closed !== undefined && isAlone === true) return;

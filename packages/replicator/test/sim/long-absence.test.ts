@@ -41,8 +41,8 @@ describe('a datacenter that is cut off for a week', () => {
         operate(world, operation(hour % 3 === 2 ? 'delete' : 'set', hour % 2, hour % 3));
         world.calm(20);
         world.pass(HOUR_MS);
-        // Reap the primary's tombstones, so that no datacenter can tell the absent one of a
-        // deletion.
+        // Remove the primary's tombstones, so that the absent datacenter cannot learn of deletions
+        // from them.
         operate(world, operation('reap', 0));
         if (hour === 50 || hour === 100) operate(world, operation('restart', AWAY));
         expect(valuesOf(away)).toEqual(before);

@@ -103,8 +103,8 @@ function setBack(world: World, at: Datacenter, how: 'restore' | 'rollback' | 'wi
   at.elect(NAMES);
   const action: RoleAction =
     how === 'restore' ? { type: 'restore', record, revision } : { type: 'cold-start' };
-  // Commit at once: a restore is one entry of the log, and a cold start comes before everything
-  // else.
+  // Commit the action at once. A real restore is a single log entry, and a real cold start is
+  // committed before any other command.
   world.propose(at, action);
   world.commit(at);
 }

@@ -69,7 +69,7 @@ export function draw(seed: number, count: number, focus: Weights = {}): readonly
       key: randomBelow(rng, 3),
       detail: randomBelow(rng, 60),
     };
-    // Leave such operations out of half of the runs.
+    // For odd seeds, leave out the `COSTLY` operations, after which data may be set aside.
     if (seed % 2 === 0 || !COSTLY.includes(type)) operations.push(operation);
   }
   return operations;

@@ -32,7 +32,7 @@ export interface Parts {
   readonly withoutSecrets: typeof withoutSecrets;
   /** If true, a member that lost its data stays outside the federation until a `join`. */
   readonly isJoinExplicit?: boolean;
-  /** The most items that a command may name, for states that change many items at once. */
+  /** The most items that one command may list; see `RoleContext.namedMax`. */
   readonly namedMax?: number;
 }
 

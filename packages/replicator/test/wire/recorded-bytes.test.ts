@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { type Codec, commandCodec, messageCodec, roleCodec } from '../../src/index.js';
 import { actions, messages, states } from './samples.js';
 
-// Every release must read these recorded bytes. RECORD=1 records new samples. A recorded sample
-// that changes breaks the wire format.
+// Every release must be able to read these recorded bytes. RECORD=1 records new samples. If the
+// bytes of a recorded sample change, the wire format is broken.
 const file = new URL('../fixtures/recorded-bytes.json', import.meta.url);
 const recorded = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
 

@@ -1,6 +1,6 @@
 import type { Item, Message, RoleAction, RoleState, TakeOver } from '../../src/index.js';
 
-// One sample of everything that is ever written; together they set every field.
+// One sample of every kind of value that is ever encoded; together the samples set every field.
 const claim = { cuts: 1, epoch: 7, primary: 'dc2' };
 const run = { ...claim, run: '0123456789abcdef', start: 5, end: 2 ** 40 };
 const older = { cuts: 0, epoch: 1, primary: 'dc1', run: 'fedcba9876543210', start: 1, end: 0 };

@@ -29,7 +29,10 @@ export type AcceptRejectReason =
   | 'too-many-connections'
   | 'closed-early';
 
-/** The result of the first bytes of a connection. `rest` holds the bytes that were not read. */
+/**
+ * The result of parsing the first bytes of a connection. `rest` holds the received bytes that were
+ * not consumed.
+ */
 export type AcceptOutcome =
   | { readonly type: 'start-tls'; readonly rest: Uint8Array }
   | {

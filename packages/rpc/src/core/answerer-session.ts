@@ -61,10 +61,10 @@ export type AnswererEffect =
   | { readonly type: 'close'; readonly reason: SessionCloseReason; readonly detail: string };
 
 interface RunningCall {
-  /** 0 for a call with one answer. */
+  /** The size of the caller's flow control window; 0 for a call with a single answer. */
   readonly windowBytes: number;
   readonly requestBytes: number;
-  /** Undefined for a call without a time limit. */
+  /** When the caller stops waiting; undefined for a call without a time limit. */
   readonly deadline: Deadline<number> | undefined;
   /** The bytes left in the caller's flow control window; one answer may take this below zero. */
   creditBytes: number;

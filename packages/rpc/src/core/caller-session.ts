@@ -68,7 +68,7 @@ export type CallerEffect =
 
 interface OpenCall {
   readonly windowBytes: number;
-  /** Undefined for a call without a time limit. */
+  /** When the call times out; undefined for a call without a time limit. */
   readonly deadline: Deadline<number> | undefined;
   /**
    * The window bytes used by received answers for which no credit has been returned to the peer
@@ -177,8 +177,8 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
     const call = this.#calls.get(id);
     if (call === undefined) return;
     call.consumedBytes += bytes;
-    // Return credit for half a window at a time: the peer can keep sending, at the cost of few
-    // frames.
+    // Return flow control credit only once half a window has been consumed. That is early enough
+    // for the peer to keep sending, and needs few credit frames.
     if (call.consumedBytes * 2 < call.windowBytes) return;
     this.#send({ type: 'credit', id, bytes: call.consumedBytes });
     call.uncreditedBytes -= call.consumedBytes;

@@ -12,8 +12,8 @@ const DEFAULT_DELAY_MS_MAX = 5_000;
 
 /**
  * Decides when a peer that could not be reached may be tried again. Each failure in a row doubles
- * the wait. The wait is drawn at random from its upper half, so that many nodes that lost the same
- * peer do not return to it at the same time.
+ * the delay. The actual wait is a random time between half of the delay and all of it, so that many
+ * nodes that lost the same peer do not all retry at the same time.
  *
  * Source: exponential backoff with equal jitter, after Marc Brooker, "Exponential Backoff And
  * Jitter", 2015.

@@ -254,7 +254,8 @@ test.prop([steps, drainAt], { numRuns: 500 })(
     settleAll(connection);
     // If both ends are still open, every caller has an answer or an error by now.
     if (!connection.isAnswererClosed) expect(connection.caller.callCount).toBe(0);
-    // A drained peer answers no more frames; calls sent to it end with the connection.
+    // A drained peer answers no more frames, so close the connection to end the calls that were
+    // sent to it.
     connection.caller_({ type: 'closed', reason: 'gone' });
     for (let id = 1; id <= connection.lastId; id += 1)
       expect(connection.outcomes.has(id)).toBe(true);

@@ -7,7 +7,7 @@ export interface AnswerReaderOptions {
    * window.
    */
   readonly onConsumed: (bytes: number) => void;
-  /** The reader stopped before the end. */
+  /** Called when the reader stops before the last answer. */
   readonly onAbandoned: () => void;
 }
 

@@ -71,7 +71,10 @@ export class Arrival {
     this.#listen(socket);
   }
 
-  /** Closes the connection and counts the reason, unless its hello has been read. */
+  /**
+   * Closes the connection and reports the reason. Does nothing once the connection's hello has been
+   * read.
+   */
   reject(reason: AcceptRejectReason, answer?: Uint8Array): void {
     if (this.#phase === 'done') return;
     this.#finish();

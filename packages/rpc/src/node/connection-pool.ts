@@ -74,9 +74,9 @@ export interface ConnectionPool {
   open(peer: Peer, protocol: ProtocolName, options?: ConnectionOptions): Promise<DialledConnection>;
   /**
    * Replaces the pooled connections to a silent peer: a NAT or firewall may have dropped them while
-   * the peer is healthy. Dials a new connection first, and uses it for further calls if the peer
-   * answers there. If the peer stays silent on the old connection, all old ones are closed, and
-   * their open calls fail with `CONNECTION_CLOSED`. Never rejects.
+   * the peer is healthy. It first dials a new connection, and uses it for further calls if the peer
+   * answers on it. If the peer is still silent on the old connection, all old connections to it are
+   * closed, and their open calls fail with `CONNECTION_CLOSED`. Never rejects.
    *
    * @returns whether the peer has answered on the new connection.
    */
@@ -91,7 +91,7 @@ export interface ConnectionPool {
   readonly returnWays: ReturnWays;
   /** The gateways in front of peers. */
   readonly gateways: Gateways;
-  /** The number of connections that are kept, or lent for one message. */
+  /** The number of open connections, both pooled ones and those opened for a single message. */
   readonly connectionCount: number;
   /**
    * Cancels dials and closes the pool's connections; calls under way fail. Connections from `open`
@@ -100,10 +100,10 @@ export interface ConnectionPool {
   close(): Promise<void>;
 }
 
-/** The time limit for redialling a silent peer. It covers the retry after 1 s, not that after 3 s. */
+/** The time limit for redialling a silent peer. It covers TCP's SYN retry at 1 s, not at 3 s. */
 const RENEWAL_TIMEOUT_MS = 1_500;
 
-/** Time for a sign of life on the old connection after the peer has answered on the new one. */
+/** How long the old connection may stay silent after the peer has answered on the new one. */
 const RENEWAL_GRACE_MS = 250;
 
 /**
@@ -127,7 +127,7 @@ class Pool implements ConnectionPool {
   readonly #metrics: Metrics;
   readonly #callSlots: SlotMap<CallConnection>;
   readonly #rawSlots: SlotMap<RawConnection>;
-  /** Connections that are kept, or lent for one message; `close` ends all of them. */
+  /** All open connections, whether pooled or opened for one message; `close` ends them. */
   readonly #connections = new Set<PoolableConnection>();
   /** Cancels the dials under way. */
   readonly #dials = new Set<AbortController>();
@@ -333,7 +333,7 @@ class Pool implements ConnectionPool {
     return waitFor(acquired, {
       ...wait,
       clock: this.#clock,
-      // A connection to a peer without pooling was dialled for this caller alone: close it.
+      // The caller gave up. A connection to a peer without pooling has no other user: close it.
       onUnwanted: (connection) => {
         if (!connection.isPooling) connection.retire();
       },

@@ -5,9 +5,9 @@ import { isRpcError, RpcError, type RpcErrorCode } from '../errors.js';
 export type DialPhase = 'connect' | 'tls' | 'hello';
 
 /**
- * Builds the error of a failed dial, worded as in Consul. It normally gives the peer's address. It
- * gives the peer's name if the peer is reached over a connection that it opened itself, because its
- * address then means nothing to operators.
+ * Builds the error of a failed dial, worded as in Consul. The message normally has the peer's
+ * address. It has the peer's name instead if the peer is reached over a connection that the peer
+ * opened, because the address then means nothing to operators.
  */
 export function dialError(to: Endpoint, phase: DialPhase, cause: unknown): RpcError {
   if (phase === 'connect')
@@ -36,7 +36,10 @@ export function dialTimeout(to: Endpoint): RpcError {
   return failed(to, 'DIAL_TIMEOUT', { reason });
 }
 
-/** A gateway has no certificate, so it can only give its reason for a refusal as a TLS alert. */
+/**
+ * The TLS alerts that gateways send, and their meanings. A gateway has no certificate, so an alert
+ * is its only way to say why it refuses a connection.
+ */
 const GATEWAY_ALERTS: readonly (readonly [alert: RegExp, code: string, reason: string])[] = [
   [/UNRECOGNIZED_NAME/, 'GATEWAY_UNKNOWN_SERVER', 'the gateway knows no such server'],
   [/ACCESS_DENIED/, 'GATEWAY_NO_SERVERS', 'the gateway knows no server with wan_gateway'],
@@ -67,8 +70,8 @@ export function gatewayFailure(name: string, gateway: Endpoint, error: unknown):
   const reason = error.detail.replace(`failed to connect to "${address}": `, '');
   const text = `failed to connect to "${name}" through the gateway ${address}: ${reason}`;
   return new RpcError(code, text, {
-    // Do not expose the system's error code as the direct cause: callers would take the gateway's
-    // ECONNREFUSED to mean that the peer is dead.
+    // Do not expose the system's error code as the direct cause: callers would conclude from a
+    // gateway's ECONNREFUSED that the peer itself is dead.
     cause: code === 'HANDSHAKE_FAILED' ? cause : error,
     ...(refusalCode === undefined ? {} : { refusalCode }),
   });

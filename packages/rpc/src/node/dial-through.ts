@@ -83,8 +83,8 @@ export function dialThrough(
 }
 
 /**
- * Whether this error comes from a gateway that answered. Such an error is more useful to report
- * than that another gateway is down.
+ * Whether this error comes from a gateway that answered. Such an error is reported in preference to
+ * that of a gateway that is down, since it says more.
  */
 function hasAnswered(error: unknown): boolean {
   return isRpcError(error, 'HANDSHAKE_FAILED') || isGatewayRefusal(error);

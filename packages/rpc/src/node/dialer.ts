@@ -193,7 +193,8 @@ class Dial {
     this.#raw.write(Uint8Array.of(TLS_BYTE));
     const { host, datacenter } = this.#options.peer;
     const options = tls.dialOptions(datacenter);
-    // Some servers choose their certificate by this name. TLS does not allow an address here.
+    // Send the host name as the TLS server name (SNI), since some servers choose their certificate
+    // by it. TLS does not allow an IP address there.
     const named = isIP(host) === 0 ? { servername: host } : {};
     const { serverName: servername } = this.#options;
     const routed = servername === undefined ? {} : { servername };
@@ -251,12 +252,13 @@ class Dial {
       return `peer is in datacenter "${ack.datacenter}", not in "${expected.join('" or "')}"`;
     if (!(this.#socket instanceof TLSSocket)) return undefined;
     const isOwnHandshake = this.#socket !== this.#raw;
-    // On a connection that the peer opened, our listener may have accepted it without a
-    // certificate. A peer that we call must have one.
+    // If the peer opened this connection, our listener may have accepted the peer without a
+    // certificate. A peer that we call must have one, so check it here.
     if (!isOwnHandshake && isStranger(this.#socket))
       return 'a certificate of our authorities is required';
-    // If we made the TLS handshake and a datacenter was requested, the certificate is already
-    // checked against it. Otherwise check it against the datacenter that the peer names.
+    // If we made the TLS handshake and a datacenter was requested, the handshake has already
+    // checked the certificate against that datacenter. Otherwise check the certificate against the
+    // datacenter that the peer names.
     if (isOwnHandshake && datacenter !== undefined) return undefined;
     return tls?.serverObjection?.(this.#socket, ack.datacenter);
   }

@@ -12,7 +12,10 @@ export interface FrameChannelOptions {
    */
   readonly isReadingPausedWhenBlocked: boolean;
   readonly metrics: Metrics;
-  /** Shared by all connections, since a refused peer may reconnect at once. */
+  /**
+   * The rate-limited log for warnings. All connections share it, because a refused peer may
+   * reconnect at once and would flood a log per connection.
+   */
   readonly occasionalLog: OccasionalLog;
   readonly onFrame: (frame: Frame) => void;
   /** Bytes arrived that do not complete a frame. */
@@ -39,7 +42,7 @@ export class FrameChannel {
     this.#decoder = new FrameDecoder({ frameBytesMax: options.frameBytesMax });
     options.stream.setHandlers({
       data: (bytes) => this.#onData(bytes),
-      // Calls need both directions, so a half-closed connection is useless.
+      // Close the connection when the peer closes its half: calls need both directions.
       end: () => options.stream.destroy(),
       drain: () => this.#onDrain(),
       close: (error) => this.#onClose(error),

@@ -23,7 +23,7 @@ export interface Gateways {
   of(name: string): readonly Endpoint[];
 }
 
-/** For how long after a failure a gateway is tried last. */
+/** After a gateway fails, it is tried last for this long. */
 const AVOID_MS = 10_000;
 
 /**

@@ -100,7 +100,8 @@ export class RawConnection implements PoolableConnection, PooledStream {
   retire(): void {
     this.#isOpen = false;
     this.#stream.end();
-    // The peer may never close its half of the connection. The stall timer then closes it.
+    // The peer may never close its half of the connection. Start the stall timer, which closes the
+    // connection in that case.
     this.#watchStall();
   }
 

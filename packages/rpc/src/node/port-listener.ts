@@ -47,9 +47,9 @@ export interface PortListenerOptions {
   /** Refuses connections without TLS. Default true when `tls` is given. */
   readonly isTlsRequired?: boolean;
   /**
-   * If true, also reads the hello of a stranger: a peer without a certificate from one of the
-   * authorities in `tls`. Each route then decides which strangers it accepts, see {@link
-   * ProtocolRoute}. Default false: their connections fail in the TLS handshake.
+   * If true, the listener also reads the hello of a stranger: a peer without a certificate from one
+   * of the authorities in `tls`. Each route then decides which strangers it accepts, see {@link
+   * ProtocolRoute}. Default false: the connections of strangers fail in the TLS handshake.
    */
   readonly areStrangersHeard?: boolean;
   /** The time from the first byte of a connection to the end of its hello. Default 5 s. */
@@ -87,7 +87,7 @@ export interface PortListener {
   handle(route: ProtocolRoute, handler: ConnectionHandler): () => void;
   /**
    * Serves a connection that this process has dialled, as if the peer had dialled it: the peer may
-   * send the next hello at any time. Nothing may have been read from the connection.
+   * send a hello on it at any time. The caller must not have read anything from the connection.
    *
    * @param onEnd - called once: with true when the peer uses the connection, with false when it
    * ends before that.
@@ -115,9 +115,9 @@ const RULES: OptionRules<PortListenerOptions> = {
 };
 
 /**
- * Reasons for a rejection that are not logged. Health checks routinely connect and close early. A
- * peer that dials a network area before it is served, or that the route does not expect, gets the
- * reason in its answer.
+ * Reasons for a rejection that are not logged. Health checks routinely connect and close early. In
+ * the other two cases, the peer learns the reason from our answer: it dialled a network area that
+ * is not served yet, or the route does not expect it.
  */
 const UNREMARKABLE: ReadonlySet<AcceptRejectReason> = new Set([
   'closed-early',
@@ -247,7 +247,8 @@ class Listener implements PortListener {
   }
 
   #prepareTls(tls: TlsCredentials): void {
-    // This server never listens. It gets the sockets whose first byte selects TLS.
+    // The TLS server below never listens on a port. It is handed the sockets whose first byte
+    // selects TLS.
     const options = tls.acceptOptions();
     // If certificates are not verified, every peer is accepted and none counts as a stranger (a
     // peer without a trusted certificate).

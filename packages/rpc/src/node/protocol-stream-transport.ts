@@ -141,8 +141,9 @@ class ProtocolStreams implements StreamTransport {
 }
 
 /**
- * Gives an error the system's own code, as runtime's TCP transport does. Users of a stream
- * transport check it: a refused connection, for example, shows that the process is gone.
+ * Gives an error the operating system's error code, as the TCP transport of `@konsul/runtime` does.
+ * Users of a stream transport check that code: a refused connection, for example, shows that the
+ * peer's process is gone.
  */
 function withSystemCode(error: unknown): unknown {
   if (!isRpcError(error)) return error;

@@ -32,7 +32,10 @@ interface RouteRule {
 interface OwnSide {
   readonly datacenter: string;
   readonly tls: TlsCredentials | undefined;
-  /** True when peers without a valid certificate may send a hello, on which their route decides. */
+  /**
+   * True when peers without a valid certificate may send a hello; the requested route then decides
+   * whether to accept them.
+   */
   readonly areStrangersHeard: boolean;
 }
 
@@ -48,10 +51,10 @@ export function unknownProtocol(hello: Hello): Refusal {
 }
 
 /**
- * Decides whether a route accepts a peer. The datacenter named in the hello proves nothing, since
- * one authority may serve all datacenters. So a server with a certificate must present one for the
- * datacenter that it names. Clients of this datacenter may have certificates with any name, except
- * that of another datacenter's server.
+ * Decides whether a route accepts a peer. The datacenter named in the hello is only a claim, and a
+ * trusted certificate alone does not prove it, since one authority may serve all datacenters. So a
+ * server with a certificate must present one for the datacenter that it names. A client of this
+ * datacenter may have a certificate with any name, except that of another datacenter's server.
  *
  * @returns the refusal; undefined when the peer is accepted.
  */

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { type ByteStream, type Endpoint, socketStream } from '@konsul/runtime';
 import { RpcError } from '../errors.js';
 
-/** The sockets of streams, so that no public type has to name one. */
+/** Maps each stream to its socket, so that no public type has to expose Node's `Socket`. */
 const sockets = new WeakMap<ByteStream, Socket>();
 
 /** The stream of a connection after its handshake. {@link socketOf} finds its socket again. */

@@ -18,7 +18,7 @@ import { RpcError, refuseOption } from '../errors.js';
 
 /** A set of certificates and its key, all in PEM. */
 export interface TlsMaterial {
-  /** The own certificate, followed by its intermediates. */
+  /** This process's certificate, followed by its intermediates. */
   readonly certificatePem: string;
   readonly privateKeyPem: string;
   /**
@@ -29,8 +29,8 @@ export interface TlsMaterial {
 }
 
 /**
- * The minimum for dialling with TLS: authorities, which verify the server. Listening, and proving
- * the own identity, also need a certificate and its key.
+ * The minimum for dialling with TLS: the certificate authorities that verify the server. To listen,
+ * or to prove its own identity, a process also needs a certificate and its key.
  */
 export interface TlsTrust {
   readonly authorityPem: string;

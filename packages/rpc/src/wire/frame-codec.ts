@@ -11,8 +11,8 @@ export const METHOD_LENGTH_MAX = 200;
 const ERROR_TEXT_LENGTH_MAX = 1024;
 
 /**
- * Bodies up to this size are copied: a kept body would otherwise keep a whole socket buffer in
- * memory.
+ * Bodies up to this size are copied. Otherwise a small body that the caller keeps would hold a
+ * whole socket buffer in memory.
  */
 const COPIED_BODY_BYTES_MAX = 4096;
 

@@ -30,8 +30,8 @@ export interface WordRules {
   /** Position (from 0) of an argument that may begin with a dash without being a flag. */
   readonly dataAt?: number | undefined;
   /**
-   * Position (from 0) of the first argument that belongs to another program, together with all that
-   * follow, even flags and `-help`.
+   * Position (from 0) of the first argument that belongs to another program. All later arguments
+   * belong to that program too, even flags and `-help`.
    */
   readonly programAt?: number | undefined;
 }

@@ -8,18 +8,20 @@ import { parseArguments } from './parse-arguments.js';
 export interface Program<Context> {
   /** The name as users type it. */
   readonly name: string;
-  /** If there is a command `version`, `-v` and `--version` run it. */
+  /** The program's commands. If one of them is `version`, the flags `-v` and `--version` run it. */
   readonly commands: CommandTree<Context>;
   /**
    * Commands that users know from another program but that this one lacks, such as `kv watch`. Each
-   * name maps to a text that says why, or names a replacement.
+   * name maps to a text that says why the command is missing, or what to use instead.
    */
   readonly foreignCommands?: Readonly<Record<string, string>>;
   /** Whether flags may also follow other arguments. Default false. */
   readonly areFlagsMixed?: boolean;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
-  /** Makes the context for a command. Its errors are handled like those of commands. */
+  /**
+   * Makes the context for a command. An error thrown here is handled like an error of the command.
+   */
   readonly contextOf: (call: CommandCall) => Context | Promise<Context>;
   /** Throws the program's own error for wrong flags, with the given text. */
   readonly fail: (problem: string) => never;

@@ -20,7 +20,7 @@ export class DeadlineQueue<Value> {
     return this.#heap.length;
   }
 
-  /** The earliest time in the queue; undefined: the queue is empty. */
+  /** The earliest time in the queue, or undefined if the queue is empty. */
   nextMs(): number | undefined {
     return this.#heap[0]?.atMs;
   }
@@ -114,7 +114,7 @@ class Entry<Value> implements Deadline<Value> {
   atMs: number;
   /** Increases with each scheduled deadline, to sort those for the same time. */
   order = 0;
-  /** Position in the heap; -1: it is not there. */
+  /** The position in the heap, or -1 if this entry is not in the heap. */
   index = -1;
 
   constructor(value: Value, atMs: number) {

@@ -12,9 +12,8 @@ export class InvariantError extends Error {
 }
 
 /**
- * Checks a condition that Konsul's own code must meet. In frequent code, test the condition before
- * the call, so that the message is only built if necessary: `if (isBroken) invariant(false,
- * message)`.
+ * Checks a condition that Konsul's own code must meet. On a hot path, test the condition before the
+ * call, so that the message is only built if necessary: `if (isBroken) invariant(false, message)`.
  *
  * @throws InvariantError if the condition is false.
  */

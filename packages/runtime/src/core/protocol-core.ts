@@ -26,6 +26,6 @@ export interface ProtocolCore<Input, Effect> {
    * Ends a turn of the event loop. @returns the effects that were held back to send them together.
    */
   flush?(nowMs: number): readonly Effect[];
-  /** The time at which the core needs a tick; undefined: it waits for nothing. */
+  /** The time at which the core next needs a tick, or undefined if it waits for nothing. */
   nextDeadlineMs(): number | undefined;
 }

@@ -7,7 +7,7 @@ export const SHARED_WAKE_LATE_MS_MAX = 64;
 
 /**
  * Rounds a deadline up, so that timers with similar deadlines fire together. The result is a
- * multiple of a power of two in milliseconds: the largest power that the allowed delay permits.
+ * multiple of 2^n milliseconds, for the largest n that keeps the delay within its limit.
  */
 export function sharedWakeMs(deadlineMs: number, nowMs: number): number {
   const lateMsMax = Math.min(SHARED_WAKE_LATE_MS_MAX, (deadlineMs - nowMs) * LATE_RATIO_MAX);

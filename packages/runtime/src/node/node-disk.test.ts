@@ -85,7 +85,7 @@ describe('the disk of this machine', () => {
   ])('keeps durable writes of every size %s, and ends them before it closes', async (_, disk) => {
     const path = join(directory, 'durable');
     const file = await disk.open(path, { create: true, forDurableWrites: true });
-    // Write often enough that the file's timing of recent writes rates the disk as fast.
+    // Write many times, so that the average of recent write times rates the disk as fast.
     for (let at = 0; at < 100; at += 1) await file.writeDurably(at, Uint8Array.of(at));
     const large = new Uint8Array(10_000).fill(7);
     const last = [file.writeDurably(100, large), file.writeDurably(10_100, Uint8Array.of(9))];

@@ -79,14 +79,15 @@ async function makeDirectory(path: string): Promise<void> {
   );
   if (!wasThere) {
     if (above !== path) await makeDirectory(above);
-    // Do not use the option `recursive`: in a place such as /proc, Node would never return.
+    // Do not use the option `recursive`: with it, Node's `mkdir` never returns in a place such as
+    // /proc.
     await mkdir(path, { mode: 0o750 }).catch((error: unknown) => takeDirectory(path, error));
   }
   try {
     await syncDirectory(above);
   } catch (error) {
-    // Ignore EACCES on the parent if the directory already existed: somebody else created it for
-    // this process, which may not read the parent.
+    // Ignore EACCES on the parent if the directory already existed: somebody else created the
+    // directory for this process, which may lack permission to read the parent.
     if (!wasThere || !hasCode(error, 'EACCES')) throw error;
   }
 }

@@ -80,8 +80,8 @@ export function throughFile(
 }
 
 /**
- * Writes on the event loop. The `await` comes first, so that data for sockets is sent before the
- * event loop waits for the disk.
+ * Writes synchronously on the event loop. It yields once (`await`) before writing, so that pending
+ * socket data is sent before the event loop blocks on the disk.
  */
 async function writeOnLoop(file: number, position: number, bytes: Uint8Array): Promise<void> {
   await undefined;

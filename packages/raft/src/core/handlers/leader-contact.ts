@@ -13,9 +13,10 @@ export interface Contact {
 }
 
 /**
- * Matches a response to the current leadership and to the sender's current session, which changes
- * when a server is removed and added again. Any other response is dropped; a higher term ends the
- * leadership.
+ * Finds the leader's record of the follower that sent a response. The response must belong to the
+ * current leadership and to the follower's current `session`, a number that changes when a server
+ * is removed and added again. Any other response is dropped; one with a higher term makes the
+ * leader step down.
  *
  * Source: dissertation, section 3.3; sessions are an extension.
  */

@@ -60,8 +60,9 @@ function findDefect(state: RaftState, request: AppendRequest): MessageRejection 
 }
 
 /**
- * Handles a request that begins before the commit index. Committed entries equal the leader's,
- * whether they are still in the log or compacted, so they are skipped.
+ * Handles an append that starts below this server's commit index. It skips the entries that are
+ * already committed here: they must equal the leader's, whether they are still in the log or
+ * compacted.
  */
 function acceptBehindCommit(state: RaftState, request: AppendRequest): void {
   const skipped = state.commitIndex - request.previousIndex;
@@ -69,8 +70,8 @@ function acceptBehindCommit(state: RaftState, request: AppendRequest): void {
 }
 
 /**
- * Appends the entries that are new. Both logs agree up to `agreedIndex`, right before the first of
- * `entries`.
+ * Appends those of `entries` that the log does not hold yet. The leader's log and this one agree up
+ * to `agreedIndex`, the index just before the first of `entries`.
  */
 function accept(
   state: RaftState,
@@ -89,8 +90,8 @@ function accept(
 }
 
 /**
- * Counts the entries that the log already holds. They must not be truncated: the request may be an
- * old one, and later entries may follow them.
+ * Counts how many of `entries` the log already holds. The log must not be truncated at such an
+ * entry: the request may be an old one, and the log may hold valid later entries.
  */
 function countKnown(state: RaftState, entries: readonly Entry[]): number {
   let count = 0;
@@ -137,8 +138,8 @@ function acknowledge(state: RaftState, request: AppendRequest, index: number): v
  */
 function refuseMismatch(state: RaftState, request: AppendRequest): void {
   const incoming = state.incoming;
-  // Send no refusal while this leader's snapshot is being received: the response to the snapshot
-  // will tell it where the logs agree.
+  // Send no refusal while a snapshot from this leader is being received: the response to the
+  // snapshot will tell the leader where the logs agree.
   if (incoming?.from === request.from && incoming.term === request.term) return;
   const hintIndex = state.log.highestIndexOfTermAtMost(
     Math.min(request.previousIndex, state.log.lastIndex),

@@ -33,8 +33,8 @@ export function noteMatch(state: RaftState, contact: Contact, index: number): vo
     progress.nextIndex = Math.max(progress.nextIndex, index + 1);
   }
   progress.inflight.releaseThrough(index);
-  // If the leader's log still has the entries after `matchIndex`, normal replication can resume.
-  // That ends probing, and even a snapshot transfer.
+  // If the leader's log still has the entries after `matchIndex`, normal replication can resume,
+  // even if the leader was probing this follower or sending it a snapshot.
   const isConnected = progress.matchIndex >= state.log.baseIndex;
   if (progress.state === 'probe' && isConnected) {
     progress.becomeReplicate();

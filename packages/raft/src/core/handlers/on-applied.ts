@@ -20,8 +20,8 @@ export function onApplied(state: RaftState, input: AppliedInput): void {
 }
 
 /**
- * Entries have been read from disk. They must be exactly the ones asked for: a wrong entry would be
- * applied or replicated.
+ * Handles entries that were read from disk. It checks that they are exactly the ones asked for,
+ * since a wrong entry would otherwise be applied or replicated.
  */
 export function onLoaded(state: RaftState, input: LoadedInput): void {
   const load = state.loads.get(input.requestId);
@@ -57,8 +57,8 @@ function checkLoaded(state: RaftState, load: OpenLoad, entries: readonly Entry[]
 }
 
 /**
- * The entries were compacted before they could be read: the follower needs the snapshot that
- * replaced them.
+ * Handles entries that were compacted before they could be read from disk: the follower that lacks
+ * them needs the snapshot instead.
  */
 export function onLoadFailed(state: RaftState, input: LoadFailedInput): void {
   const load = state.loads.get(input.requestId);

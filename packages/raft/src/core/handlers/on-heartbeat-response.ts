@@ -20,8 +20,8 @@ export function onHeartbeatResponse(state: RaftState, response: HeartbeatRespons
     progress.nextIndex = Math.max(progress.snapshotIndex, state.log.baseIndex) + 1;
   }
   const isSent = sendAppend(state, { leader, progress, entries: [] });
-  // If the append could not be sent, its preceding entry has been compacted meanwhile. Probe again,
-  // which will find that a snapshot is needed.
+  // Sending fails only if the entry before the append has been compacted meanwhile. Go back to
+  // probing, which will find that the follower needs a snapshot.
   if (!isSent) progress.becomeProbe(progress.matchIndex + 1);
 }
 

@@ -7,7 +7,9 @@ import { confirmReads, failReads } from '../reads.js';
 import type { LeaderRole } from '../roles.js';
 import { becomeFollower } from '../transitions.js';
 
-/** A user of this server wants a linearizable read. Source: dissertation, sections 6.4 and 6.4.1. */
+/**
+ * Handles a local request for a linearizable read. Source: dissertation, sections 6.4 and 6.4.1.
+ */
 export function onReadIndex(state: RaftState, input: ReadIndexInput): void {
   state.pendingReadCount += 1;
   if (state.pendingReadCount > state.config.pendingReadsMax) {
@@ -31,7 +33,7 @@ function noteWaiting(state: RaftState, leader: LeaderRole): void {
   if (isFirst) leader.waitingSinceMs = state.nowMs;
 }
 
-/** A follower asks for a read index on behalf of its users. */
+/** Handles a follower's request for a read index, which the follower needs for its local reads. */
 export function onReadIndexRequest(state: RaftState, request: ReadIndexRequest): void {
   if (request.term > state.term) {
     becomeFollower(state, { term: request.term, leader: undefined, reason: 'higher-term' });

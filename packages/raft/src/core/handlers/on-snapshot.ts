@@ -46,7 +46,9 @@ export function onSnapshotOffer(state: RaftState, offer: SnapshotOffer): void {
   state.outbox.emit({ type: 'receive-snapshot', from, snapshot });
 }
 
-/** Answers at once when the log already holds every entry that the snapshot replaces. */
+/**
+ * Answers a snapshot offer at once if the log already holds every entry that the snapshot replaces.
+ */
 function answerIfKnown(
   state: RaftState,
   offer: OfferOrigin & { readonly snapshot: SnapshotMetadata },
@@ -73,7 +75,7 @@ function findIncoming(
   return isSame && incoming.stage === 'receiving' ? incoming : undefined;
 }
 
-/** More bytes have come from the leader, so it is alive. */
+/** Handles the arrival of more snapshot bytes, which shows that the leader is alive. */
 export function onSnapshotProgress(state: RaftState, input: SnapshotProgressInput): void {
   const incoming = findIncoming(state, input);
   if (incoming === undefined || incoming.term !== state.term) return;
@@ -82,7 +84,7 @@ export function onSnapshotProgress(state: RaftState, input: SnapshotProgressInpu
   state.resetElectionTimer();
 }
 
-/** The bytes are complete and durable. */
+/** Handles a snapshot that has been received completely and is durable. */
 export function onSnapshotReceived(state: RaftState, input: SnapshotReceivedInput): void {
   const incoming = findIncoming(state, input);
   if (incoming === undefined) return;
@@ -133,15 +135,15 @@ export function onSnapshotSent(state: RaftState, input: SnapshotSentInput): void
   progress.snapshotSentRound = state.role.rounds.current;
 }
 
-/** A follower reports how an offer ended. A success counts even if it comes late. */
+/** Handles a follower's response to a snapshot offer. A success counts even if it comes late. */
 export function onSnapshotResponse(state: RaftState, response: SnapshotResponse): void {
   const contact = findContact(state, response);
   if (contact === undefined || !noteContact(state, contact, 0)) return;
   const { progress } = contact;
   if (response.isInstalled) noteMatch(state, contact, response.index);
   else if (progress.state === 'snapshot') abandonSnapshot(state, progress);
-  // The snapshot is installed, but the log has been compacted beyond it meanwhile: send a newer one
-  // at once.
+  // If the follower has installed the snapshot but the leader has compacted its log beyond that
+  // snapshot meanwhile, send a newer one at once.
   if (progress.state !== 'snapshot' || response.index < progress.snapshotIndex) return;
   progress.becomeProbe(progress.matchIndex + 1);
   notifyState(state, progress);

@@ -5,7 +5,7 @@ import type { RaftState } from '../raft-state.js';
 import { failTransfer, startTransfer } from '../transfer.js';
 import { becomeFollower } from '../transitions.js';
 
-/** A user wants another server to lead. */
+/** Handles a request to transfer the leadership to another server. */
 export function onTransferLeadership(state: RaftState, input: TransferLeadershipInput): void {
   const leader = state.role;
   if (leader.type !== 'leader') {
@@ -16,8 +16,8 @@ export function onTransferLeadership(state: RaftState, input: TransferLeadership
 }
 
 /**
- * The leader wants this server to lead. It campaigns at once, without a pre-vote, and marks its
- * requests as a transfer, so that other servers vote although the leader is alive.
+ * Handles the leader's order to take over. This server campaigns at once, without a pre-vote. It
+ * marks its vote requests as a transfer, so that other servers vote although the leader is alive.
  *
  * Source: dissertation, section 3.10.
  */

@@ -14,7 +14,8 @@ export function onVoteRequest(state: RaftState, request: VoteRequest): void {
     return;
   }
   if (request.term > state.term) {
-    // Do not even adopt the higher term: a candidate must not depose a leader that is alive.
+    // Ignore the request and do not even adopt its higher term: a candidate must not depose a
+    // leader that is alive.
     if (isProtectedFrom(state, request)) return;
     becomeFollower(state, { term: request.term, leader: undefined, reason: 'higher-term' });
   }
@@ -42,8 +43,8 @@ function isProtectedFrom(state: RaftState, request: VoteRequest): boolean {
 }
 
 function mayVoteFor(state: RaftState, request: VoteRequest): boolean {
-  // A candidate votes for nobody else in its term, even if it is no voter and so did not vote for
-  // itself.
+  // A candidate votes for no other server in its term. This holds even for a candidate that is not
+  // a voter and therefore did not vote for itself.
   if (state.role.type === 'candidate' || state.leader !== undefined) return false;
   if (state.votedFor !== undefined && state.votedFor !== request.from) return false;
   return isUpToDate(state, request);

@@ -34,7 +34,7 @@ export interface FramePlace {
   readonly previousChecksum: number;
   /**
    * True for the first frame of a segment. That frame repeats the log's base (its compaction point)
-   * and the hard state, so that older segments can be removed.
+   * and the hard state, so that older segments can be removed without losing them.
    */
   readonly isFirst: boolean;
 }

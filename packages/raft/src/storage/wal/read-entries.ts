@@ -41,7 +41,8 @@ export async function readEntries(
         entries.push(entry);
       }
     } catch (error) {
-      // The segment may have been removed by a compaction during the read.
+      // If a compaction removed the segment during the read, throw LOG_COMPACTED instead of this
+      // error.
       requireHeld(index, range.fromIndex);
       throw error;
     }

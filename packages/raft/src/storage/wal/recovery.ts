@@ -14,7 +14,7 @@ export interface WritePosition {
 }
 
 export interface Recovery {
-  /** Undefined when there is no segment yet. */
+  /** The position for the next write; undefined when there is no segment yet. */
   readonly active: WritePosition | undefined;
   /** The segment after the active one, if it was created ahead of time. */
   readonly prepared: Segment | undefined;
@@ -37,8 +37,9 @@ const ZEROS_BYTES = 1024 * 1024;
  * Replays every frame of every segment into `index`, writes the last frame again and cuts off a
  * torn batch after it.
  *
- * Frames are flushed one at a time, so only the very last one can be torn. Unreadable bytes with a
- * valid frame after them are therefore damage, and so is a broken chain of checksums.
+ * Frames are flushed one at a time, so a crash can tear only the very last one. Unreadable bytes
+ * with a valid frame after them therefore mean that the log is corrupt, and so does a broken chain
+ * of checksums.
  *
  * @throws RaftError STORAGE_CORRUPT
  */

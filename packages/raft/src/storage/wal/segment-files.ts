@@ -123,7 +123,8 @@ export class SegmentFiles {
       this.#open.delete(sequence);
       await segment?.file.close();
       await this.#options.disk.remove(this.#path(sequence));
-      // Without the flush, a crash could undo this removal and keep the next one.
+      // Flush after each removal. Otherwise a crash could undo this removal but keep the next one,
+      // which would leave a gap in the log.
       await this.#options.disk.syncDirectory(this.#options.directory);
     }
   }

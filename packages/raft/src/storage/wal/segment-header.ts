@@ -78,7 +78,8 @@ export function decodeSegmentHeader(bytes: Uint8Array): SegmentHeaderResult {
   const sequence = reader.u64();
   const clusterId = reader.text16();
   const nodeId = reader.text16();
-  // Earlier releases wrote zeros here, which are read as an empty text and 0.
+  // Releases that did not have `logId` and `fileBytes` wrote zeros here, which are read as an empty
+  // text and 0.
   const logId = reader.text16();
   const fileBytes = reader.u64();
   if (reader.failed || version === 0) return { type: 'damaged' };

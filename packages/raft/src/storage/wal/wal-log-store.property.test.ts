@@ -18,8 +18,8 @@ type Operation =
 
 /**
  * The number of microtasks from the start of a write until the crash. The write takes a few, and
- * creating the next segment afterwards takes some dozens. The two ranges make crashes hit both
- * phases.
+ * creating the next segment afterwards takes some dozens. With a short and a long range, crashes
+ * hit both phases.
  */
 const turns = fc.oneof(fc.nat(6), fc.nat(60));
 
@@ -148,7 +148,8 @@ class Run {
       return;
     }
     expect(found).toEqual(before);
-    // Append the lost batch again, as a core does that was never told it was durable.
+    // Append the lost batch again, as a Raft core would: it was never told that the batch is
+    // durable.
     await this.store.append(batch);
   }
 }

@@ -31,7 +31,7 @@ export interface WalLogStoreOptions {
   readonly nodeId: string;
   /** Size of a segment file, 4096 to 1 GiB. Default 16 MiB. Compaction frees whole segments. */
   readonly segmentBytes?: number;
-  /** Default: the machine's file system. */
+  /** The file system to use. Default: the machine's file system. */
   readonly disk?: Disk;
   /** The source of segment tags. Default: the operating system's randomness. */
   readonly rng?: Rng;
@@ -83,7 +83,10 @@ class WalLogStore implements LogStore {
   #prepared: Promise<Segment | undefined> | undefined;
   #tasks: Task[] = [];
   #pumping: Promise<void> | undefined;
-  /** A commit index that was accepted without a flush; the next frame includes it. */
+  /**
+   * A hard state in which only the commit index changed. It was accepted without a flush, and the
+   * next frame includes it.
+   */
   #laterHardState: HardState | undefined;
   #failure: RaftError | undefined;
   /** The error for every new call: a write has failed, or the log is being closed. */
@@ -107,7 +110,8 @@ class WalLogStore implements LogStore {
 
   async open(): Promise<LogState> {
     const { directory } = this.#options;
-    // Refuse a second call before the `try`: its `catch` would release the lock of the open log.
+    // Refuse a second call here, outside the `try`: the `catch` below would release the lock of the
+    // log that is already open.
     if (this.#wasOpened) {
       const code = this.#lock === undefined ? 'STORAGE_FAILED' : 'STORAGE_LOCKED';
       throw new RaftError(code, `${directory}: a store is opened once; make another one`);

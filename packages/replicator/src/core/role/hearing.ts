@@ -61,8 +61,8 @@ function hearBeat(change: RoleChange, from: string, beat: Beat): void {
 
 /**
  * Answers an `Ask` with the versions that this datacenter has. It also raises the revision, which
- * invalidates pulled changes that are still being applied. Those could add versions that the asking
- * datacenter would never learn of.
+ * invalidates pulled changes that are not applied yet. Applying them after the answer could add
+ * versions that the asking datacenter would never learn of.
  */
 function hearAsk(change: RoleChange, from: string, ask: Ask): void {
   adoptClaim(change, ask.record, undefined);
@@ -110,15 +110,18 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
   if (record === undefined || record.id !== heard.id) return false;
   if (compareClaims(heard, record) <= 0) return true;
   const isTold = heard.secrets.length > 0;
-  // After a removal, a claim may arrive without the new secret. Ignore it for now: members receive
-  // the secret with the next call to them, within one heartbeat.
+  // After a removal, a claim may arrive without the new secret. If it still lists this datacenter
+  // as a member, ignore it for now: the next call to this datacenter brings the secret, within one
+  // heartbeat.
   if (!isTold && heard.members.includes(datacenter)) return false;
-  // Check whether this datacenter has already obeyed the removal. Each removal raises `cuts`. If
-  // the heard `cuts` is not above that of our last removal, we have left once and then rejoined
-  // through a primary that informed no other member.
+  // Check whether this datacenter has already left because of the removal in this claim. Each
+  // removal raises `cuts`, so a claim whose `cuts` is not above that of our last removal contains
+  // no new one. In that case we left, and then rejoined through a primary that informed no other
+  // member.
   const isObeyed = removal?.id === heard.id && heard.cuts <= removal.cuts;
   // Leave the federation if the claim comes without secrets, or lists this datacenter as newly
-  // removed. The sender may just not know that this datacenter joined; it can then join again.
+  // removed. Perhaps the sender just does not know that this datacenter has joined; in that case
+  // this datacenter can join again.
   if (!isTold || (heard.gone.includes(datacenter) && !isObeyed)) {
     // This datacenter was removed. It keeps its items as ordinary keys.
     const { id } = heard;
@@ -137,9 +140,9 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
     revision: revision + 1,
   });
   if (heard.primary !== datacenter) return true;
-  // The claim makes this datacenter the primary, either by a planned handover or because it was
-  // reset to a state from before it became the primary. Accept writes at once only if it has all of
-  // the sender's data.
+  // The claim makes this datacenter the primary. Either this is a planned handover, or this
+  // datacenter was already the primary and was reset to a state from before that. Accept writes at
+  // once only if this datacenter has all of the sender's data.
   const isWhole = beat?.last !== undefined && catchUp === undefined && !lacks(change, beat.seen);
   if (isWhole) openRun(change);
   else close(change, 'behind');

@@ -16,8 +16,8 @@ export function openRun(change: RoleChange): void {
   const { datacenter, index, namedMax } = change.context;
   const version: Version = { run: change.command.random, index };
   // Items whose run is not in the history need a new version. With `namedMax`, the leader assigns
-  // it later, in steps. Assign it here only without `namedMax`, or if the history has grown too
-  // long because no leader finished that work.
+  // these versions later, in batches. Assign them here only without `namedMax`, or if the history
+  // has grown too long because no leader finished those batches.
   const isSettledLater = namedMax !== undefined && line.length < 2 * LINE_LENGTH_MAX;
   const kept = isSettledLater ? line : line.slice(1 - LINE_LENGTH_MAX);
   if (!isSettledLater) adoptAll(change, kept, version);
@@ -111,9 +111,9 @@ export function proceed(change: RoleChange): void {
   if (without === 'nobody' && !othersOf(change).every(isHeard)) return;
   if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;
   const { datacenter } = change.context;
-  // Begin a new epoch if this datacenter was not the primary, merged data, or skipped unmerged
-  // data. Its state may then exist nowhere else, and the new epoch makes the others compare their
-  // data with it.
+  // Begin a new epoch in three cases: this datacenter was not the primary, it merged data, or it
+  // skipped data that it could not merge. Its state may then exist nowhere else, and the new epoch
+  // makes the other datacenters compare their data with it.
   const isNewReign = hasMerged || without === 'unmerged' || !isPrimary(change.state, datacenter);
   const epoch = record.epoch + (isNewReign ? 1 : 0);
   change.update({ record: { ...record, primary: datacenter, epoch } });

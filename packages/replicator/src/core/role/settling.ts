@@ -27,9 +27,9 @@ function reapOne(change: RoleChange, key: string): void {
 }
 
 /**
- * Whether the leader must first look for items whose run is not in the history. This is true on a
- * primary that accepts writes, and before the first merge in a datacenter that never had a complete
- * copy. A secondary finds such items by comparing digests.
+ * Whether the leader must first look for items whose run is not in the history. That is necessary
+ * on a primary that accepts writes, and before the first merge in a datacenter that never had a
+ * complete copy. A secondary need not look: it finds such items by comparing digests.
  */
 export function mustSettle(state: RoleState, datacenter: string): boolean {
   const { closed, line } = state;

@@ -89,8 +89,8 @@ export function promote(
   if (isOpen(change.state, change.context.datacenter)) return undefined;
   if (levelOf(line) === undefined) return 'never-level';
   if (closed === undefined) {
-    // The first request must wait for all datacenters. Only a later request may skip some, once
-    // they have been asked.
+    // The first promotion request must wait for all datacenters. Only a later request may skip some
+    // of them, after they have been asked.
     if (without !== 'nobody') return 'outdated';
     close(change, 'promotion');
     return undefined;

@@ -117,8 +117,8 @@ function isSettled({ state, context }: RoleChange, closed: Closed): boolean {
 }
 
 /**
- * Merges one item: the later version wins. The other one is set aside if the datacenter with the
- * later version never had it.
+ * Merges one item: the later version wins. The losing value is set aside if the datacenter with the
+ * winning version never had it.
  */
 function mergeItem(change: RoleChange, theirs: Item, theirLine: Line): void {
   if (placeOf(theirLine, theirs.version.run) < 0) return;

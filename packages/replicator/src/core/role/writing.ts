@@ -27,7 +27,7 @@ export function nextVersion(state: RoleState, index: number): Version {
   return { run: state.line.at(-1)?.run ?? '', index };
 }
 
-/** The role after a global write at this index. */
+/** Returns the role state after a global write at this log index. */
 export function noteWrite(state: RoleState, index: number): RoleState {
   return { ...state, line: extendLine(state.line, index) };
 }

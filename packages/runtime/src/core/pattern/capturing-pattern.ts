@@ -78,8 +78,8 @@ function takes(step: Step | undefined, point: number): boolean {
 }
 
 /**
- * Advances all threads up to the steps that need a character, the best thread first. When one
- * thread reaches the end of the pattern, the worse ones are dropped.
+ * Advances each thread, in order of preference, until it reaches a step that consumes a character.
+ * When a thread reaches the end of the pattern, all less preferred threads are dropped.
  */
 function follow(
   steps: readonly Step[],
