@@ -3,7 +3,10 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
 const packagesDirectory = fileURLToPath(new URL('../packages', import.meta.url));
 
-/** Imports of other packages use their sources, so that a test never runs an old build. */
+/**
+ * Resolves imports of other Konsul packages to their sources, so that a test never runs an old
+ * build.
+ */
 export const sourceAliases: { find: RegExp; replacement: string }[] = [
   {
     find: /^@konsul\/([^/]+)\/(core|command-line|fetch|testing|protobuf|report|simulated|wire)$/,
@@ -19,7 +22,8 @@ export interface PackageTestsOptions {
 }
 
 /**
- * Each worker uses about half a core: four keep two cores busy, and agents still answer in time.
+ * Number of workers for tests that mostly wait. Each uses about half a core, so four keep two cores
+ * busy while agents still answer in time.
  */
 const WAITING_WORKERS = 4;
 
