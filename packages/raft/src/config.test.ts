@@ -64,7 +64,7 @@ describe('the comment of a setting', () => {
       const comment = new RegExp(`/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}readonly ${key}:`);
       const [, text] = sources.flatMap((source) => comment.exec(source) ?? []);
       const found = /Default ([\d.,]+(?: MiB)?); ([\d.,]+) to ([\d.,]+(?: MiB)?)\./.exec(
-        text ?? '',
+        (text ?? '').replace(/\n +\* /g, ' '),
       );
       const [told, min, max] = (found ?? []).slice(1).map(numberOf);
       expect(told).toBe(value);

@@ -40,7 +40,8 @@ export interface RaftCoreConfig {
   /**
    * For lease reads: the largest assumed ratio between the speeds of two servers' clocks; 1.1
    * allows for 10 %. All servers must agree on this setting and on `electionTimeoutMinMs`. 0 turns
-   * lease reads off. Source: dissertation, section 6.4.1. Default 0; must be 0, or 1 to 10.
+   * lease reads off. Source: dissertation, section 6.4.1. Default 0; 0 to 10. Values between 0 and
+   * 1 are refused.
    */
   readonly leaseClockRatioMax: number;
   /**

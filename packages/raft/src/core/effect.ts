@@ -128,10 +128,11 @@ export interface ReadFailedEffect {
 /**
  * Why a proposal was certainly not appended.
  *
- * - `not-leader`: ask `leader`, if it is known. - `overloaded`: too many bytes are uncommitted; try
- * later. - `transfer-in-progress`: leadership is being handed over. - `too-large`: the command is
- * above `commandBytesMax`. - `leaving`: this leader is not a voter in the latest configuration and
- * accepts no new proposals.
+ * - `not-leader`: ask `leader`, if it is known.
+ * - `overloaded`: too many bytes are uncommitted; try later.
+ * - `transfer-in-progress`: leadership is being handed over.
+ * - `too-large`: the command is above `commandBytesMax`.
+ * - `leaving`: this leader is not a voter in the latest configuration and accepts no new proposals.
  */
 export type ProposalRejection =
   | 'not-leader'

@@ -1,10 +1,10 @@
 /**
  * A feature that a server supports in addition to those of the first release.
  *
- * - `many-groups`: one connection carries the messages of any number of groups. -
- * `restore-entries`: the log may hold the pieces of a backup. - `receipts`: while bytes arrive on a
- * connection, the server repeats its answer to the hello. This lets the dialling side tell a slow
- * connection from a dead one.
+ * - `many-groups`: one connection carries the messages of any number of groups.
+ * - `restore-entries`: the log may hold the pieces of a backup.
+ * - `receipts`: while bytes arrive on a connection, the server repeats its answer to the hello.
+ *   This lets the dialling side tell a slow connection from a dead one.
  */
 export type RaftCapability = 'many-groups' | 'restore-entries' | 'receipts';
 
