@@ -67,7 +67,8 @@ class LastingAgent implements Agent {
       reloadAnew: async (options) => {
         await this.reload((await this.#options.loadConfig?.()) ?? this.config, options);
       },
-      // Report a recovery as a reload: the process goes on, although the agent inside it stops.
+      // During a quorum recovery, report `reloading` instead of `stopping`: only the inner agent
+      // stops, and the process keeps running.
       onPhase: (phase) =>
         onPhase(phase === 'stopping' && this.#recovering !== undefined ? 'reloading' : phase),
       recover: () => {
@@ -115,8 +116,8 @@ class LastingAgent implements Agent {
   }
 
   /**
-   * Wraps the running agent for the code that renews certificates. A renewal changes certificates,
-   * but no configuration file.
+   * Wraps the running agent for the code that renews certificates. Its `reload` only applies the
+   * new certificates, since a renewal changes no configuration file.
    */
   #renewed(): CertifiedAgent {
     const running = (): Agent => this.#running;

@@ -4,8 +4,9 @@ import { checkFirstEntries } from './features/config-entries/server/first-entry-
 import { checkDefinitions } from './machine/check-definitions.js';
 
 /**
- * Reads files and flags into one checked configuration, including services, checks and config
- * entries. The checks are complete: an accepted configuration does not prevent the agent's start.
+ * Reads files and flags into one validated configuration, including services, checks and config
+ * entries. The validation is complete: a configuration that passes it cannot make the agent's start
+ * fail.
  *
  * @throws AgentError `INVALID_CONFIG` with one line for each mistake, which names the file or flag,
  * the key and the bound.

@@ -39,7 +39,7 @@ export interface AgentInsides extends RunOptions {
   readonly telemetry: Telemetry;
 }
 
-/** Puts together the operations and data of this machine that the HTTP API offers. */
+/** Assembles the operations and data of this agent that the HTTP API offers. */
 export function createLocalAgent(
   context: PoolContext,
   insides: AgentInsides,

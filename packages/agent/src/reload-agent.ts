@@ -29,7 +29,8 @@ export interface ReloadedParts {
  */
 export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Promise<void> {
   const { config, logger, local, http, watches, tls: credentials } = parts;
-  // Keep the service that shows the state of backups: a reload does not change backups.
+  // Keep the service that shows the state of backups, because a reload does not change the backup
+  // settings.
   const services = [...wanted.settings.services, ...backupServices(config.view)];
   const tls = reloadedTls(wanted, config.view);
   const next = { ...wanted, services, tls };

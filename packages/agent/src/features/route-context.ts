@@ -5,6 +5,6 @@ import type { LocalAgent } from './agent/local-agent.js';
 /** The parts of the agent that routes need to answer requests. */
 export interface RouteContext extends AnswerContext {
   readonly local: LocalAgent;
-  /** Limits how long all long-running work together keeps the event loop busy. */
+  /** Limits the total time for which long-running tasks keep the event loop busy. */
   readonly turns: Turns;
 }

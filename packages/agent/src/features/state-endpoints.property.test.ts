@@ -89,7 +89,7 @@ function found(value: unknown): unknown {
 interface Answer {
   readonly index: number;
   readonly text: string;
-  /** The list grows by one entry whenever the data behind the answer changes. */
+  /** Gets one entry each time the read's watch fires. */
   readonly fired: readonly number[];
 }
 
@@ -147,8 +147,8 @@ describe('reads of the replicated state', () => {
         const result = holder.apply(encodeCommand(command), raftIndex);
         const isRefused =
           result.type === 'failure' || (result.type === 'value' && result.value === false);
-        // The first entry of a later log format is recorded in the state even if the entry is
-        // refused.
+        // A refused entry must not change the state, with one exception: the first entry in a newer
+        // log format still records that format.
         const isFormatNoted = writtenFormat(holder.state) > writtenFormat(state);
         if (isRefused && !isFormatNoted) expect(holder.state).toBe(state);
         const after = askAll(holder);

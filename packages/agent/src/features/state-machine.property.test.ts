@@ -16,7 +16,7 @@ describe('commands of the log', () => {
   test.prop([anyCommand])('are decoded as they were encoded', (command) => {
     const decoded = decodeCommand(encodeCommand(command));
     expect(decoded).toMatchObject(command);
-    // Decoding once fills in missing fields. After that, nothing may change any more.
+    // The first round trip fills in missing fields. A second round trip must change nothing.
     if (!isMalformed(decoded) && decoded.type !== 'unknown') {
       expect(decodeCommand(encodeCommand(decoded))).toEqual(decoded);
     }

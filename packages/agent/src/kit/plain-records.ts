@@ -15,7 +15,7 @@ const fieldTypes: Readonly<Record<PlainField['type'], (number: number) => object
   textMap: message.textsByName,
 };
 
-/** The codec's fields for the plain fields of an object; see {@link PlainField}. */
+/** Builds the codec's field definitions from a table of plain fields; see {@link PlainField}. */
 export function plainRecord<Table extends PlainTable>(
   table: Table,
 ): message.Fields<PlainPart<Table>> {

@@ -144,7 +144,8 @@ describe('a change', () => {
     });
     await local.registerService(registrationOf({ service: 'web' }));
     await rig.pass(1);
-    // Only the output changes. It is held back, so the catalogue needs no update.
+    // Change only the check's output. Such a change is sent with a delay, so the catalogue needs no
+    // update yet.
     await local.updateTtl('c', { status: 'passing', output: 'two' });
     open();
     await rig.pass(1);

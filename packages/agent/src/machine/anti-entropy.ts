@@ -9,7 +9,7 @@ import type { LocalState } from './local-state.js';
 import { compareInSteps, planSync, type RemoteCatalog } from './sync-plan.js';
 import type { SyncTiming } from './sync-timing.js';
 
-/** The catalogue's answers may be at most this old for a comparison. */
+/** The maximum staleness of the catalogue data that is read for a comparison. */
 const READ_STALENESS_MS_MAX = 2000;
 
 /** Number of services and checks that are compared in one turn of the event loop. */
@@ -29,7 +29,7 @@ const UNREACHABLE_WAIT_MS_MAX = 250;
 export interface AntiEntropyOptions extends Omit<CatalogSenderOptions, 'node' | 'signal'> {
   readonly state: LocalState;
   readonly timing: SyncTiming;
-  /** Limits how long all long-running work together keeps the event loop busy. */
+  /** Limits the total time for which long-running tasks keep the event loop busy. */
   readonly turns: Turns;
   readonly clock: Clock;
   readonly metrics: Metrics;
@@ -89,7 +89,8 @@ export class AntiEntropy {
     // Start a full comparison if none has run yet: until then it is unknown which changes the
     // caller has to wait for.
     if (!state.isCompared) this.#want('everything');
-    // If no pass is due, the running one (if any) already sends these changes.
+    // If no further pass is due, wait for the running one, which already sends these changes. If
+    // none is running, there is nothing to wait for.
     const waiters = this.#wanted === 'nothing' ? this.#served : this.#waiters;
     if (waiters === undefined) return;
     const waitMs = this.#isReachable ? WAIT_MS_MAX : UNREACHABLE_WAIT_MS_MAX;
@@ -125,11 +126,13 @@ export class AntiEntropy {
     if (this.#wanted !== 'everything') this.#wanted = what;
     if (this.#isKickPending || this.#stopping.signal.aborted) return;
     this.#isKickPending = true;
-    // Wait until the end of this turn of the event loop, to send its changes together.
+    // Wait until the end of this turn of the event loop, so that all changes of the turn are sent
+    // together.
     this.#options.clock.defer(() => {
       this.#isKickPending = false;
-      // Start a run only if work is left: a run that was just ending may have sent these changes
-      // already, and an empty run would finish before `#running` is set.
+      // Start a run only if work is left, since the previous run may have sent these changes
+      // already. A run without work would finish before it is assigned to `#running`, which would
+      // then never be cleared.
       if (this.#wanted !== 'nothing') this.#running ??= this.#run();
     });
   }
@@ -174,9 +177,10 @@ export class AntiEntropy {
   }
 
   /**
-   * Whether a comparison with the catalogue must precede sending. It must if a service with
-   * `enableTagOverride` would be sent only for the sake of its checks: sending its old tags would
-   * undo any changes to them in the catalogue since the last comparison.
+   * Whether to compare with the catalogue before sending. This is needed if a service with
+   * `enableTagOverride` is about to be sent only because its checks have changed. The request
+   * includes the service's local tags, which would overwrite any tags that were changed in the
+   * catalogue since the last comparison.
    */
   #needsComparison(): boolean {
     const { state } = this.#options;

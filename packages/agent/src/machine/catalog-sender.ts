@@ -122,8 +122,8 @@ export class CatalogSender {
 
 /** Whether the error concerns only this operation, so that the next ones can be sent. */
 function isRefusal({ code }: RequestError, { type }: SyncOperation): boolean {
-  // If the node's registration fails for any reason except missing rights, its name may belong to
-  // another machine. In that case, do not send its services and checks.
+  // If the node cannot be registered, another machine may be using its name, so do not go on to
+  // send its services and checks. The exception is a denial for missing rights.
   return type === 'register-node' ? code === 'DENIED' : refusals.has(code);
 }
 

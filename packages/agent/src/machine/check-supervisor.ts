@@ -35,8 +35,8 @@ export class CheckSupervisor {
     const { registration } = record;
     const before = this.#supervised.get(checkId);
     const isUnchanged = before !== undefined && isSame(before.registration, registration);
-    // Keep the runner of an unchanged check. If the same check is registered again and again, a new
-    // runner would begin a new interval each time, and never test anything.
+    // Keep the runner of an unchanged check. A new runner would restart the interval, so a check
+    // that is registered again and again would never run.
     if (isUnchanged && !(before.runner instanceof TtlCheck)) return;
     this.end(checkId);
     const runner = this.#createRunner(record, remainingMs);
@@ -55,8 +55,8 @@ export class CheckSupervisor {
   }
 
   /**
-   * Restarts the time of a TTL check, because its owner has reported. @returns the TTL; undefined
-   * for other checks.
+   * Restarts the timer of a TTL check, because its owner has reported.
+   * @returns the TTL; undefined for other checks.
    */
   renewTtl(checkId: string): number | undefined {
     const runner = this.#supervised.get(checkId)?.runner;

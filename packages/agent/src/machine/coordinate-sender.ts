@@ -32,8 +32,9 @@ export interface CoordinateSender {
 }
 
 /**
- * Sends the coordinate every 15 s, or less often in a cluster of more than 960 nodes, plus a random
- * time up to the same length. A failed update is not repeated: the next one is newer.
+ * Sends the coordinate at an interval of 15 s, or a longer one in a cluster of more than 960 nodes.
+ * A random delay of up to one interval is added. A failed update is not retried, since the next one
+ * carries a newer coordinate.
  *
  * Source: Consul's documentation of network coordinates.
  */

@@ -30,8 +30,8 @@ export type ConfiguredDefinitions = Pick<AgentConfig, 'services' | 'checks' | 'a
 export type ReloadedDefinitions = ConfiguredDefinitions & Pick<AgentConfig, 'nodeMeta'>;
 
 /**
- * Whether a service is `consul`, the service that servers register for themselves. A Consul
- * configuration file may also define it, which refers to that same service.
+ * Whether a service is `consul`, the service that servers register for themselves. A definition of
+ * `consul` in a configuration file means that same service.
  */
 export function isServersOwn({ id, name }: Pick<ConfiguredService, 'id' | 'name'>): boolean {
   return [id, name].some((text) => text?.toLowerCase() === SERVER_SERVICE);
@@ -64,8 +64,8 @@ export function configuredChecks(
   const fallbackToken = config.acl.tokens.configFileServiceRegistration ?? '';
   return config.checks.map((check) => ({
     check,
-    // Leave the token of a node's check empty: the agent's own token is used then, which has rights
-    // on the node.
+    // Give a node check no fallback token. With an empty token, the agent uses its own, which has
+    // rights on the node.
     token: check.token ?? ((check.serviceId ?? '') === '' ? '' : fallbackToken),
   }));
 }

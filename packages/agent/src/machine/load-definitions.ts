@@ -118,7 +118,10 @@ function checksWithService(
   });
 }
 
-/** The configured checks that waited for a service which the API has just registered. */
+/**
+ * Returns the configured checks of a service that the API has just registered. They could not be
+ * registered earlier, because the service was missing.
+ */
 export function checksWaitingFor(
   serviceId: string,
   config: ConfiguredDefinitions,

@@ -37,8 +37,8 @@ export class LocalRegistry {
   }
 
   onChange(listener: () => void): () => void {
-    // Wrap the listener, so that a function that is registered twice can be unregistered separately
-    // each time.
+    // Wrap the listener, so that each registration can be removed separately even if the same
+    // function is registered twice.
     const own = (): void => listener();
     this.#events.on('change', own);
     return () => this.#events.off('change', own);
@@ -107,8 +107,8 @@ export class LocalRegistry {
   }
 
   /**
-   * Restarts the time of a TTL check, because its owner has reported. @returns the TTL; undefined
-   * for other checks.
+   * Restarts the timer of a TTL check, because its owner has reported.
+   * @returns the TTL; undefined for other checks.
    */
   renewTtl(id: string): number | undefined {
     return this.#options.supervisor.renewTtl(id);

@@ -36,8 +36,8 @@ export interface LocalServicesOptions {
    */
   readonly clusterSize: () => number;
   /**
-   * Limits how long all long-running work together keeps the event loop busy. Default: a limit for
-   * this part alone.
+   * Limits the total time for which long-running tasks keep the event loop busy. Default: a
+   * separate limit for the local services.
    */
   readonly turns?: Turns;
   readonly clock: Clock;

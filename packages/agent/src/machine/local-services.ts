@@ -283,8 +283,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   async #kept(writes: readonly Promise<void>[]): Promise<void> {
-    // Update the check that lists unreadable registrations: one that was written again or removed
-    // is no longer unreadable.
+    // Update the check that lists unreadable registrations, because one of them may just have been
+    // overwritten or removed.
     if (this.#state.checks.has(UNREAD_CHECK_ID)) this.#tellUnread();
     try {
       await Promise.all(writes);

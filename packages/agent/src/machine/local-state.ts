@@ -143,8 +143,8 @@ export class LocalState implements LocalCatalog {
   }
 
   /**
-   * Marks an unreadable registration for removal from the catalogue. This state holds no record of
-   * such a registration.
+   * Marks a service or check for removal from the catalogue. It is for registrations whose file is
+   * unreadable, of which this state has no record.
    */
   forgetUnread(kind: 'service' | 'check', id: string): void {
     (kind === 'service' ? this.#goneServices : this.#goneChecks).set(id, '');
@@ -212,9 +212,9 @@ export class LocalState implements LocalCatalog {
   applyComparison(comparison: Comparison, compared: LocalCatalog = this): void {
     this.#isNodeStale = comparison.isNodeStale || compared.node !== this.#node;
     if (!this.#isCompared) {
-      // Before the first comparison, all records are flagged as out of sync. Keep the flag only on
-      // those that changed during the comparison. The comparison's result adds the real
-      // differences.
+      // This is the first comparison, so all records are still flagged as out of sync. Clear the
+      // flags, except on records that changed during the comparison. The differences that the
+      // comparison found are flagged again below.
       deleteSame(this.#staleServices, this.#services, compared.services);
       deleteSame(this.#staleChecks, this.#checks, compared.checks);
       this.#isCompared = true;
@@ -224,7 +224,7 @@ export class LocalState implements LocalCatalog {
       if (record === undefined || record !== compared.services.get(id)) continue;
       this.#setService({ ...record, service: { ...record.service, tags } });
     }
-    // After later comparisons, clear no out-of-sync flags: the catalogue's answer may be older than
+    // Only add out-of-sync flags here, and clear none: the catalogue's answer may be older than
     // this machine's last change.
     addKnown(this.#staleServices, comparison.services, this.#services);
     addKnown(this.#staleChecks, comparison.checks, this.#checks);

@@ -16,7 +16,7 @@ export interface PersistedService {
   readonly token: string;
 }
 
-/** The last report about a TTL check, stored for the time after a restart. */
+/** The last report about a TTL check, stored so that it can be restored after a restart. */
 export interface PersistedTtlState {
   readonly status: CheckStatus;
   readonly output: string;

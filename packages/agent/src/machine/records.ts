@@ -44,8 +44,8 @@ export interface RecordContext {
 }
 
 /**
- * Id of the check that puts a node into maintenance. It is critical, so clients get no services of
- * this node.
+ * Id of the check that puts a node into maintenance. The check is critical, so service discovery
+ * returns none of this node's services.
  */
 export const NODE_MAINTENANCE_CHECK_ID = '_node_maintenance';
 /** Id of the check that lists unreadable registration files. It exists while there are any. */
@@ -53,8 +53,8 @@ export const UNREAD_CHECK_ID = '_unread_registrations';
 const SERVICE_MAINTENANCE_PREFIX = '_service_maintenance:';
 
 /**
- * Id of the check that puts a service into maintenance. It is critical, so clients do not get this
- * service.
+ * Id of the check that puts a service into maintenance. The check is critical, so service discovery
+ * does not return this service.
  */
 export function serviceMaintenanceCheckId(serviceId: string): string {
   return `${SERVICE_MAINTENANCE_PREFIX}${serviceId}`;

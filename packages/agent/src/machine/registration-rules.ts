@@ -24,7 +24,8 @@ export interface RegistrationLimits {
 }
 
 /**
- * The error in a service, with the text of Consul's API; undefined: there is none.
+ * Validates a service. Returns the error text of Consul's API, or undefined if the service is
+ * valid.
  *
  * Source: Consul HTTP API, agent service registration.
  */
@@ -57,7 +58,10 @@ export function serviceProblem(service: ServiceDefinition): string | undefined {
   );
 }
 
-/** The error in a check of a service, with the text of Consul's API; undefined: there is none. */
+/**
+ * Validates a check of a service. Returns the error text of Consul's API, or undefined if the check
+ * is valid.
+ */
 export function serviceCheckProblem(
   check: CheckRegistration,
   limits: RegistrationLimits,
@@ -69,8 +73,8 @@ export function serviceCheckProblem(
 }
 
 /**
- * The error in a check that is registered without a service, with the text of Consul's API;
- * undefined: there is none.
+ * Validates a check that is registered on its own, not as part of a service. Returns the error text
+ * of Consul's API, or undefined if the check is valid.
  */
 export function loneCheckProblem(
   check: CheckRegistration,

@@ -44,7 +44,10 @@ export interface OutOfSync {
 
 /** The result of a comparison between this machine and the catalogue. */
 export interface Comparison extends OutOfSync {
-  /** Tags copied from the catalogue, by service id. Only services that allow this are listed. */
+  /**
+   * Tags to copy from the catalogue, by service id. Only services with `enableTagOverride` are
+   * listed.
+   */
   readonly adoptedTags: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -116,9 +119,9 @@ export function planSync(local: LocalCatalog, outOfSync: OutOfSync): SyncOperati
 }
 
 /**
- * Groups the registrations into one request for each service and token. A request for checks with a
- * token of their own also includes their service, because the catalogue would otherwise demand
- * rights on the whole node.
+ * Groups the registrations into one request for each service and token. Checks that have their own
+ * token get a separate request. That request includes their service too, because the catalogue
+ * would otherwise demand rights on the whole node.
  */
 function registrations(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
   const groups = new Map<string, Map<string, CheckRecord[]>>();

@@ -2,9 +2,9 @@ import type { LocalServices } from '../features/agent/local-agent.js';
 import type { LocalServicesRuntime } from './local-services-options.js';
 
 /**
- * The services and checks of this machine, for callers of the API. A change resolves when the
- * catalogue has it, so that the caller finds the service or check there at once. Without a leader
- * it resolves, too, and the catalogue gets the change later.
+ * Wraps the services and checks of this machine for callers of the API. The promise of a change
+ * resolves once the catalogue has the change, so that the caller finds the service or check there
+ * at once. If there is no leader, it resolves anyway, and the catalogue gets the change later.
  *
  * Source: Consul's agent, which updates the catalogue before it answers.
  */

@@ -42,7 +42,7 @@ const inCatalog = (): { services: string[]; checks: string[] } => ({
   checks: rig.gateway.checks('n1').map(({ checkId }) => checkId),
 });
 
-/** Starts again and lets two full comparisons pass. */
+/** Restarts the local services, and waits for two full comparisons with the catalogue. */
 async function restart(): Promise<LocalServicesRuntime> {
   const local = await rig.start({ dataDirectory });
   await rig.pass(300_000);

@@ -7,14 +7,14 @@ export type ProxyEnvironment = Readonly<Record<string, string | undefined>>;
 const PORTS: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /**
- * The proxy for a request to this URL; undefined: none.
+ * Returns the proxy for a request to this URL, or undefined for a direct connection.
  *
- * Source: package http/httpproxy of Go, so that the same variables mean the same to all programs of
- * a machine. `HTTP_PROXY` is for `http://`, `HTTPS_PROXY` for `https://`. `NO_PROXY` lists
- * exceptions: names (with all names below them), addresses and networks, each perhaps with a port;
+ * Source: package http/httpproxy of Go, so that the variables mean the same to all programs of a
+ * machine. `HTTP_PROXY` is for `http://`, `HTTPS_PROXY` for `https://`. `NO_PROXY` lists
+ * exceptions: names (with their subdomains), addresses and networks, each with an optional port;
  * `*` stands for all. Requests to this machine itself never use a proxy.
  *
- * @throws Error for a proxy that is no URL of `http` or `https`.
+ * @throws Error if the proxy is not an `http` or `https` URL.
  */
 export function proxyFor(
   { protocol, hostname, port }: URL,

@@ -43,9 +43,9 @@ export interface KnownCluster {
 }
 
 /**
- * The certificate of a client that gets it from the servers (`auto_encrypt.tls`). Until the first
- * one arrives, the agent runs, but its calls wait. The certificate is stored in the data directory,
- * and renewed after half of its life.
+ * Manages the certificate of a client agent that gets it from the servers (`auto_encrypt.tls`).
+ * Until the first certificate arrives, the agent runs, but its calls wait. The certificate is
+ * stored in the data directory, and renewed after half of its lifetime.
  */
 export class ClientCertificate {
   readonly admission: Admission = new Admission();
@@ -135,8 +135,8 @@ export class ClientCertificate {
     }
     const ageMs = clock.nowMs() - (this.#fetchedAtMs ?? Number.NEGATIVE_INFINITY);
     if (ageMs < REFUSAL_PAUSE_MS) throw new Error('they refuse the one that they gave');
-    // Replace only the reason "no server to ask". The reason for an earlier refusal stays until the
-    // servers answer again.
+    // A server is known by now, so replace the reason "no server to ask" with "waiting". Keep any
+    // other reason, such as an earlier refusal, until the servers answer again.
     if (objection === NOBODY_TO_ASK) this.admission.deny(WAITING);
     const { dnsNames: dns, ips } = config.autoEncrypt;
     const privateKeyPem = await createKey();

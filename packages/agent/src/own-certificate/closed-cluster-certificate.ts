@@ -57,8 +57,8 @@ export async function prepareCertificates(
  */
 export function renewCertificates(agent: CertifiedAgent, world: CertificateWorld): () => void {
   if (agent.config.security === undefined) return () => undefined;
-  // Renew at most once because the certificate lacks a configured address. The servers may refuse
-  // that address, and the agent would then renew forever.
+  // A configured address that is missing from the certificate triggers at most one renewal. The
+  // servers may refuse to include that address, and the agent would otherwise renew forever.
   let isNameDue = !agent.config.isServer;
   // Do not log the first failure of a client, since it sends its request before it has joined the
   // cluster.
@@ -127,8 +127,8 @@ export function isDue(current: string | undefined, file: SecurityFile, nowMs: nu
     const certificate = new X509Certificate(current);
     const signer = new X509Certificate(file.certificate);
     // Servers sign their own certificates, so renew a server's certificate if the signing key in
-    // its security file has changed. Also renew it if it names the signing key by a wrong
-    // identifier: an older release issued such certificates, and other programs refuse them.
+    // its security file has changed. Also renew it if its authority key identifier is wrong. An
+    // older release issued such certificates, and other programs refuse them.
     const isSigned = certificate.checkIssued(signer) && certificate.verify(signer.publicKey);
     if (file.role === 'server' && !isSigned) return true;
     // Renew the certificate if it was issued for the other role. This happens when a client's data

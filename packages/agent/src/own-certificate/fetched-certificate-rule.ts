@@ -15,8 +15,8 @@ export function isCertificateUsable(
 ): boolean {
   const certificate = readCertificate(current);
   if (certificate === undefined || nowMs >= Date.parse(certificate.validTo)) return false;
-  // Compare the name: the data directory may be a copy of another agent's, or this agent was
-  // renamed.
+  // Check the node name in the certificate: the data directory may be a copy of another agent's, or
+  // this agent may have been renamed.
   const identity = parseIdentity(uriOf(certificate) ?? '');
   const isOwn = identity?.type === 'client' && identity.node === nodeName;
   return isOwn && identity.datacenter === datacenter;

@@ -6,8 +6,8 @@ export type AclResource =
   | 'agent'
   | 'event'
   /**
-   * The right to decide which services may connect to a service. The name is that of the service
-   * that they connect to.
+   * The right to decide which services may connect to a service. The demand's `name` is the
+   * destination service.
    */
   | 'intention'
   | 'key'
@@ -58,8 +58,8 @@ export interface AclVerdict {
    */
   readonly globally?: () => AclVerdict;
   /**
-   * Explains a denial in the case that the caller has the right, but it does not apply here.
-   * Returns undefined if the caller simply lacks the right.
+   * Explains a denial if the token has the right in this datacenter, but that does not count for
+   * global data. Returns undefined if the caller simply lacks the right.
    */
   reasonAgainst?(demand: AclDemand): string | undefined;
 }
@@ -100,7 +100,7 @@ export interface AccessRule<Request, Response> {
   show(response: Response, may: AclVerdict): Visible<Response>;
 }
 
-/** Allows every caller to ask and see everything, unless it sends a token that does not exist. */
+/** Allows every caller and hides nothing, but refuses a token that does not exist. */
 const callerRule: AccessRule<unknown, never> = {
   authorise: () => undefined,
   show: (value) => ({ value, isTrimmed: false }),

@@ -4,8 +4,8 @@ import { WAITING_COUNT_MAX } from './waiting-room.js';
 const WAITING_BYTES = 1024;
 
 /**
- * The limits of one connection between agents. They are twice as high as the maximum number of
- * blocking queries requires, so that blocking queries can never crowd out a registration.
+ * The limits of one connection between agents. They are twice what the maximum number of blocking
+ * queries needs, so that blocking queries can never crowd out a registration.
  */
 export const CALL_LIMITS: { readonly callCountMax: number; readonly requestBytesMax: number } = {
   callCountMax: 2 * WAITING_COUNT_MAX,

@@ -51,8 +51,8 @@ export class Call {
     this.endpoint = endpoint;
     this.options = options;
     this.signal = asker.signal;
-    // Fetching an answer in parts sends the request a second time. A request that must not be
-    // repeated therefore gets its answer in one piece.
+    // A request that is unsafe to repeat must get its answer in one piece, because fetching an
+    // answer in parts sends the request a second time.
     this.longAnswerUse = isRepeatable(endpoint) ? asker.longAnswerUse : 'whole';
   }
 
@@ -64,7 +64,7 @@ export class Call {
         token: options.token ?? '',
         consistency: options.consistency ?? 'default',
         minIndex: options.minIndex ?? 0,
-        // Agents exchange whole milliseconds; Go durations may have fractions of them.
+        // Round up: agents exchange whole milliseconds, but a Go duration may include a fraction.
         waitMs: Math.ceil(options.waitMs ?? 0),
         maxStaleMs: Math.ceil(options.maxStaleMs ?? 0),
       },
@@ -107,7 +107,10 @@ export class Call {
     return call;
   }
 
-  /** @throws RequestError INVALID if a peer sent bytes that are no such request. */
+  /**
+   * The decoded request.
+   * @throws RequestError INVALID if a peer sent bytes that cannot be decoded.
+   */
   get request(): unknown {
     if (this.#request === undefined && this.#body !== undefined) {
       const request = this.endpoint.request.decode(this.#body);
@@ -207,7 +210,10 @@ export class Answer {
     return answer;
   }
 
-  /** Rejects with RequestError INTERNAL if a peer sent bytes that are no such answer. */
+  /**
+   * Returns the decoded answer. Rejects with RequestError INTERNAL if a peer sent bytes that cannot
+   * be decoded.
+   */
   async value(): Promise<unknown> {
     if (this.long !== undefined) return await wholeValue(this.long);
     if (this.#value === undefined && this.#body !== undefined) {

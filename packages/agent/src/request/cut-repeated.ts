@@ -10,7 +10,7 @@ const VARINT_BYTES_MAX = 5;
 export function cutRepeated(message: Uint8Array, bytesMax: number): readonly Uint8Array[] {
   const parts: Uint8Array[] = [];
   const tag = message[0] ?? 0;
-  // The tags of fields up to 15 fit into one byte, and lists use field 1.
+  // Handle only one-byte tags. That covers field numbers up to 15, and lists use field 1.
   if ((tag & 7) !== LENGTH_DELIMITED || tag > 0x7f) return [message];
   let partAt = 0;
   for (let at = 0; at < message.length; ) {

@@ -26,8 +26,8 @@ export interface ReadEndpoint<Request, Response, Found = Response> {
   readonly request: Codec<Request>;
   readonly response: Codec<Response>;
   /**
-   * A pure function. Before it returns, it records in `watch` everything that the answer depends
-   * on.
+   * Computes the answer from the state. It must be pure, and must record in `watch` everything that
+   * the answer depends on before it returns.
    */
   read(state: State, request: Request, watch: WatchSet): QueryAnswer<Found>;
 }
@@ -82,8 +82,8 @@ export interface WriteEndpoint<Request, Response> {
    */
   lockedGlobal?(request: Request): readonly WriteOperation[];
   /**
-   * Builds the answer to a global write. Only needed if the answer is more than whether the
-   * condition was met.
+   * Builds the answer to a global write. Only needed if the answer contains more than a flag for
+   * whether the write's condition was met.
    */
   answerGlobal?(request: Request, outcome: GlobalOutcome): Response | EndpointFailure;
   /**
@@ -108,9 +108,9 @@ export interface ServerEndpoint<Request, Response> {
   /** Whether only the leader can answer. */
   readonly isLeaderOnly: boolean;
   /**
-   * Says when a follower may answer in the leader's place, from its own less complete knowledge.
-   * With `no-leader`, it may only while there is no leader. With `stale`, it may if the caller
-   * accepts a stale answer. It never may with `?consistent`, or if this field is absent.
+   * Says when a follower may answer instead of the leader, although it knows less. `no-leader`:
+   * only while there is no leader. `stale`: if the caller accepts a stale answer. A follower never
+   * answers a `?consistent` request, or if this field is absent.
    */
   readonly standsIn?: 'no-leader' | 'stale';
   /**

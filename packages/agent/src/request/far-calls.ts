@@ -16,7 +16,7 @@ export const PATIENCE_MS = 4000;
  * The first and the longest pause between two attempts. A change of routes ends the pause early.
  */
 const PAUSE_MS = { min: 50, max: 500 };
-/** Most servers of a datacenter whose failures an error names. */
+/** The maximum number of servers in one datacenter whose failures an error message lists. */
 const NAMED_SERVER_COUNT_MAX = 3;
 
 export interface FarCallsOptions {
@@ -37,7 +37,7 @@ export interface FarCallsOptions {
   readonly clock: Clock;
 }
 
-/** A route that failed, with the error for the caller if there is no other route. */
+/** A route that failed, with the error that the caller gets if no other route works. */
 interface FailedWay {
   readonly failure: WayFailure;
   readonly error: unknown;
@@ -171,8 +171,8 @@ function noWay(call: Call, failed: readonly FailedWay[], advice: string | undefi
   if (lost !== undefined) {
     return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, ways });
   }
-  // A relay never answers `NO_PATH_TO_DATACENTER`: the datacenter that sent the call would read it
-  // as a refusal to relay.
+  // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
+  // that code, the sender would take it for a refusal to relay.
   const isUnknown = ways[0]?.type === 'no-link' && passedBy(call).length === 0;
   const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
   return new RequestError(code, detail, { cause: failed.at(-1)?.error, ways });

@@ -92,8 +92,8 @@ export interface LeaderSource {
 export class Forwarder {
   readonly #options: ForwarderOptions;
   /**
-   * The reason why the last attempt to reach a server of this datacenter failed. Later errors quote
-   * it, because later calls may fail without making an attempt of their own.
+   * Why the last attempt to reach a server of this datacenter failed. It is kept for the error
+   * texts of later calls, which may fail without contacting any server.
    */
   #unreachableBecause: string | undefined;
   readonly #farCalls: FarCalls;
@@ -318,7 +318,7 @@ export class Forwarder {
       try {
         return await askForParts(call, { ...long, onSent });
       } catch (error) {
-        // An agent of the first release lacks the method for answers in parts, so fall back to
+        // Agents of Konsul's first release lack the method for answers in parts, so fall back to
         // requesting the whole answer.
         if (!isRpcError(error, 'UNKNOWN_METHOD')) throw error;
       }

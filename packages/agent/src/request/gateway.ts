@@ -35,8 +35,8 @@ export interface RequestOptions {
 
 export interface ServeOptions extends RequestOptions {
   /**
-   * For endpoints that other servers may answer if there is no leader, or if the caller accepts a
-   * stale answer.
+   * The consistency mode. It matters only for endpoints that a follower may answer, either while
+   * there is no leader or if the caller accepts a stale answer.
    */
   readonly consistency?: Consistency;
   /**
@@ -49,10 +49,10 @@ export interface ServeOptions extends RequestOptions {
 /** The options of a read whose caller caches the answer. */
 export interface KeepOptions {
   /**
-   * Called if the answer may be cached, with an `AnswerBasis` that tells whether the answer is
-   * still valid. The caller must release the basis, even if the read then fails. Not called for
-   * blocking queries, consistent reads or reads in other datacenters. The endpoint's access rule
-   * must read only state that the endpoint watches.
+   * Called if the answer may be cached. It receives an `AnswerBasis`, which tells whether the
+   * answer is still valid. The caller must release the basis, even if the read then fails. Not
+   * called for blocking queries, consistent reads or reads in other datacenters. Use it only for
+   * endpoints that watch all the state which their access rule reads.
    */
   readonly onBasis?: (basis: AnswerBasis) => void;
   /** The request was already counted against this agent's rate limit. */
@@ -87,7 +87,7 @@ export interface ReadAnswer<T> extends Freshness {
   readonly rest?: AsyncIterable<T>;
   /** Never 0. */
   readonly index: number;
-  /** The consistency that the answer really has. */
+  /** The consistency mode with which the read was actually answered. */
   readonly consistency: 'leader' | 'consistent' | 'stale';
   /** Whether `onTrimmed` was called. */
   readonly isTrimmed?: boolean;

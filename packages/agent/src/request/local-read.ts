@@ -29,8 +29,9 @@ export interface StateRead<Found> extends QueryAnswer<Found> {
 }
 
 /**
- * Reads from this server's state. With an index, it waits until the index of the result is greater,
- * or the time is up. The end of the time is no failure: the answer then holds the present state.
+ * Reads from this server's state. If the caller gives an index, waits until the result's index is
+ * greater or the wait times out. A timeout is not an error: the answer then holds the current
+ * state.
  */
 export async function readLocally<Request, Found>(
   endpoint: ReadEndpoint<Request, unknown, Found>,
@@ -46,8 +47,8 @@ export async function readLocally<Request, Found>(
   let { result, watch } = read();
   if (minIndex === 0) return result;
   const { restoredIndex = 0 } = role;
-  // Answer at once if the caller saw its index before a restore and the restored state is older:
-  // the index that it waits for may never come.
+  // Answer at once if the caller got its index before a restore, and the result in the restored
+  // state has a lower index. The index that the caller waits for may never be reached.
   if (result.index < minIndex && minIndex <= restoredIndex) return result;
   const untilMs = world.clock.nowMs() + jitteredWaitMs(options.waitMs, world.rng);
   while (result.index <= minIndex) {

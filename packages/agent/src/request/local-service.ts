@@ -141,9 +141,9 @@ export class LocalService {
   }
 
   /**
-   * Reads on behalf of a caller that wants to cache the answer. The watch on the answer goes to a
-   * local caller, or to the tracker for a remote one. Returns undefined, without reading, if the
-   * answer is not to be cached.
+   * Reads on behalf of a caller that wants to cache the answer. A local caller receives the watch
+   * on the answer; for a remote caller, the `AnswerTracker` keeps it. Returns undefined, without
+   * reading, if the answer is not to be cached.
    */
   #readToKeep(
     endpoint: ReadEndpoint<unknown, unknown>,

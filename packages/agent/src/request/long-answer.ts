@@ -37,8 +37,8 @@ export function isList(value: unknown): value is Iterable<unknown> {
 }
 
 /**
- * The cost that is counted for an item that is examined and skipped, expressed as the number of
- * answer bytes that take equally long to process.
+ * The weight of an item that is examined and skipped. Skipping an item takes about as long as
+ * processing this many bytes of an answer.
  */
 const PASSED_OVER_WEIGHT = 128;
 
@@ -139,7 +139,8 @@ export function foreignLongAnswer(
 export function cutLongAnswer(codec: Codec<unknown>, body: Uint8Array, turns: Turns): LongAnswer {
   const messages = async function* (): AsyncGenerator<Uint8Array> {
     const [first = body, ...rest] = cutRepeated(body, PART_WEIGHT_MAX);
-    // An answer that is no list must stay whole, even if its bytes look like a repeated field.
+    // Split only lists. Any other answer must stay whole, even if its bytes look like a repeated
+    // field.
     const isCut = rest.length > 0 && Array.isArray(codec.decode(first));
     yield* isCut ? [first, ...rest] : [body];
   };

@@ -177,8 +177,8 @@ describe('lists that are longer than a frame', () => {
     const client = createPath({ datacenter: 'dc2', servers: { dc2: far } });
     const { value } = await client.read(kvList, everything, { datacenter: 'dc1' });
     expect(keysOf(value)).toEqual(keys);
-    // The first request finds out that the answer is long, and the second fetches its parts. The
-    // forwarding agents do not repeat the first.
+    // The leader gets exactly two requests: one that finds out that the answer is long, and one
+    // that fetches its parts. The forwarding agents do not repeat the first request.
     expect(calls).toEqual([REQUEST_METHOD, LONG_REQUEST_METHOD]);
   });
 

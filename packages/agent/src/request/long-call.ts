@@ -31,8 +31,8 @@ export interface LongCall {
 
 /**
  * Requests an answer that is known to be long. The connection's flow-control window limits how much
- * data arrives before it is read. Reading may take any time; the connection's keep-alive detects a
- * reader that has disappeared.
+ * data arrives before it is read. There is no time limit for reading, because the connection's
+ * keep-alive detects a reader that has disappeared.
  */
 export async function askForParts(
   { endpoint, signal }: Call,

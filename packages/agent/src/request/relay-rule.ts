@@ -13,9 +13,9 @@ export interface Caller {
 /**
  * Why a server does not pass a call on:
  *
- * - `denied`: the area of the neighbour does not allow it.
+ * - `denied`: the area shared with the calling neighbour does not allow relaying.
  * - `loop`: the call has been in this datacenter before.
- * - `invalid`: the list of datacenters passed is none that an agent sends.
+ * - `invalid`: the call's list of visited datacenters is malformed.
  */
 export type RelayRefusal = 'denied' | 'loop' | 'invalid';
 

@@ -9,13 +9,13 @@ import type { WayFailure } from './way-failure.js';
  * - `TOO_LARGE`: its body exceeds the limit.
  * - `RATE_LIMITED`: refused because of load, before anything was done; retry later, perhaps
  *   elsewhere.
- * - `TOKEN_LIMITED`: the caller's token has used up its writes. Agents do not retry, since every
- *   server would give the same answer.
+ * - `TOKEN_LIMITED`: the caller's token has exceeded its write rate. Agents do not retry, since
+ *   every server would give the same answer.
  * - `NO_LEADER`, `NOT_READY`: the datacenter cannot answer at the moment; retry. A write did not
  *   happen.
  * - `NO_SERVERS`: this agent knows no server; retry.
  * - `NO_PATH_TO_DATACENTER`, `DATACENTER_UNREACHABLE`: see the router; nothing was sent.
- * - `UNKNOWN_OUTCOME`: the connection or the leadership was lost under way; a write may have
+ * - `UNKNOWN_OUTCOME`: the connection or the leadership was lost in flight; a write may have
  *   happened.
  * - `CANCELLED`: the caller gave up.
  * - `INTERNAL`: everything else.

@@ -218,8 +218,8 @@ export class RequestPath implements RequestGateway {
   }
 
   #route(call: Call): Promise<Answer> {
-    // Do not count a shared watch against the rate limit: it waits on behalf of requests that were
-    // already counted.
+    // Do not count the long poll for changes of cached answers against the rate limit. It waits on
+    // behalf of requests that were already counted.
     const isSharedWatch = call.endpoint.name === answerChanges.name && call.options.minIndex > 0;
     if (!isSharedWatch) this.#admit(call);
     const answer = this.#sendAdmitted(call);
@@ -339,7 +339,7 @@ async function firstPart(
 ): Promise<{ readonly value: unknown; readonly rest: AsyncIterable<unknown> | undefined }> {
   const parts = answer.values()[Symbol.asyncIterator]();
   const { value } = await parts.next();
-  // An empty part is always the last one.
+  // Stop if the value is not a list or the first part is empty, since no further part can follow.
   if (!Array.isArray(value) || value.length === 0) return { value, rest: undefined };
   return { value, rest: { [Symbol.asyncIterator]: () => parts } };
 }

@@ -2,9 +2,9 @@ import type { Clock } from '@konsul/runtime';
 import { cancelled } from './local-read.js';
 
 /**
- * Wakes a call that waits for its next attempt when an event justifies an early retry, such as a
- * new leader. An event that occurs during an attempt is remembered. The class only listens between
- * `listen` and `stop`, since most calls need no second attempt.
+ * Wakes a call that is waiting to retry, when an event such as a new leader justifies an early
+ * retry. An event that occurs during an attempt is remembered. To save work, the class subscribes
+ * to events only between `listen` and `stop`: most calls need no retry.
  */
 export class RetryNews {
   readonly #onChanged: (listener: () => void) => () => void;

@@ -28,8 +28,8 @@ export class Turns {
       this.#waiting = [];
       this.#head = 0;
     } else {
-      // A function that is scheduled while immediates run is called in the next turn of the event
-      // loop.
+      // Hand out the next turn later. An immediate that is scheduled from within another immediate
+      // runs in the next turn of the event loop.
       setImmediate(() => this.#give());
     }
     this.#count += 1;

@@ -1,8 +1,8 @@
 import { RequestError } from './request-error.js';
 
 /**
- * Largest number of requests that may wait for a change at the same time. They only cost memory, so
- * there may be far more of them than of requests that are being answered.
+ * The maximum number of requests that may wait for a change at the same time. Waiting costs only
+ * memory, so this limit is far higher than that for requests being processed.
  */
 export const WAITING_COUNT_MAX = 131_072;
 

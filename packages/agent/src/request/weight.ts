@@ -11,8 +11,8 @@ export const PART_WEIGHT_MAX = 65_536;
 const VALUE_WEIGHT = 16;
 
 /**
- * The approximate number of bytes that a value takes when it is written. Counting stops above
- * `weightMax`, so that weighing costs no more than handling a part.
+ * Estimates the size of a value in bytes when it is encoded. Stops counting above `weightMax`, so
+ * that the estimate never takes longer than processing one part of an answer.
  */
 export function weightOf(value: unknown, weightMax: number = Number.POSITIVE_INFINITY): number {
   if (typeof value === 'string') return VALUE_WEIGHT + value.length;

@@ -107,8 +107,8 @@ export function foldCase(text: string): string {
 
 /**
  * Builds a case-insensitive table key from names. Each name is followed by NUL, which no name may
- * contain. A key built from only the first names is therefore a prefix of exactly those keys that
- * begin with the same names.
+ * contain. A key built from only the first names can therefore be used as a prefix: it matches
+ * exactly the keys with those same first names.
  */
 export function tableKey(...names: readonly string[]): ByteString {
   // Use `join` instead of `+`: concatenation would leave the string in memory as a chain of pieces.

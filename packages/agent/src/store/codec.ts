@@ -14,8 +14,8 @@ export interface Codec<T> {
 }
 
 /**
- * Distinguishes {@link Malformed} from a decoded value. This is safe because no message uses the
- * same value in a field `type`.
+ * Distinguishes {@link Malformed} from a decoded value by its `type` field. This is safe because no
+ * real message has that value in a `type` field.
  */
 export function isMalformed(value: unknown): value is Malformed {
   return (

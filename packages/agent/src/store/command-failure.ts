@@ -1,8 +1,8 @@
 /**
- * Why a command changed nothing. Every server comes to the same result, so this is an answer and no
- * defect.
+ * Why a command changed nothing. Every server comes to the same result, so a failure is a normal
+ * answer, not a bug.
  *
- * - `MALFORMED`: the bytes are no command.
+ * - `MALFORMED`: the bytes are not a valid command.
  * - `INVALID`: a field is missing or out of bounds.
  * - `NODE_MISSING`, `SERVICE_MISSING`: the object's node or service is not in the catalogue.
  * - `NODE_CONFLICT`: another, living node has that name.

@@ -4,8 +4,8 @@ import type { DroppedKeys } from './watch-set.js';
 
 /**
  * Describes the keys below a prefix that are about to be deleted. At least one such key must exist.
- * This costs no more than finding one key: the result only references the subtree, which is
- * searched later if a request waits for one of the keys.
+ * This is as cheap as finding one key, because the result only references the subtree. The subtree
+ * is searched later, and only if a request is waiting for one of the keys.
  */
 export function droppedKeys<Value>(root: RadixNode<Value>, prefix: ByteString): DroppedKeys {
   let node = root;

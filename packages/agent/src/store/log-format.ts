@@ -21,7 +21,10 @@ export const formatTable: Table<WrittenFormat> = defineTable({
   keys: {},
 });
 
-/** Records that only servers with this log format can read the state. */
+/**
+ * Records that a server must know this log format to read the state. The recorded format is never
+ * lowered.
+ */
 export function noteFormat(transaction: StateTransaction, format: number): void {
   const formats = transaction.table(formatTable);
   if (format > (formats.get('')?.format ?? 1)) formats.put({ format });

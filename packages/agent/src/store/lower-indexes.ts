@@ -1,9 +1,9 @@
 import type { AnyTable } from './table.js';
 
 /**
- * Adapts a record that was created under another Raft log: lowers its indexes to `indexMax` if they
- * are higher. Otherwise later changes in this log would get lower indexes than the record has, and
- * blocking queries that wait for a higher index would miss those changes.
+ * Lowers a record's indexes to `indexMax` if they are higher. This is for records that come from
+ * another Raft log. Otherwise later changes in this log would get lower indexes than the record
+ * has, and blocking queries, which wait for a higher index, would miss them.
  */
 export function lowerIndexes<Value>(table: AnyTable, value: Value, indexMax: number): Value {
   if (indexMax === Number.POSITIVE_INFINITY) return value;

@@ -14,7 +14,10 @@ export interface Field<Value> {
   readonly absent: Value;
   /** If true, the decoded message has no property for this field when the field is missing. */
   readonly isOptional?: true;
-  /** Set if reading and writing the field are a single call of this method. */
+  /**
+   * The reader's and writer's method for this field. Set only if one call of that method reads or
+   * writes the whole field.
+   */
   readonly plain?: PlainMethod;
   /**
    * A second protobuf field that holds another part of the same value. Reading the second field

@@ -115,8 +115,8 @@ export interface RadixCommit<Value> {
 
 /**
  * A transaction on a tree. Its changes are invisible to others until it commits. A node is copied
- * when it is first changed, and changed in place from then on. So many changes in one transaction
- * are far faster than a transaction for each.
+ * when it is first changed, and changed in place from then on. One transaction with many changes is
+ * therefore far faster than one transaction per change.
  */
 export class RadixTransaction<Value> {
   readonly #base: RadixTree<Value>;
@@ -154,7 +154,10 @@ export class RadixTransaction<Value> {
     return findPrefix(this.#root, prefix)?.entryCount ?? 0;
   }
 
-  /** Like {@link entries}, without a copy. Change nothing until the last entry was read. */
+  /**
+   * Like {@link entries}, but without a copy. The caller must not change the tree until it has read
+   * the last entry.
+   */
   scan(prefix: ByteString): Iterable<RadixEntry<Value>> {
     const node = findPrefix(this.#root, prefix);
     return node === undefined ? [] : entriesOf(node);
@@ -163,14 +166,15 @@ export class RadixTransaction<Value> {
   /** Sets the value of a key. */
   put(key: ByteString, value: Value): void {
     this.#keys.push(key);
-    // Log indexes only grow, so this index is the newest one in all subtrees that contain the key.
+    // The value's log index becomes the `newestIndex` of every subtree that contains the key, since
+    // log indexes only grow.
     const index = changeIndexOf(value);
     let node = this.#ownRoot();
     let depth = 0;
     while (depth < key.length) {
       if (index > node.newestIndex) node.newestIndex = index;
-      // Assume that the key is new. If it already exists, a second walk down the tree undoes the
-      // increment.
+      // Count the key as new. If it turns out to exist already, a second walk down the tree undoes
+      // the increment.
       node.entryCount += 1;
       const position = node.childPosition(key.charCodeAt(depth));
       if (position < 0) {

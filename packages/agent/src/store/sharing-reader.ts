@@ -5,9 +5,9 @@ const SLOT_COUNT = 8192;
 const TEXT_BYTES_MAX = 256;
 
 /**
- * A protobuf reader that returns the same string for a text that it has read recently. Records of a
- * snapshot repeat names of nodes, services and tags many times. Sharing them saves memory, and with
- * it much work of the garbage collector.
+ * A protobuf reader that reuses the string object for a text that it has read recently. The records
+ * of a snapshot repeat the names of nodes, services and tags many times. Sharing these strings
+ * saves memory and garbage collection.
  */
 export class SharingReader extends Reader {
   readonly #texts: string[] = new Array<string>(SLOT_COUNT).fill('');

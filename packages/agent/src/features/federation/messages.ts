@@ -56,7 +56,7 @@ export interface FederationWish {
    */
   readonly epoch: number;
   /**
-   * For `promote`: which members the promotion may go on without. `nobody` waits for all, `silent`
+   * For `promote`: which members the promotion may skip. `nobody` waits for all members, `silent`
    * skips those that do not answer, and `unmerged` also skips those that cannot send their data.
    */
   readonly without: string;
@@ -89,8 +89,8 @@ export interface FederationReport {
    */
   readonly state: string;
   /**
-   * If `state` is `closed`, `reason` says why, and `heard` lists the datacenters that have
-   * answered.
+   * If `state` is `closed` (the primary accepts no writes), `reason` says why, and `heard` lists
+   * the datacenters that have answered.
    */
   readonly reason: string;
   readonly heard: readonly string[];
@@ -149,8 +149,8 @@ export const federationReportCodec: Codec<FederationReport> = messageCodec({
 });
 
 /**
- * The keys that a join would affect in one way (add, replace or remove). `count` is their total
- * number; `keys` is truncated if there are many.
+ * The keys that a join would add, replace or remove (one list for each of the three). `count` is
+ * their total number; `keys` is truncated if there are many.
  */
 interface KeyList {
   readonly count: number;
@@ -162,7 +162,8 @@ export interface JoinForecast {
   /** Items that only the other datacenter has. They would be added to this one. */
   readonly added: KeyList;
   /**
-   * Items with another value in the other datacenter. This datacenter's value would be set aside.
+   * Items that have a different value in the other datacenter. This datacenter's value would be set
+   * aside (moved to a list for operators to review).
    */
   readonly replaced: KeyList;
   /** Items that only this datacenter has: they would be set aside. */

@@ -9,11 +9,17 @@ import type { GlobalKind } from './global-kind.js';
 /** The parameters of {@link recordKind}. */
 export interface RecordKindOptions<Content, Further extends string>
   extends Pick<GlobalKind, 'number' | 'format' | 'prefix'> {
-  /** The table. The keys of this kind's rows begin with the prefix, and no other rows' keys do. */
+  /**
+   * The table that stores the rows. All rows of this kind have keys that begin with `prefix`; no
+   * other row does.
+   */
   readonly table: Table<Content & Indexed, Further>;
   /** Encodes a row without its log indexes, which differ between datacenters. */
   readonly content: Codec<Content>;
-  /** Why a row is invalid in itself, whatever else the table holds; undefined: it is valid. */
+  /**
+   * Validates a row on its own, without looking at other rows. Returns the problem, or undefined if
+   * the row is valid.
+   */
   objectionTo?(content: Content): string | undefined;
   /**
    * The rights needed to write or delete a row. If the method is absent or returns undefined, the
@@ -24,7 +30,7 @@ export interface RecordKindOptions<Content, Further extends string>
   view(content: Content): unknown;
 }
 
-/** Makes a kind whose items are the rows of a table. */
+/** Defines a kind of global data whose items are the rows of a table. */
 export function recordKind<Content extends object, Further extends string>(
   options: RecordKindOptions<Content, Further>,
 ): GlobalKind<Content & Indexed> {

@@ -33,9 +33,9 @@ import {
 export const NAMED_MAX = 500;
 
 /**
- * The maximum number of set-aside items that a datacenter keeps. They are users' data, so none is
- * dropped automatically: when the list is full, changes that would add to it are refused until an
- * operator has looked through it.
+ * The maximum number of set-aside items (items that replication removed, saved for review) that a
+ * datacenter keeps. They are users' data, so none is dropped automatically. When the list is full,
+ * changes that would add to it are refused until an operator has reviewed it.
  */
 const SET_ASIDE_MAX = 200_000;
 
@@ -46,7 +46,10 @@ export interface FederationChange {
   readonly format?: number;
   /** Default {@link SET_ASIDE_MAX}. */
   readonly setAsideMax?: number;
-  /** Keys of items that this datacenter has stored undecoded, and that this log entry decodes. */
+  /**
+   * Keys of items that were stored as raw bytes, and that are decoded when this log entry is
+   * applied.
+   */
   readonly readKeys?: readonly string[];
 }
 
@@ -97,8 +100,9 @@ export function reduceFederation(
     if (isFollowing) for (const kind of kinds) kind.follow?.(transaction);
   }
   if (before.record !== undefined && outcome.state.record === undefined) {
-    // Outside a federation, changes to keys do not update these versions. Delete them: if the
-    // datacenter joined again, outdated versions would hide those changes.
+    // The datacenter has left its federation, so later changes to keys will not update the stored
+    // versions. Delete the versions: if the datacenter joined again, outdated ones would hide those
+    // changes.
     transaction.table(versionTable).deletePrefix('');
     transaction.table(knownWriteTable).deletePrefix('');
   }
@@ -114,9 +118,10 @@ function refused(refusal: RoleRefusal): FederationResult {
 }
 
 /**
- * Asks each kind whether it vetoes a write, and returns the first reason. A veto is reported in
- * preference to a version conflict, because a conflict would make the writer retry in vain. Any
- * other refusal takes precedence over a veto: a repeated write, for example, was already applied.
+ * Asks each kind of global data whether it vetoes a write, and returns the first reason. If the
+ * write also has a version conflict, the veto is reported, because a conflict would make the writer
+ * retry in vain. If the write was refused for any other reason, no kind is asked: a repeated write,
+ * for example, was already applied.
  */
 function objectionOf(
   transaction: StateTransaction,
@@ -131,7 +136,10 @@ function objectionOf(
   return undefined;
 }
 
-/** The items that kinds add to a write; none if the write was refused. */
+/**
+ * Returns the extra items that the kinds of global data store together with a write, such as
+ * history records. Returns none if the write was refused.
+ */
 function companionsOf(
   transaction: StateTransaction,
   { kinds, format }: ItemRules,

@@ -82,7 +82,7 @@ export function replaceItem(
   }
 }
 
-/** Deletes everything below a prefix, as cheaply as one item. */
+/** Deletes all items below a prefix, at the same cost as deleting one item. */
 export function clearBelow(
   transaction: StateTransaction,
   kinds: readonly GlobalKind[],

@@ -20,7 +20,10 @@ import type { FederationWish } from './messages.js';
 import { federationView, forecastView, setAsideView } from './views.js';
 
 const PATH = '/v1/operator/federation';
-/** Names of set-aside items, in the form in which their list shows them. */
+/**
+ * Reads a list of set-aside items. Each is identified by `Index` and `Key`, as in the API's
+ * listing.
+ */
 const itemNames = list(record({ Index: whole, Key: textField }));
 const ACTIONS = ['found', 'join', 'remove', 'promote', 'switch'] as const;
 type Action = (typeof ACTIONS)[number];
@@ -33,7 +36,7 @@ const summaries: Readonly<Record<Action, string>> = {
   switch: 'Hands the role of the primary to the datacenter `name`.',
 };
 
-/** The federation of datacenters, as operators see and change it. */
+/** The routes by which operators see and change the federation of datacenters. */
 export function federationRoutes(context: RouteContext): readonly Route[] {
   return [
     {

@@ -10,7 +10,10 @@ import { defineTable, type Table } from '../../store/table.js';
 const ONLY = '';
 const INDEX_DIGITS = 16;
 
-/** This datacenter's role in its federation; empty while it belongs to none. */
+/**
+ * This datacenter's role in its federation. The table is empty while the datacenter belongs to no
+ * federation.
+ */
 export const federationRoleTable: Table<RoleState> = defineTable({
   name: 'federation',
   number: 17,
@@ -106,8 +109,8 @@ export const stagedTable: Table<StagedItem> = defineTable({
 });
 
 /**
- * A set-aside item: replication removed it from this datacenter, although no record shows that
- * anybody deleted it.
+ * An item that replication removed from this datacenter, although no record shows that anybody
+ * deleted it. It is kept ("set aside") so that an operator can restore it.
  */
 export interface SetAsideItem extends Version {
   /**
@@ -190,8 +193,9 @@ export const knownWriteTable: Table<KnownWrite> = defineTable({
 });
 
 /**
- * The default version for a global item that has no stored version: the version at which the
- * federation was created. Without a federation, it has an empty `run` and the item's modify index.
+ * Returns the default version for a global item that has no stored version. This is the version at
+ * which the federation was created. Outside a federation, the result consists of an empty `run` and
+ * the item's modify index.
  */
 export function versionWithout({ origin }: RoleState, modifyIndex: number): Version {
   return origin ?? { run: '', index: modifyIndex };

@@ -7,7 +7,7 @@ import type { SetAsideItem } from './table.js';
 
 type View = Readonly<Record<string, unknown>>;
 
-/** JSON of a datacenter's place in its federation. */
+/** JSON of a datacenter's role and state in its federation. */
 export function federationView(report: FederationReport): View {
   const { primary, datacenter } = report;
   return {
@@ -62,7 +62,10 @@ export function setAsideView(item: SetAsideItem): View {
   };
 }
 
-/** Returns the value as raw bytes if this release cannot decode it. */
+/**
+ * JSON of a set-aside item's value. If this release cannot decode the value, its raw bytes are
+ * shown.
+ */
 function contentView({ key, kind: kindNumber, value }: SetAsideItem): View {
   const kind = globalKinds.find(({ number }) => number === kindNumber);
   if (kind === undefined || kind.objectionTo(key, value) !== undefined) {

@@ -70,8 +70,8 @@ function stepOf(state: State, item: SetAsideItem, isForced: boolean): WriteBackS
   const value = isDeleted ? undefined : item.value;
   const isThere = present?.value !== undefined;
   if (isDeleted ? !isThere : isSameValue(present?.value, value)) return { fate: 'same' };
-  // The log entry that set the item aside also wrote its replacement. Only later writes count as
-  // changes by others.
+  // The log entry that set the item aside also wrote its replacement. That is not a change by
+  // somebody else, so only writes at a later index count.
   const writtenAt = treeOf(state, versionTable).get(key)?.atIndex ?? 0;
   if (!isForced && writtenAt > atIndex) return { fate: 'changed' };
   const expected = isThere ? present.version : undefined;

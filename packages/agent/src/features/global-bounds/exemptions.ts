@@ -14,8 +14,8 @@ import { rolloutIn } from '../rollouts/claims.js';
  */
 export function isExempt(operations: readonly WriteOperation[], items: GlobalItems): boolean {
   const sets = operations.filter((operation) => operation.type === 'set');
-  // Aborting a finished rollout writes the old values together with the rollout's record, so one
-  // operation that stops a rollout exempts the whole write.
+  // One operation that stops a rollout exempts the whole write. The reason is that aborting a
+  // finished rollout restores the old values in the same write that updates the rollout's record.
   return (
     sets.some((set) => stopsRollout(set, items)) ||
     sets.every(({ key, value }) => isExemptValue(key, value, items))
@@ -36,8 +36,8 @@ function stopsRollout(
 function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): boolean {
   const exists = (): boolean => items.head(key)?.isDeleted === false;
   switch (kindOf(globalKinds, key)?.number) {
-    // Every change to an existing policy or role is exempt, because it may revoke rights. Even
-    // added text can, such as a deny rule.
+    // Every change to an existing policy or role is exempt, because it may revoke rights. Even a
+    // change that only adds text can do so, for example by adding a deny rule.
     case itemKinds.aclPolicy:
     case itemKinds.aclRole:
       return exists();
@@ -52,7 +52,7 @@ function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): bool
   }
 }
 
-/** Whether a token is one that a bootstrap creates. */
+/** Whether a token is a management token, such as the one that the ACL bootstrap creates. */
 function isManagementToken(value: Uint8Array): boolean {
   const token = tokenDefinitionCodec.decode(value);
   if (isMalformed(token) || token.authMethod !== '') return false;

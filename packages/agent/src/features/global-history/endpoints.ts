@@ -29,8 +29,8 @@ export const historyGet: ReadEndpoint<HistoryRequest, readonly ShownRevision[]> 
   read(state, { entry }, watch) {
     const history = new EntryHistory(state, entry);
     const value = history.shown;
-    // Watch all changes if there are no revisions: the key of a policy or role is unknown until it
-    // has been created.
+    // If the entry has no revisions yet, watch the changes of all entries. The key of a policy or
+    // role is unknown until it has been created, so it cannot be watched alone.
     watch.addPrefix(changeTable.name, value.length === 0 ? '' : changesPrefix(history.key));
     return { index: tablesIndex(state, changeTable), value };
   },

@@ -49,7 +49,8 @@ export class EntryHistory {
     this.#items = new GlobalItems(globalKinds, stateReader(state));
     this.#changes = changesOfEntry(treeOf(state, changeTable), key);
     this.#present = this.#items.get(key)?.value;
-    // A later release may have written values that this one cannot read, and so cannot redact.
+    // Hide values that this release cannot decode, such as those of a later release: their secrets
+    // could not be redacted.
     this.#revisions = revisionsOf(this.#changes, this.#present).map((revision) =>
       revision.state === 'present' && !this.#isReadable(revision.value)
         ? { ...revision, state: 'unknown', value: new Uint8Array(0) }

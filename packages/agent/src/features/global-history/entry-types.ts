@@ -42,7 +42,8 @@ const configType: EntryType = {
     const { kind, name } = kindAndName(text);
     return entryKey(kind, name);
   },
-  // Entries are found regardless of letter case, but access rules apply to the exact name.
+  // Demand the read right for the requested name and for the name in every revision. They may
+  // differ in letter case: the lookup ignores case, but access rules do not.
   readDemands: (text, values) =>
     [
       kindAndName(text),

@@ -28,8 +28,9 @@ const changes: GlobalKind<Change & Indexed> = recordKind<Change, 'age' | 'name'>
 });
 
 /**
- * The recorded changes of the history. They are global data themselves, so they reach every
- * datacenter together with the write that they describe, and survive the loss of the primary.
+ * The kind of global data that stores the history's change records. As global data, the records
+ * reach every datacenter together with the write that they describe, and survive the loss of the
+ * primary.
  */
 export const globalChanges: GlobalKind<Change & Indexed> = {
   ...changes,

@@ -37,8 +37,9 @@ export interface HistoryHead extends Stamp {
 }
 
 /**
- * One change of a global entry. It holds the value that was replaced, so the present value is never
- * stored twice, and the first change keeps a value from before the history began.
+ * One change of a global entry. It stores the old value rather than the new one. The current value
+ * is therefore never stored twice, and the first change preserves the value from before the history
+ * began.
  */
 export interface Change extends Stamp {
   readonly key: ByteString;
@@ -49,11 +50,14 @@ export interface Change extends Stamp {
   readonly slot: number;
   /** The number of the revision that the change made. The replaced one has the number before it. */
   readonly revision: number;
-  /** The name of a policy or role, by which it is found after its deletion; otherwise empty. */
+  /**
+   * The name of the policy or role, so that its history can be found by name after it was deleted.
+   * Empty for other entries.
+   */
   readonly name: string;
   /**
-   * Whether the time and the author belong to this change. False for a change made by a lock
-   * operation, which carries those of an earlier write.
+   * Whether the time and the author are those of this change. False for a change made by a lock
+   * operation: its record has the time and the author of an earlier write.
    */
   readonly isStamped: boolean;
   /** The fingerprint of the new value. It shows whether an unrecorded change has followed. */
@@ -114,7 +118,7 @@ function ageKey(change: Change): ByteString {
   return sortable(change.timeMs) + sortable(change.revision) + changeKey(change);
 }
 
-/** Recorded changes by entry, by age, and by name with the oldest first. */
+/** The table of recorded changes. It is indexed by entry, by age, and by name and then age. */
 export const changeTable: Table<Change & Indexed, 'age' | 'name'> = defineTable({
   name: 'globalChanges',
   number: 70,
@@ -126,7 +130,7 @@ export const changeTable: Table<Change & Indexed, 'age' | 'name'> = defineTable(
   },
 });
 
-/** Has one row while the history is on. */
+/** Stores the {@link HistoryHead}. It has one row while the history is on, and none otherwise. */
 export const headTable: Table<HistoryHead & Indexed> = defineTable({
   name: 'globalHistoryHead',
   number: 71,

@@ -23,8 +23,8 @@ export interface Ends {
 }
 
 /**
- * An intention as a log entry contains it. The list of permissions is wrapped, since the log only
- * holds JSON objects.
+ * An intention as it is stored in a log entry. The list of permissions is wrapped in an object,
+ * since the log's JSON codec supports only objects.
  */
 type Logged = Omit<IntentionDefinition, 'permissions'> & {
   readonly permissions: Readonly<Record<string, unknown>>;

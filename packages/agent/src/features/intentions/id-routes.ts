@@ -127,9 +127,10 @@ async function changeEntry(
 }
 
 /**
- * Reads an entry in order to change it. If the read is denied, the user should be told of the
- * missing write permission. To obtain that error, this function sends a conditional delete. The
- * delete is harmless, because its condition is that the entry does not exist.
+ * Reads a config entry that the caller is about to change. If the read is denied, the error should
+ * name the missing write permission instead. To provoke that error, this function sends a
+ * conditional delete. The delete cannot remove anything, because its condition is that the entry
+ * does not exist.
  */
 async function readToChange(
   gateway: RouteContext['gateway'],

@@ -37,7 +37,10 @@ export function precedenceOf({
   return source === WILDCARD ? 8 : 9;
 }
 
-/** The intentions in a config entry. Invalid and foreign sources are left out. */
+/**
+ * The intentions in a config entry. Leaves out invalid sources, and sources in another namespace,
+ * partition, peer or sameness group.
+ */
 export function intentionsOf({
   name: destination,
   content,

@@ -189,8 +189,8 @@ async function authorize(context: RouteContext, request: ApiRequest): Promise<Ap
   const { isAllowed, reason } = defaultDecision(context.config);
   if (first === undefined) return json({ Authorized: isAllowed, Reason: reason });
   const { action, permissions } = first;
-  // Include the per-request rules, which an HTTP-aware proxy can apply. Other callers read only
-  // `Authorized`, which is false for such an intention.
+  // If the intention has per-request rules, include them, so that an HTTP-aware proxy can apply
+  // them. Other callers read only `Authorized`, which is false in this case.
   const rules = permissions.length > 0 && { Permissions: permissions, DefaultAllow: isAllowed };
   return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
 }

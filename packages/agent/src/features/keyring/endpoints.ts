@@ -46,7 +46,7 @@ export interface KeyringMessage {
 export interface KeyringResult {
   readonly isWan: boolean;
   readonly datacenter: string;
-  /** The segment of the LAN pool; empty: the pool is no segment. */
+  /** The name of the LAN segment; empty if the pool is not a segment. */
   readonly segment: string;
   readonly memberCount: number;
   readonly keys: readonly KeyCount[];

@@ -42,7 +42,10 @@ const bodyCodec = messageCodec<KvBody & { readonly operation: number }>({
 });
 const noBytes = new Uint8Array(0);
 
-/** The codec of one command, which uses only some of the shared fields. */
+/**
+ * Makes the codec for one KV command. All KV commands share the fields of `KvBody`, and each uses
+ * only some of them.
+ */
 export function kvBodyCodec<Input>(
   operation: number,
   inputs: { bodyOf(input: Input): Partial<KvBody>; inputOf(body: KvBody): Input },
@@ -90,7 +93,10 @@ export const setKvCommand: Command<'kv-set', KvWrite> = defineCommand({
   reduce: (transaction, write) => refuseGlobal(transaction, write.key) ?? setKv(transaction, write),
 });
 
-/** Writes a pair only if the key was last changed at `expectedIndex`; 0: only if it is absent. */
+/**
+ * Writes a pair only if the key was last changed at `expectedIndex`. An `expectedIndex` of 0 means
+ * that the key must not exist.
+ */
 export const casKvCommand: Command<'kv-cas', KvWrite & ExpectedKey, boolean> = defineCommand({
   type: 'kv-cas',
   number: NUMBER,

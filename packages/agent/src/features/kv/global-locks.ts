@@ -52,7 +52,8 @@ export function publishLocked(
  * @returns false if that is impossible at the moment.
  */
 export function deleteLocked(transaction: StateTransaction, key: ByteString): boolean {
-  // Only the primary has locks on global keys, so this log belongs to the primary.
+  // Only the primary has locks on global keys, so the datacenter that applies this entry must be
+  // the primary.
   const datacenter = currentRole(transaction).record?.primary ?? '';
   return publish(transaction, [{ type: 'delete', key }], datacenter) === undefined;
 }

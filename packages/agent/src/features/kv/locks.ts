@@ -121,7 +121,8 @@ export function endLockDelays(
 ): undefined {
   const delays = transaction.table(lockDelayTable);
   for (const { key, modifyIndex } of ended) {
-    // Another delay of the same key may have begun meanwhile, which must not end yet.
+    // End only the delay that the command names. A newer delay of the same key may have begun
+    // meanwhile, and must keep running.
     if (delays.get(key)?.modifyIndex === modifyIndex) delays.delete(key);
   }
 }
@@ -139,8 +140,8 @@ function deleteHeld(transaction: StateTransaction, key: ByteString): boolean {
 const NUMBER = 23;
 
 /**
- * A request for a lock, with the datacenter whose log contains it: only the primary may lock global
- * keys.
+ * A request for a lock. It names the datacenter whose log contains the command, because only the
+ * primary may lock global keys.
  */
 export interface LockRequest extends LockWrite {
   readonly datacenter: string;

@@ -46,7 +46,8 @@ export function writeKv(
 }
 
 /**
- * Writes a pair if the key was last changed at `expectedIndex`; 0: if the key does not exist.
+ * Writes a pair only if the key was last changed at `expectedIndex`. An `expectedIndex` of 0 means
+ * that the key must not exist.
  *
  * @returns whether the condition was met.
  */
@@ -120,8 +121,8 @@ function deleteBeside(transaction: StateTransaction, prefix: ByteString, spared:
 }
 
 /**
- * Reads one pair. The answer's index is that of the pair; for a missing key, that of the whole
- * table.
+ * Reads one pair. The answer carries the pair's index, or the index of the whole table if the key
+ * is missing.
  */
 export function getKv(
   state: State,
@@ -181,7 +182,7 @@ function prefixIndex(state: State, prefix: ByteString): number {
   return index > 0 ? index : tablesIndex(state, kvTable, tombstoneTable);
 }
 
-/** Writes a pair without a lock. */
+/** Writes a pair and releases its lock. */
 export function unlock(transaction: StateTransaction, { key, value, flags }: KvWrite): void {
   const lockIndex = transaction.table(kvTable).get(key)?.lockIndex ?? 0;
   writeKv(transaction, { key, value, flags }, { session: '', lockIndex });

@@ -57,8 +57,8 @@ function getPairs(context: RouteContext, request: ApiRequest): Promise<ApiRespon
 }
 
 /**
- * Answers with the plain value. It may be a page or a script, so the headers forbid browsers to run
- * it.
+ * Answers with the raw value. The value could be HTML or a script, so the headers forbid browsers
+ * to run it.
  */
 function rawValue(pair: KvPair): ApiResponse {
   return {

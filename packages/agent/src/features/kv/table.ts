@@ -90,8 +90,8 @@ export const lockTable: Table<HeldLock, 'session'> = defineTable({
 export interface LockDelay {
   readonly key: ByteString;
   /**
-   * The duration. Each server measures it from the moment at which it learns of the delay. Only the
-   * leader ends the delay.
+   * The duration of the delay. Each server starts its own timer when it learns of the delay, but
+   * only the leader ends the delay.
    */
   readonly delayMs: number;
   readonly modifyIndex: number;

@@ -98,7 +98,10 @@ export const operatorRaftRemovePeer: ServerEndpoint<RaftPeerRequest, NoRequest> 
   isRepeatable: false,
 };
 
-/** Hands leadership to the server with this id; empty: to the most suitable one. */
+/**
+ * Transfers the leadership to the server with the given id. If the id is empty, the most suitable
+ * server is chosen.
+ */
 export const operatorRaftTransferLeader: ServerEndpoint<RaftPeerRequest, NoRequest> = {
   name: 'Operator.RaftTransferLeader',
   kind: 'server',

@@ -2,9 +2,10 @@ import type { AutopilotReport } from '../autopilot/endpoints.js';
 import type { RaftServer } from './messages.js';
 
 /**
- * Adds each server's log index to the list of Raft members. Only the leader knows these indexes, so
- * it is asked if the list came from another server. Without a leader, the list is returned without
- * indexes instead of failing, because operators need it most then.
+ * Adds each server's last log index to the list of Raft members. Only the leader knows these
+ * indexes, so this asks the leader if the list came from another server. Without a leader, it
+ * returns the list without indexes instead of failing, because operators need the list most during
+ * an outage.
  */
 export async function withProgress(
   servers: readonly RaftServer[],

@@ -22,8 +22,8 @@ import {
 export interface SetQuery {
   readonly query: QueryDefinition;
   /**
-   * True to create the query. False to replace an existing one, which cannot switch between global
-   * and local.
+   * True to create the query, false to replace an existing one. A replacement cannot switch the
+   * query between global and local.
    */
   readonly isNew: boolean;
   /** Whether the client explicitly says that the query is not global. */

@@ -162,8 +162,8 @@ export const queryInstances: ReadEndpoint<
 export const queryExecute: ServerEndpoint<ExecuteRequest, readonly QueryPiece[]> = {
   name: 'PreparedQuery.Execute',
   kind: 'server',
-  // The answer contains the instances that the query's own token may see. If the query has no
-  // token, the caller's token decides.
+  // No rights are checked here, because the query filters its own result. It returns only instances
+  // that the query's token may see, or that the caller's token may see if the query has none.
   rule: {
     authorise: () => undefined,
     show: (pieces) => ({ value: pieces, isTrimmed: pieces[0]?.outcome?.isTrimmed ?? false }),

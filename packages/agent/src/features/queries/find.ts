@@ -19,7 +19,8 @@ export function queryOfId(state: State, id: string): PreparedQuery | undefined {
  * the longest prefix of the given name. A query of this datacenter wins over a global one with the
  * same name.
  *
- * @returns a text with the reason if the query exists but cannot run in this way.
+ * @returns an error text if the id belongs to a template, since templates can be found only by
+ * name.
  */
 export function findQuery(
   state: State,

@@ -26,12 +26,15 @@ export interface QueryFailover {
   readonly targets: readonly string[];
 }
 
-/** The plain fields that select instances. To add one, add a line here; see `PlainField` for its effects. */
+/**
+ * The query fields that select instances. To add a field, add a line here; `PlainField` describes
+ * what is derived from each line.
+ */
 export const queryServiceFields = {
   onlyPassing: ['flag', 'Leave out instances with warnings.', { number: 3 }],
   ignoredCheckIds: ['texts', 'Checks to ignore.', { number: 4, json: 'IgnoreCheckIDs' }],
-  // `_agent` stands for the agent that receives the request, `_ip` for the node with the client's
-  // address.
+  // `near` has two special values: `_agent` is the agent that receives the request, and `_ip` is
+  // the node with the client's address.
   near: ['text', 'Sort by distance from this node.', { number: 5 }],
   tags: [
     'texts',
@@ -61,12 +64,12 @@ export const queryTemplateFields = {
 } as const;
 
 /**
- * The template settings of a query. A template answers for every name that begins with the query's
- * own name.
+ * The template settings of a query. A template matches every requested name that begins with the
+ * template's own name.
  */
 export type QueryTemplate = PlainPart<typeof queryTemplateFields>;
 
-/** The plain fields of a query itself. */
+/** The simple top-level fields of a query; see `PlainField`. */
 export const queryFields = {
   id: ['text', 'A UUID.', { number: 1 }],
   name: ['text', 'Clients ask for this name.', { number: 2 }],
@@ -153,8 +156,8 @@ export const queryTable: Table<PreparedQuery, 'name' | 'template' | 'session' | 
   });
 
 /**
- * Whether a query can be found only by its id, which then acts as a secret. A catch-all template
- * also has an empty name, but does not count, because every name finds it.
+ * Whether a query can be found only by its id, which then acts as a secret. False for a catch-all
+ * template: its name is empty too, but it matches every name.
  */
 export function isNameless({ name, template }: QueryDefinition): boolean {
   return name === '' && template.type === '';

@@ -108,7 +108,10 @@ function fieldOf(name: string): string {
   return `.${FIELD_NAMES[name] ?? name.charAt(0).toUpperCase() + name.slice(1)}`;
 }
 
-/** Returns why a template is invalid, whichever name it is run for, or undefined if it is valid. */
+/**
+ * Checks a template for errors that do not depend on the requested name. Returns the problem, or
+ * undefined if the template is valid.
+ */
 export function objectionToTemplate(query: QueryDefinition): string | undefined {
   const rendered = renderTemplate(query, { name: query.name, segment: '' });
   return typeof rendered === 'string' ? rendered : undefined;

@@ -9,7 +9,7 @@ interface Told {
   readonly atMs: number;
 }
 
-/** Decides which neighbouring datacenters are sent their changed adverts, and when. */
+/** Decides when to send changed route adverts, and to which neighbouring datacenters. */
 export class News {
   readonly #told = new Map<string, Told>();
   #dueAtMs: number | undefined;

@@ -17,8 +17,9 @@ export interface LastingFailure extends BeatFailure {
 }
 
 /**
- * The factor by which the stored round-trip time may grow with each heartbeat. The estimate is the
- * smallest recent measurement, since larger ones include queueing at one of the two servers.
+ * The maximum factor by which the round-trip estimate may grow with each heartbeat. The estimate
+ * follows the smallest recent measurement, since larger ones include queueing at one of the two
+ * servers.
  */
 const RTT_GROWTH = 1.05;
 

@@ -43,8 +43,8 @@ export type ReachEffect =
   | { readonly type: 'silent'; readonly neighbour: Neighbour; readonly failure: BeatFailure }
   | { readonly type: 'heard'; readonly neighbour: Neighbour }
   /**
-   * Try new connections to a silent server, and replace the old ones if it answers. The server may
-   * be alive even though its connections are dead.
+   * Open new connections to a server that has stopped answering, and replace the old ones if it
+   * answers on the new ones. The server may be alive even though its connections are dead.
    */
   | { readonly type: 'renew'; readonly neighbour: Neighbour }
   | ({ readonly type: 'way' } & WayChange);
@@ -83,12 +83,12 @@ interface Beat {
 }
 
 /**
- * Knows which datacenters this server reaches, and by which routes.
+ * Tracks which datacenters this server can reach, and by which routes.
  *
- * Servers of linked datacenters exchange heartbeats that carry adverts: the datacenters that the
- * sender reaches, each with the whole path. A server that finds its own datacenter in a path
- * ignores the advert, so no route has a loop. Changed adverts are sent at once, since a change
- * would otherwise take one heartbeat interval for each link of a chain of datacenters.
+ * Servers of directly linked datacenters exchange heartbeats that carry route adverts. Each advert
+ * names a datacenter that the sender reaches, with the whole path. A server ignores an advert whose
+ * path contains its own datacenter, so no route has a loop. Changed adverts are sent at once.
+ * Otherwise a change would need one heartbeat interval for each hop.
  */
 export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   readonly #options: ReachOptions;
@@ -137,7 +137,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   }
 
   /**
-   * Whether a datacenter is reachable, or lost its last route so recently that it may be back in a
+   * Whether a datacenter is reachable, or became unreachable so recently that it may be back in a
    * moment.
    */
   isExpected(datacenter: string, nowMs: number): boolean {
@@ -170,8 +170,8 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   }
 
   /**
-   * Does not count a pause of this process as silence of the peers: no answer could be received
-   * during it.
+   * Discounts the time for which this process was paused, so that peers do not appear silent. No
+   * answer could be received during the pause.
    */
   #forgiveLateness(nowMs: number): void {
     const lateMs = nowMs - this.#nextBeatAtMs;
@@ -307,7 +307,9 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
       .map((change) => ({ type: 'way', ...change }));
   }
 
-  /** Sends changed adverts to all servers of the datacenter that they are for. */
+  /**
+   * Sends changed adverts to the neighbouring datacenters. Every server of a neighbour gets them.
+   */
   #tellNews(nowMs: number): readonly ReachEffect[] {
     if (nowMs < (this.#news.dueAtMs ?? Number.POSITIVE_INFINITY)) return [];
     const peers = [...this.#peers.values()].filter(({ isSilent }) => !isSilent);

@@ -18,8 +18,8 @@ export interface WayStart {
 export type WayTable = ReadonlyMap<string, readonly Way[]>;
 
 /**
- * Lists the routes whose first hop is one of these servers. A direct link ranks before a relayed
- * route, however cheap that is, because calls are routed in the same order.
+ * Lists the routes whose first hop is one of these servers. A direct link always ranks before a
+ * relayed route, even a cheaper one, because calls also try direct links first.
  */
 export function listWays(own: string, starts: readonly WayStart[]): WayTable {
   const table = new Map<string, Way[]>();

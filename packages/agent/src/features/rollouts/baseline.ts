@@ -13,7 +13,8 @@ const STEP_COUNT = 64;
  * the baseline. This happens in the same log entry that stages the new values. A later baseline,
  * for example one taken by a new leader, could already include damage from the rollout.
  *
- * @returns why the datacenter cannot judge the rollout, or undefined if it can.
+ * @returns why the datacenter cannot monitor the rollout's effect on its health, or undefined if it
+ * can.
  */
 export function noteBaseline(
   transaction: StateTransaction,

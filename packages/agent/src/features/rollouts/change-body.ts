@@ -50,7 +50,7 @@ const policies = {
 const roles = { get: roleGet, create: roleCreate, update: roleUpdate, remove: roleDelete };
 const unconditional = { isConditional: false, expectedIndex: 0 } as const;
 
-/** Converts a change in a request's body into the plain write that it stands for. */
+/** Converts one change from the body of a rollout request into the equivalent ordinary write. */
 export async function writeOf(change: ChangeBody, context: ChangeContext): Promise<RequestedWrite> {
   const { Key: key, ConfigEntry: entry, Intention: intention, Policy: policy, Role: role } = change;
   if ([key, entry, intention, policy, role].filter((one) => one !== undefined).length > 1) {

@@ -18,7 +18,10 @@ export interface Claim {
   readonly change: RolloutChange;
 }
 
-/** The changes of each rollout by key, so that a write costs one lookup for each active rollout. */
+/**
+ * Caches an index of each rollout's changes by key, so that checking a write costs one lookup for
+ * each active rollout.
+ */
 const changesByKey = new WeakMap<Rollout, ReadonlyMap<ByteString, RolloutChange>>();
 
 /** The rollouts that are open or paused. */
@@ -26,7 +29,9 @@ export function activeRollouts(reader: TableReader): readonly Rollout[] {
   return Array.from(reader.entries(rolloutTable, ''), ({ value }) => value).filter(isActive);
 }
 
-/** Finds the first of these rollouts that changes an item which the write would also change. */
+/**
+ * Finds the first of these rollouts that changes the key in `target`, or a key below its prefix.
+ */
 export function claimOn(rollouts: readonly Rollout[], target: Target): Claim | undefined {
   for (const rollout of rollouts) {
     const change =

@@ -86,7 +86,8 @@ function isInMaintenance(state: State, { node, serviceId }: HealthCheck): boolea
 
 /**
  * Whether a service has lost all instances that were healthy before the rollout. An instance that
- * still exists but has begun to fail since is not lost; the rules for failing checks cover it.
+ * still exists but fails since the rollout does not count as lost, because failing checks are
+ * detected separately.
  */
 function isLost(
   state: State,

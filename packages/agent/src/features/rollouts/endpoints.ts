@@ -112,7 +112,7 @@ export const rolloutSteer: ServerEndpoint<SteerRequest, RolloutRecord> = {
   request: steerRequestCodec,
   response: rolloutRecordCodec,
   isLeaderOnly: true,
-  // A rollout that is in the requested state already stays as it is.
+  // A retry is harmless: if the rollout is already in the requested state, nothing changes.
   isRepeatable: true,
 };
 

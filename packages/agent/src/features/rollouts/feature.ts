@@ -15,7 +15,10 @@ import { rolloutRoutes } from './routes.js';
 import { rolloutServer } from './server/rollout-server.js';
 import { prefixTable, rolloutTable, standingTable } from './table.js';
 
-/** Changes to global data that reach the datacenters in waves, and are reverted if they do harm. */
+/**
+ * Rollouts: changes to global data that reach the datacenters in waves, and are reverted if they
+ * make services unhealthy.
+ */
 export const rollouts: Feature = defineFeature({
   tables: [rolloutTable, standingTable, prefixTable],
   commands: [takeBackCommand],

@@ -38,7 +38,10 @@ export const HOLD_MS_MAX = 604_800_000;
  */
 export const BASELINE_CHECKS_MAX = 10_000;
 
-/** A datacenter, or the primary, reverts a rollout after this long without contact. */
+/**
+ * A rollout is reverted after this long without contact between the primary and a datacenter that
+ * serves it. Either side can revert it.
+ */
 export const SILENCE_MS = 10_000;
 
 /**

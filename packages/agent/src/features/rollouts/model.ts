@@ -21,7 +21,10 @@ export interface RolloutChange {
   readonly before: Uint8Array;
 }
 
-/** A datacenter that a wave reaches, but that the primary does not wait for. */
+/**
+ * A datacenter that gets the new values with its wave, but whose health report the primary does not
+ * wait for.
+ */
 export interface Unwatched {
   readonly datacenter: string;
   readonly reason: string;
@@ -39,12 +42,14 @@ export interface Wave {
 }
 
 /**
+ * The state of a rollout:
+ *
  * - `open`: waves open one after the other.
- * - `paused`: open waves stay open and watched, but no further one opens.
+ * - `paused`: open waves stay open and monitored, but no further one opens.
  * - `done`: the values were written for all datacenters.
- * - `halted`: a datacenter or the primary took the rollout back.
- * - `aborted`: an operator took it back before it was done.
- * - `reverted`: an operator took it back after it was done.
+ * - `halted`: a datacenter or the primary reverted the rollout automatically.
+ * - `aborted`: an operator reverted it before it was done.
+ * - `reverted`: an operator reverted it after it was done.
  */
 export type RolloutState = 'open' | 'paused' | 'done' | 'halted' | 'aborted' | 'reverted';
 
@@ -143,8 +148,8 @@ export function isSameRollout(one: RolloutName, other: RolloutName): boolean {
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Returns a rollout with its old and new values emptied. This cannot be confused with real values,
- * which are never empty: even a KV value includes its flags.
+ * Returns a copy of a rollout with empty old and new values. An empty value always means "left
+ * out", because real values are never empty: even a KV value includes its flags.
  */
 export function withoutValues<Record extends RolloutRecord>(rollout: Record): Record {
   const changes = rollout.changes.map((one) => ({ ...one, value: NO_BYTES, before: NO_BYTES }));

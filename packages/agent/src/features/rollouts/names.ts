@@ -14,8 +14,8 @@ import { itemTypeOf } from './item-types.js';
 import type { Rollout } from './model.js';
 
 /**
- * The name that a write gives to a policy or role. Names must be unique, but the items' keys
- * contain ids, so names need a separate check.
+ * The name that a write gives to a policy or role. These items are keyed by id, so the uniqueness
+ * of their names needs a separate check.
  */
 export interface Naming {
   readonly key: ByteString;

@@ -12,10 +12,11 @@ import { allPrefixes, inWavesText, PREFIXES_MAX, prefixesOf } from './prefixes.j
 import { PREFIX_KEYS, prefixTable, rolloutKey, rolloutTable } from './table.js';
 
 /**
- * Why the primary's log refuses a write because of rollouts; undefined: it does not.
+ * Returns why the primary must refuse a write because of rollouts, or undefined if the write is
+ * allowed.
  *
- * All writes to the items of an active rollout are refused. Otherwise a client that reads the new
- * value in the first wave and writes it back would publish it in all datacenters.
+ * All writes to the items of an active rollout are refused. Otherwise a client in the first wave
+ * could read the new value and write it back, which would publish it in all datacenters at once.
  */
 export function objectionToWrite(
   transaction: StateTransaction,

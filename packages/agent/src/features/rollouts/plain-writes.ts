@@ -70,10 +70,9 @@ export function convertWrite(
 }
 
 /**
- * Refuses to send a write to the primary while this datacenter serves a rollout's staged value for
- * one of its items, since the writer may have read that value. Returns the reason. The primary
- * cannot be relied on to refuse the write: it may run an older release, or the rollout may have
- * just ended.
+ * Returns why a write must not be sent to the primary, if this datacenter is serving a rollout's
+ * staged value for one of its items. The writer may have read that value. The check cannot be left
+ * to the primary: it may run an older release, or the rollout may have just ended.
  */
 export function stagedObjection(
   state: State,

@@ -4,10 +4,11 @@ import { describeItem } from './item-types.js';
 import type { RolloutChange } from './model.js';
 
 /**
- * The federation's item, compared with a change:
+ * The result of comparing a rollout's change with the item that the federation holds:
  *
  * - `base`: the item still has the version that the change replaces.
- * - `written`: the item has the new value. The final write of a large rollout arrives in parts.
+ * - `written`: the item already has the new value. This can be seen before the rollout is done,
+ *   because the final write of a large rollout is replicated in parts.
  * - `other`: somebody else wrote the item, or this datacenter does not have the base version yet.
  */
 export type Progress = 'base' | 'written' | 'other';

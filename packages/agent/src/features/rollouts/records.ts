@@ -86,9 +86,10 @@ export function takenBack(
 }
 
 /**
- * Returns a text that names an item of the rollout that somebody else has written, or undefined if
- * there is none. In the last wave, an item that already has its new value is ignored: a newly
- * promoted primary may hold only part of its predecessor's final write, and must complete it.
+ * Checks whether somebody else has written one of the rollout's items. Returns a text that names
+ * the item, or undefined if there is none. In the last wave, an item that already has its new value
+ * is not a conflict: a newly promoted primary may have received only part of the old primary's
+ * final write, and must complete it.
  */
 export function rivalOf(state: State, rollout: RolloutRecord): string | undefined {
   const items = itemsOf(state);

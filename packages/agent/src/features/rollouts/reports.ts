@@ -12,17 +12,17 @@ export interface StandingReport extends RolloutName {
    * reported a result. Empty if there is none.
    */
   readonly suspect: string;
-  /** For how long the oldest check that qualifies as `suspect` has been critical. */
+  /** How long the oldest of the checks described under `suspect` has been critical. */
   readonly suspectForMs: number;
 }
 
 /**
- * Whether the primary can watch a datacenter:
+ * Whether the primary can monitor a datacenter's health during a rollout:
  *
  * - `ready`: it can.
- * - `older`: some of its servers run a release without rollouts.
- * - `behind`: it answers, but lacks recent global data.
- * - `silent`: it does not answer.
+ * - `older`: some of the datacenter's servers run a release without rollouts.
+ * - `behind`: the datacenter answers, but lacks recent global data.
+ * - `silent`: the datacenter does not answer.
  */
 export type Readiness = 'ready' | 'older' | 'behind' | 'silent';
 
@@ -36,6 +36,8 @@ export interface DatacenterReport {
   /** Why the datacenter is not ready; empty: it is. */
   readonly obstacle: string;
   readonly standings: readonly StandingReport[];
-  /** The datacenter's quotas for global data, and their use. Only the primary's have an effect. */
+  /**
+   * The datacenter's quotas for global data, and their use. Only the primary's quotas are enforced.
+   */
   readonly quotaUse?: (Usage & Quotas) | undefined;
 }

@@ -24,7 +24,8 @@ export function changeDemands(
   const type = itemTypeOf(key);
   if (type === 'key') return [{ resource: 'key', name: key, access }];
   if (type !== 'config-entry') return [{ resource: 'acl', name: '', access }];
-  // Entries are found regardless of letter case, but access rules apply to the exact name.
+  // Demand the right for both the new and the former name of a config entry. They may differ in
+  // letter case: lookups ignore case, but access rules do not.
   return [name, formerName || name].flatMap((one) => {
     const at = one.indexOf('/');
     return kindNamed(one.slice(0, at))?.[access](one.slice(at + 1)) ?? [managing];
@@ -74,8 +75,8 @@ export function recordDemands(
   if (held !== undefined && version !== undefined && isSameVersion(version, expected)) {
     return isSteered(held, record) ? steerDemands(held, may) : [managing];
   }
-  // If the expected version is in this primary's history, the sender's copy is merely outdated. The
-  // write will then be refused as a conflict, so it needs no right.
+  // If the expected version is an earlier one from this primary's history, the sender only has an
+  // outdated copy. Demand no right then, because the write will be refused as a conflict anyway.
   return covers(roleOf(state).line, expected) ? [] : [managing];
 }
 

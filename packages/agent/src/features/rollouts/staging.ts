@@ -29,7 +29,8 @@ export function afterChange(transaction: StateTransaction, change: AppliedChange
   }
   const active = activeRollouts(transactionReader(transaction));
   const isRestored = action.type === 'restore';
-  // A rollout in a backup may have ended long ago, so its values must not appear again.
+  // After a restore, revert the active rollouts that had reached this datacenter. They may have
+  // ended since the backup was made, so their values must not reappear.
   for (const rollout of isRestored ? active : []) {
     if (hasReached(rollout, datacenter)) takeBack(transaction, rollout, 'a backup was restored');
   }
@@ -77,8 +78,8 @@ export function stageRollouts(transaction: StateTransaction, place: Place): void
   }
   for (const { value: staged } of transaction.table(stagedTable).entries()) {
     const isWanted = wanted.get(staged.key)?.owner === staged.owner;
-    // The staged item is outdated if its rollout's status record was written in this very
-    // transaction. That happens when a later rollout reuses the id.
+    // A staged item is outdated if its rollout's status record was written in this transaction. The
+    // item then belongs to an earlier rollout with the same id.
     const isOutdated = standings.get(staged.owner)?.atIndex === transaction.index;
     if (!isWanted || isOutdated) unstageItem(transaction, place.kinds, staged);
   }

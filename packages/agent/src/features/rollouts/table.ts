@@ -34,8 +34,8 @@ export const ROLLOUT_FORMAT = 3;
 
 /**
  * The key prefix of rollout records in the federation's data. It sorts after all keys that a
- * rollout can change, so a datacenter receives the values of the final write before the record that
- * marks the rollout as done.
+ * rollout can change. A secondary therefore receives a rollout's final values before the record
+ * that marks the rollout as done.
  */
 export const ROLLOUT_KEYS: ByteString = 'rollout/';
 

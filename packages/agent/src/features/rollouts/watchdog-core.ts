@@ -46,7 +46,7 @@ interface Watch extends RolloutName {
 
 /**
  * Decides when a datacenter reverts a rollout. It runs on the leader of every datacenter and needs
- * no other datacenter, so it also protects one that is cut off.
+ * no contact with the others, so it also protects a datacenter that is cut off.
  */
 export class WatchdogCore implements ProtocolCore<WatchdogInput, WatchdogEffect> {
   #watches: readonly Watch[] = [];
@@ -112,8 +112,8 @@ function noteSuspects({ suspects }: Watch, damage: Damage, nowMs: number): void 
 function timeoutOf({ suspects, levelAtMs }: Watch, nowMs: number): string | undefined {
   const [oldest] = suspects.values();
   if (oldest !== undefined && nowMs - oldest.sinceMs >= NEW_CHECK_MS) return oldest.text;
-  // Revert after too long out of sync with the primary, because this datacenter would not learn of
-  // an abort.
+  // Revert the rollout if this datacenter has been out of sync with the primary for too long,
+  // because it would not learn of an abort.
   if (nowMs - levelAtMs < SILENCE_MS) return undefined;
   return `not level with the primary for ${SILENCE_MS / 1000} s`;
 }

@@ -12,17 +12,15 @@ const ASK_INTERVAL_MS = 500;
 
 /**
  * If a datacenter has not reported as ready for this long, its wave opens without monitoring it.
- * The time is longer than an election, so that a single lost request cannot cause this.
+ * The time is longer than an election, so that a single lost request does not leave a datacenter
+ * unmonitored.
  */
 const UNWATCHABLE_MS = 3000;
 
 /** An active rollout, as the primary's state shows it. */
 export interface ActiveRollout {
   readonly rollout: Rollout;
-  /**
-   * A text that names an item of the rollout that somebody else has written. Undefined if there is
-   * none.
-   */
+  /** An error text if somebody else has written one of the rollout's items. Undefined otherwise. */
   readonly rival: string | undefined;
 }
 
@@ -224,9 +222,10 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     const endMs = hold.beganAtMs + holdMs;
     return watched.every((name, at) => {
       const { watchedForMs = 0, suspectForMs = 0, suspect = '' } = standings[at] ?? {};
-      // A report proves that the datacenter was healthy from when its current leader began to watch
-      // until the report was requested. If a suspect check is critical, subtract how long it has
-      // been so.
+      // A report proves that the datacenter was healthy for a period. The period starts when its
+      // current leader began to monitor the rollout, and ends when the report was requested. If a
+      // new check is critical (`suspect`), the period ends earlier, when that check became
+      // critical.
       const healthyUntilMs = (this.#contacts.get(name)?.last?.askedAtMs ?? 0) - suspectForMs;
       const isProven = suspect === '' ? healthyUntilMs >= endMs : healthyUntilMs > endMs;
       return isProven && watchedForMs - suspectForMs >= holdMs;

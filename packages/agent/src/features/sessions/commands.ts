@@ -65,8 +65,7 @@ export function createSession(
     if (check === undefined) {
       return commandFailure('INVALID', `Missing check '${checkId}' registration`);
     }
-    // A check of the type `session` may be critical here, because it only passes once this session
-    // exists.
+    // Allow a critical check of the type `session`: it cannot pass until this session exists.
     if (check.status === 'critical' && check.type !== 'session') {
       return commandFailure('INVALID', `Check '${checkId}' is in critical state`);
     }

@@ -28,8 +28,8 @@ export function sessionRoutes(context: RouteContext): readonly Route[] {
       methods: {
         PUT: async (request) => {
           const id = request.requiredTail(MISSING);
-          // Refuse a malformed id. Ending an unknown session succeeds, so a typing error would go
-          // unnoticed while the lock stays held.
+          // Refuse a malformed id. Ending an unknown session reports success, so a typo in the id
+          // would go unnoticed and leave the real session's locks held.
           const objection = uuidObjection(id);
           if (objection !== undefined) {
             throw new HttpError(500, `failed session lookup: index error: ${objection}`);

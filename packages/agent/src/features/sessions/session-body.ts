@@ -52,8 +52,8 @@ export function sessionReader(nodeName: string): JsonReader<Omit<SessionDefiniti
   const definitionOf = (body: (typeof sessionBody)['zero']): Omit<SessionDefinition, 'id'> => ({
     ...plainOf(sessionFields, body),
     node: body.Node || nodeName,
-    // Clients that send the older field `Checks`, even an empty one, do not know the field
-    // `NodeChecks`, so its default does not apply to them.
+    // Apply the default for `NodeChecks` only if the body has no `Checks` either. A client that
+    // sends this older field, even an empty one, does not know `NodeChecks`.
     nodeChecks: body.NodeChecks ?? (body.Checks === undefined ? [SERF_CHECK_ID] : []),
     serviceChecks: body.ServiceChecks.map(({ ID }) => ({ id: ID, namespace: '' })),
     olderChecks: body.Checks ?? [],

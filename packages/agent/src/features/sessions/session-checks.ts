@@ -6,7 +6,8 @@ import { checkTable } from '../catalog/table.js';
 import type { SessionDefinition } from './table.js';
 
 /**
- * Updates the checks of type `session` that name a session. They pass while this session exists.
+ * Updates the checks of type `session` that refer to this session by its name. Such a check passes
+ * while the session exists.
  *
  * @returns the ids of the changed checks.
  */
@@ -16,7 +17,8 @@ export function tellChecks(
   isInForce: boolean,
 ): readonly string[] {
   const found = transaction.table(checkTable).entriesBy('session', tableKey(node, name));
-  // Table keys ignore letter case, but names of sessions are case-sensitive.
+  // Filter by the exact name: the table lookup ignores letter case, but session names are
+  // case-sensitive.
   const checks = Array.from(found, ({ value }) => value).filter(
     (check) => sessionNameOf(check) === name,
   );

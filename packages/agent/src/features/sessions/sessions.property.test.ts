@@ -9,7 +9,7 @@ import { kvTable, lockTable } from '../kv/table.js';
 import { applyCommand } from '../state-machine.js';
 import { checksOfSession, sessionTable } from './table.js';
 
-/** The registered nodes and checks, since sessions need both. */
+/** Commands that register two nodes at the start of each test, since a session needs a node. */
 const beginning = ['alpha', 'beta'].map((node) =>
   encodeCommand({
     type: 'register',

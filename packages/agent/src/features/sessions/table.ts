@@ -13,7 +13,10 @@ export interface ServiceCheck {
   readonly namespace: string;
 }
 
-/** The plain fields of a session. To add one, add a line here; see `PlainField` for its effects. */
+/**
+ * The simple fields of a session. To add a field, add a line here; `PlainField` describes what is
+ * derived from each line.
+ */
 export const sessionFields = {
   name: ['text', 'For people, and for checks of the type `session`.', { number: 2 }],
   ttl: [
@@ -36,7 +39,7 @@ export interface SessionDefinition extends PlainPart<typeof sessionFields> {
   readonly serviceChecks: readonly ServiceCheck[];
   /** The same as `nodeChecks`, from clients that only know the older field `Checks`. */
   readonly olderChecks: readonly string[];
-  /** How long nobody else can lock the session's keys after it has ended. */
+  /** How long the session's keys cannot be locked again after the session has ended. */
   readonly lockDelayNs: number;
   /**
    * Whether the end of the session deletes the keys that it has locked. Otherwise they are
@@ -45,7 +48,10 @@ export interface SessionDefinition extends PlainPart<typeof sessionFields> {
   readonly isDeletingKeys: boolean;
 }
 
-/** A session holds locks. It ends with its node or one of its checks, or if nobody renews it. */
+/**
+ * A session, which can hold locks. It ends if its node is removed, if one of its checks fails or is
+ * removed, or if nobody renews it.
+ */
 export interface Session extends SessionDefinition, Indexed {}
 
 const definitionFields: Fields<SessionDefinition> = {

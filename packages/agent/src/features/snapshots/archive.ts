@@ -21,7 +21,10 @@ const ARCHIVE_BYTES_MAX = IMAGE_BYTES_MAX + 1024 * 1024;
 const SLICE_BYTES = 1024 * 1024;
 const ZIP_CHUNK_BYTES = 1024 * 1024;
 
-/** The cluster that an image comes from, and the last log entry that the image includes. */
+/**
+ * The cluster that an image (a backup of the state) comes from, and the last log entry that the
+ * image includes.
+ */
 export interface ImageOrigin {
   readonly datacenter: string;
   /** The id of the cluster; empty if it has none yet. */
@@ -38,7 +41,10 @@ export interface Image {
   readonly state: Uint8Array;
 }
 
-/** An image in parts, since copying it into one piece would keep a server busy for too long. */
+/**
+ * An image whose bytes are split into parts, since joining them into one buffer would block a
+ * server for too long.
+ */
 export interface ImageInParts {
   readonly origin: ImageOrigin;
   readonly state: Iterable<Uint8Array>;
@@ -217,7 +223,7 @@ async function joined(parts: readonly Uint8Array[]): Promise<Uint8Array> {
 }
 
 /**
- * Yields the same bytes, a few in each turn of the event loop, so that a server still sends
+ * Passes the bytes through, a few in each turn of the event loop, so that a server can still send
  * heartbeats while it makes a backup.
  */
 async function* inTurns(parts: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {

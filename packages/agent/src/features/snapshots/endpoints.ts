@@ -6,8 +6,8 @@ import { count, listCodec, messageCodec, nested, text } from '../../store/messag
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
 
 /**
- * Maximum size of an image that can be restored: every server holds it in memory until the last
- * part has arrived.
+ * Maximum size of an image (a backup of the state) that can be restored. It is limited because
+ * every server holds the image in memory until its last part has arrived.
  */
 export const IMAGE_BYTES_MAX: number = 1024 * 1024 * 1024;
 
@@ -37,7 +37,7 @@ export interface RestorePiece {
   readonly id: string;
   /** The position of this part in the image, in bytes. */
   readonly offset: number;
-  /** Size of the whole image. Once it is complete, it replaces the state. */
+  /** Size of the whole image. Once this many bytes have arrived, the image replaces the state. */
   readonly sizeBytes: number;
   readonly bytes: Uint8Array;
 }

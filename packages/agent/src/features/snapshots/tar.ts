@@ -53,7 +53,7 @@ function headerOf(name: string, sizeBytes: number): Uint8Array {
 /**
  * Reads the files of a tar archive.
  *
- * @throws RangeError if the bytes are no archive, or are cut off.
+ * @throws RangeError if the bytes are not a tar archive, or are truncated.
  */
 export function readTar(bytes: Uint8Array): readonly TarFile[] {
   const archive = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

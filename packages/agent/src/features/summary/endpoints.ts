@@ -23,16 +23,16 @@ const everything: readonly AclDemand[] = [
 ];
 
 /**
- * Returns the changes in this datacenter's service summary to another datacenter. The method's name
- * begins with `Status`, which exempts it from rate limits, so that a live datacenter never looks
- * dead because of them.
+ * Another datacenter calls this to get the changes in this datacenter's service summary. The name
+ * begins with `Status`, which exempts the method from rate limits. Otherwise rate limiting could
+ * make a live datacenter look dead.
  */
 export const statusSummary: ServerEndpoint<SummaryRequest, SummaryPage> = {
   name: 'Status.Summary',
   kind: 'server',
   // A member of the same federation needs no rights; its `seals` prove its membership. This is safe
-  // because a member holds all tokens anyway, and filters the summary by the tokens of its own
-  // callers.
+  // because a member has a copy of all tokens anyway, and filters the summary by the rights of its
+  // own callers.
   rule: demandAll(({ seals }) => (seals.length > 0 ? [] : everything)),
   request: summaryRequestCodec,
   response: summaryPageCodec,

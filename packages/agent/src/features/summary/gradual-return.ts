@@ -4,8 +4,8 @@
  */
 const SHARES = [0.1, 0.25, 0.5, 0.75] as const;
 /**
- * The maximum number of tracked places (a service in a datacenter). Beyond it, the oldest is
- * forgotten.
+ * The maximum number of places (pairs of service and datacenter) that are tracked. Beyond it, the
+ * oldest is forgotten.
  */
 const PLACE_COUNT_MAX = 10_000;
 

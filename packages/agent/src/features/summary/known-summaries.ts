@@ -15,8 +15,8 @@ const PAGES_IN_ROW_MAX = 32;
 
 export type SummaryInput =
   /**
-   * Time to poll the listed datacenters, which are all that can be called. Datacenters that are not
-   * listed are forgotten.
+   * Tells the core to poll. `datacenters` lists all datacenters that can be called; any others are
+   * forgotten.
    */
   | { readonly type: 'look'; readonly datacenters: readonly string[] }
   | { readonly type: 'answered'; readonly datacenter: string; readonly page: SummaryPage }

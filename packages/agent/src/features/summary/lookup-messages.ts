@@ -23,10 +23,10 @@ export interface GlobalLookup {
   /** Leave out instances with a check that is not passing. */
   readonly passingOnly: boolean;
   /**
-   * Where to look. `everywhere`: in all datacenters. `global-name`: in all datacenters, unless one
-   * is itself named `global`. `failover`: in this datacenter, or else in the first of `targets`
-   * that has instances. `own-failover`: like `failover`, with the targets from the service's own
-   * registration.
+   * Where to search. `everywhere`: in all datacenters. `global-name`: in all datacenters, unless a
+   * datacenter is itself named `global`. `failover`: in this datacenter, or else in the first of
+   * `targets` that has instances. `own-failover`: like `failover`, with the targets from the
+   * service's own registration.
    */
   readonly scope: string;
   readonly targets: readonly FailoverTarget[];

@@ -3,14 +3,14 @@ import { bytes, count, flag, many, messageCodec, nested, text } from '../../stor
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
 
 /**
- * A cursor in a datacenter's stream of summary changes. Its holder has seen all changes with a
- * lower index, and the changes at `index` for services up to `key`. An empty `key` means all
- * changes at `index`.
+ * A cursor in a datacenter's stream of summary changes. It marks as seen all changes before
+ * `index`, and the changes at `index` to services whose names sort up to `key`. If `key` is empty,
+ * all changes at `index` have been seen.
  */
 export interface SummaryPlace {
   readonly index: number;
   readonly key: string;
-  /** The cursor's holder has seen every removal of a service up to this log index. */
+  /** All removals of services up to this log index have been seen. */
   readonly goneUpTo: number;
 }
 
@@ -35,8 +35,8 @@ export interface SummaryRequest {
   readonly clusterId: string;
   readonly after: SummaryPlace;
   /**
-   * Proofs, made with the federation's secrets, that the caller is a member. Without any, the
-   * rights of anonymous callers apply.
+   * Proofs that the caller is a member of the federation, made with the federation's secrets. If
+   * the list is empty, the caller has the rights of an anonymous caller.
    */
   readonly seals: readonly Uint8Array[];
 }
@@ -47,8 +47,8 @@ export interface SummaryPage {
   readonly datacenter: string;
   readonly clusterId: string;
   /**
-   * Whether this page starts a full listing. Services that are missing in all pages of that listing
-   * are gone.
+   * Whether this page starts a full listing. Services that appear on none of that listing's pages
+   * have been removed.
    */
   readonly isFirst: boolean;
   /** No further page follows at present. */

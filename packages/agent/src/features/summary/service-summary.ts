@@ -134,8 +134,9 @@ function toldOf({ node, service }: ServiceHealth, status: CheckStatus): ToldInst
 }
 
 /**
- * Keeps only the IPv4 and IPv6 WAN addresses. Addresses equal to the registered one are dropped
- * too, because Consul's agents set them even if other datacenters cannot reach that address.
+ * Keeps only the IPv4 and IPv6 WAN addresses. It also drops those that equal the registered
+ * address: Consul's agents fill these in by default, even if other datacenters cannot reach that
+ * address.
  */
 function wideOnly<Address>(
   addresses: Readonly<Record<string, Address>>,

@@ -10,7 +10,9 @@ import type { TxnItem, TxnOperation, TxnRequest } from './messages.js';
 import { isAboutLock, isGlobal, runTxn } from './run.js';
 import { txnError } from './txn-error.js';
 
-/** The log index of all writes in a trial run of a transaction, higher than any real one. */
+/**
+ * The log index that writes get in a trial run of a transaction. It is higher than any real index.
+ */
 const TRIED = Number.MAX_SAFE_INTEGER;
 
 /** Verbs whose result depends on the key's present value. */

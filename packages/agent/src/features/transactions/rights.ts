@@ -12,7 +12,7 @@ import { sessionTable } from '../sessions/table.js';
 import type { TxnOperation } from './messages.js';
 
 /**
- * Verbs that need no right up front, because their results are filtered to the records that the
+ * Verbs that need no right in advance. Instead, their results are filtered to the records that the
  * caller may read.
  */
 const SHOWN: ReadonlySet<string> = new Set(['get', 'get-or-empty', 'get-tree']);

@@ -126,8 +126,8 @@ function isOfFederation(
 }
 
 /**
- * Refuses a transaction with global keys. The federation writes these keys, and cannot write this
- * datacenter's other data in the same step.
+ * Refuses a transaction with global keys that has reached the datacenter's own log. Global keys
+ * must be written through the federation, which cannot write local data in the same step.
  */
 function refuseGlobal(operations: readonly TxnOperation[]): readonly TxnItem[] {
   // If all keys are global, the transaction should have gone to the federation. It only gets here

@@ -13,7 +13,7 @@ const NAME_COUNT_MAX = 8;
 /** The most causes that are listed. Those that affect the most instances come first. */
 const CAUSE_COUNT_MAX = 100;
 
-/** Single causes that become one. */
+/** Causes with the same service and check name, which are shown as one cause. */
 interface Group {
   readonly first: CriticalCause;
   readonly nodes: Set<string>;
@@ -21,8 +21,9 @@ interface Group {
 }
 
 /**
- * One cause for each check that is critical or has a warning; {@link showCauses} groups them. If a
- * node fails, its services are part of that cause and not causes of their own.
+ * Returns one cause for each check that is critical or has a warning; {@link showCauses} groups
+ * them. If a node fails, the services on it are listed under the node's cause instead of getting
+ * their own.
  */
 export function singleCauses(state: State, watch: WatchSet): QueryAnswer<Causes> {
   const critical = checksIn(state, 'critical', watch);
@@ -38,8 +39,9 @@ export function singleCauses(state: State, watch: WatchSet): QueryAnswer<Causes>
 }
 
 /**
- * Groups the single causes that the caller may see, the critical ones first. Rights are checked before
- * the grouping: a group shows the output of one check, and only some of its nodes.
+ * Groups the single causes that the caller may see, critical ones first. Rights are checked before
+ * grouping, because a group keeps the output of only one check and only some node names, so it
+ * cannot be filtered afterwards.
  */
 export function showCauses({ causes: all }: Causes, may: AclVerdict): Visible<Causes> {
   let isTrimmed = false;
@@ -83,9 +85,10 @@ function servicesOn(state: State, node: string): readonly string[] {
 }
 
 /**
- * Leaves out a check if its instance has another one of this name, so that the instance counts once.
+ * Keeps only one check for each service instance and check name, so that an instance is not counted
+ * twice.
  *
- * @param checks - of one status, in the order of their nodes.
+ * @param checks - checks with the same status, sorted by node.
  */
 function oncePerInstance(checks: readonly HealthCheck[]): readonly HealthCheck[] {
   const namesByInstance = new Map<string, Set<string>>();
@@ -117,8 +120,9 @@ function isOfFailedNode({ status, service }: CriticalCause): boolean {
 }
 
 /**
- * Joins single causes of one status into one for each service and check name. Node checks are grouped by
- * their name alone. The maps are nested because building a key for each of 10,000 checks takes long.
+ * Merges causes with the same status into one cause for each service and check name. Node checks
+ * are grouped by check name alone. Nested maps are used because building a combined key for each of
+ * 10,000 checks is slow.
  */
 function sharedCauses(singles: readonly CriticalCause[]): CriticalCause[] {
   const byService = new Map<string, Map<string, Group>>();
@@ -141,7 +145,7 @@ function sharedCauses(singles: readonly CriticalCause[]): CriticalCause[] {
     .map(({ first, nodes, count }) => ({ ...first, nodes: [...nodes], instanceCount: count }));
 }
 
-/** The value of a key, which is added first if the map lacks it. */
+/** Returns the value for a key. If the map has none, creates and stores it first. */
 function obtain<Value>(map: Map<string, Value>, key: string, create: () => NoInfer<Value>): Value {
   const known = map.get(key);
   if (known !== undefined) return known;

@@ -24,8 +24,8 @@ export interface FoundKey {
 }
 
 /**
- * Only this many bytes at the start of a value are searched. That covers all of a value within the
- * default size limit.
+ * Only this many bytes at the start of a value are searched. A value within the default size limit
+ * is therefore searched completely.
  */
 const SEARCHED_BYTES_MAX = 524_288;
 /** Searching this many bytes of a value counts as one step of a {@link Sifted} list. */

@@ -40,7 +40,10 @@ export interface CriticalCause {
   readonly instanceCount: number;
 }
 
-/** All causes. This is an object because lists are shown in parts, and causes are grouped as a whole. */
+/**
+ * All causes. The list is wrapped in an object so that it is not filtered and sent in parts, as
+ * plain lists are: grouping needs all causes at once.
+ */
 export interface Causes {
   readonly causes: readonly CriticalCause[];
 }

@@ -21,13 +21,16 @@ import {
   wayView,
 } from './views.js';
 
-/** The longest list of failed members, and of services that are down. */
+/** The maximum length of the lists of failed members and of services that are down. */
 const FAILED_COUNT_MAX = 50;
 const CHANGE_COUNT_MAX = 6;
-/** A halted rollout stays on the first page for this long. */
+/** How long a halted rollout is shown on the web interface's start page. */
 const HALT_SHOWN_MS = 3_600_000;
 
-/** Everything that the first page shows. Each part comes from its own request, and may be missing. */
+/**
+ * Collects everything that the web interface's start page shows. Each part comes from its own
+ * request, and may be missing.
+ */
 export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
   const { gateway, config, local, clock } = context;
   const options = partOptions(request);
@@ -42,8 +45,8 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
       part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
       part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
       part(gateway.read(uiServices, {}, { ...options, consistency: 'stale' })),
-      // Members are available only for the local datacenter, because this agent gossips only with
-      // those.
+      // List members only for the local datacenter: this agent does not gossip with the members of
+      // others.
       datacenter === config.datacenter ? part(membersView(context, request)) : null,
     ]);
   // Ask the servers to ping each other only if one of them is alive but unhealthy, since a broken

@@ -97,7 +97,7 @@ export function answerFile(files: readonly PageFile[], path: string, root: strin
     bytes: new TextEncoder().encode(file.text.replace('%API%', toApi)),
     headers: {
       ...HEADERS,
-      // The names of assets contain a hash of their content.
+      // Assets can be cached for ever, because their names contain a hash of their content.
       'Cache-Control': name.startsWith('assets/')
         ? 'public, max-age=31536000, immutable'
         : 'no-cache',

@@ -44,7 +44,7 @@ export class RecentChanges {
   }
 }
 
-/** A change without further details. */
+/** Creates a change whose other fields are empty. */
 export function changeOf(kind: string, subject: string, after: string): Untimed {
   return { kind, subject, node: '', service: '', before: '', after, detail: '' };
 }
@@ -201,7 +201,10 @@ export function sinceOf(
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-/** The last change of a global key or a config entry in the minute before a failure: a likely cause. */
+/**
+ * Finds a likely cause of a failure: the last change of a global key or a config entry in the
+ * minute before it.
+ */
 export function suspectBefore(changes: readonly Change[], failedAtMs: number): Change | undefined {
   return changes.find(
     ({ kind, atMs }) =>

@@ -23,8 +23,8 @@ const VOLATILE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Answers with a view at once. If the request's `hash` is that of the current view, waits until the
- * view changes.
+ * Answers with a view. If the request's `hash` equals that of the current view, first waits until
+ * the view changes or the wait time is over.
  */
 export async function answerView(
   context: RouteContext,

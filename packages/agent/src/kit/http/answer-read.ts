@@ -114,8 +114,8 @@ async function answerWith<Request, Response>(
       ? cache.read(endpoint, query, options, ageBoundsOf(request))
       : context.gateway
           .read(endpoint, query, options)
-          // With a cache, only blocking queries get here. Report them as misses: they wait for a
-          // newer result, which only the servers have.
+          // If there is a cache, only blocking queries bypass it and get here. Report them as cache
+          // misses: they wait for a newer result, which only the servers have.
           .then((answer) => (cache ? { answer, isHit: false } : { answer }));
   const found: Found<Response> = await reading.catch((error: unknown) => {
     throw failedRead(error);
@@ -167,8 +167,8 @@ function ageBoundsOf(request: ApiRequest): AgeBounds {
 }
 
 /**
- * Wraps the list of a short response in its surrounding JSON (`frame`), so that it can be sent in
- * one piece.
+ * Prepares a short response to be sent in one piece, by wrapping its list in the surrounding JSON
+ * (`frame`).
  */
 function whole(response: ApiResponse): ApiResponse {
   if (response.type !== 'json' || response.frame === undefined) return response;

@@ -173,7 +173,7 @@ export class ApiRequest {
     return seen;
   }
 
-  /** The options for requests to the gateway on behalf of this caller. */
+  /** The options for requests that the agent sends to the servers on behalf of this caller. */
   get options(): RequestOptions {
     const { datacenter, token, signal } = this;
     const onPending = (): void => {

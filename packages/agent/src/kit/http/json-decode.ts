@@ -161,7 +161,7 @@ export const anything: JsonReader<unknown> = {
   },
 };
 
-/** The depth of a value, but at most one more than `levelMax`. */
+/** Returns the nesting depth of a value. Stops counting at `levelMax` + 1. */
 function depthOf(value: unknown, levelMax: number): number {
   if (typeof value !== 'object' || value === null || levelMax < 0) return 0;
   return Object.values(value).reduce<number>(
@@ -251,7 +251,7 @@ export function mapOf<T>(item: JsonReader<T>): JsonReader<Readonly<Record<string
         throw mismatch(value, field, 'map');
       }
       const entries = Object.entries(value);
-      // A key may be `__proto__`, which fromEntries treats like any other.
+      // Use `fromEntries`, which safely treats a key named `__proto__` like any other.
       return Object.fromEntries(
         entries.map(([name, element]) => [name, readField(item, element, `${field}.${name}`)]),
       );

@@ -137,13 +137,15 @@ function membersText(value: object, indent: string, margin: string): string {
 function marginedText(value: unknown, indent: string, margin: string): string {
   const text = plainText(value, indent);
   if (text === undefined) return exactText(value, indent, margin);
-  // All line ends in this text come from the layout, since JSON escapes those in values.
+  // It is safe to indent after every newline: JSON escapes newlines inside strings, so all of them
+  // come from the layout.
   return margin === '' ? text : text.replaceAll('\n', `\n${margin}`);
 }
 
 /**
- * Writes JSON; undefined if the value contains a big integer, which JSON.stringify refuses.
- * Searching for one first would take as long as writing.
+ * Writes JSON with `JSON.stringify`. Returns undefined if that fails because the value contains a
+ * bigint. Trying is cheaper than checking first, since a search for bigints would take as long as
+ * the writing.
  */
 function plainText(value: unknown, indent: string): string | undefined {
   try {

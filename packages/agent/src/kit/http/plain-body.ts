@@ -20,7 +20,7 @@ export function plainReaders(table: PlainTable): Readonly<Record<string, JsonRea
   return eachField(table, ({ json, type }) => [json, readers[type]]);
 }
 
-/** The plain fields of a body, as read by {@link plainReaders}. */
+/** Extracts the plain fields from a request body that was read with {@link plainReaders}. */
 export function plainOf<Table extends PlainTable>(table: Table, body: object): PlainPart<Table> {
   const values = body as Readonly<Record<string, unknown>>;
   return eachField(table, ({ name, json }) => [name, values[json]]) as PlainPart<Table>;

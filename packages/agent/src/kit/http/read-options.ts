@@ -10,8 +10,8 @@ export type WaitSettings = Pick<AgentConfig, 'defaultQueryTimeMs' | 'maxQueryTim
 /** Settings that reads use. */
 export interface ReadDefaults extends WaitSettings {
   /**
-   * If a read names no consistency mode, any server that has heard from the leader within this time
-   * may answer it. With 0, only the leader may.
+   * Applies to reads that name no consistency mode. Any server may answer them if it has heard from
+   * the leader within this time. With 0, only the leader may.
    */
   readonly maxStaleMs: number;
 }
@@ -46,8 +46,8 @@ export function parseWait(text: string, settings: WaitSettings): number {
 function parseIndex(text: string): number {
   if (text === '') return 0;
   if (!/^\d{1,20}$/.test(text)) throw new HttpError(400, 'Invalid index');
-  // Clamp a number that is too large for JavaScript. This does not change the wait, since no log
-  // ever reaches either value.
+  // Clamp a number that is too large for JavaScript. The read waits just as long, since no log
+  // index ever reaches the clamped or the original value.
   return Math.min(Number(text), Number.MAX_SAFE_INTEGER);
 }
 

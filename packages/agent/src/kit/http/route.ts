@@ -70,9 +70,9 @@ export interface Route {
   /** Handlers by method, in the order in which the `Allow` header names them. */
   readonly methods: Readonly<Partial<Record<HttpMethod, RouteHandler>>>;
   /**
-   * By HTTP method, the rights that this agent checks itself, on the object that the request names.
-   * The handler must not demand other rights. For a method without an entry, the server endpoint
-   * that answers checks the caller.
+   * For each HTTP method, the rights that this agent itself checks on the object that the request
+   * names. The handler must not demand other rights. If a method has no entry, the server that
+   * answers checks the caller's rights.
    */
   readonly rights?: Readonly<Partial<Record<HttpMethod, readonly AclRight[]>>>;
 }

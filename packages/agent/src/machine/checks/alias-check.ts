@@ -14,8 +14,8 @@ import type { CheckRunner, ReportResult } from './probe.js';
 const PAUSE_MS = 1000;
 const RETRY_MS_MAX = 60_000;
 /**
- * Maximum duration of a blocking read. It waits for changes of checks, so it does not notice new or
- * removed services without checks.
+ * Maximum duration of a blocking read. The read wakes only when a check changes, so it can take
+ * this long to notice that a service without checks was added or removed.
  */
 const WAIT_MS = 60_000;
 

@@ -5,7 +5,8 @@ const CONTINUATION_BITS = 0x80;
  */
 export function headOf(text: string, bytesMax: number): string {
   const bytes = new TextEncoder().encode(text);
-  // Decode short texts, too, so that invalid UTF-8 becomes the same text as in the catalogue.
+  // Encode and decode even a short text, so that invalid characters are replaced in the same way as
+  // in the catalogue.
   if (bytes.length <= bytesMax) return new TextDecoder().decode(bytes);
   let end = bytesMax;
   while (end > 0 && isContinuation(bytes[end])) end -= 1;

@@ -87,7 +87,7 @@ async function fieldOf(answer: IncomingMessage, name: string): Promise<unknown> 
   }
 }
 
-/** The reason in an error answer of Docker, which has a field for it. */
+/** Reads the error message from the body of Docker's error response. */
 async function refusalOf(answer: IncomingMessage): Promise<string> {
   const text = await textOf(answer);
   try {

@@ -69,7 +69,8 @@ function exchange(hop: Hop, { tls }: HttpTarget, signal: AbortSignal): Promise<I
     request.on('error', (error) => {
       reject(new Error(`HTTP ${hop.method} ${hop.url.href}: ${systemReason(error)}`));
     });
-    // If the server switches to another protocol, the request is closed without an error.
+    // Also reject on `close`: if the server switches to another protocol, the request closes
+    // without an error event.
     request.once('close', () => reject(new Error(`HTTP ${hop.method} ${hop.url.href}: closed`)));
     request.end(hop.body === '' ? undefined : hop.body);
   });

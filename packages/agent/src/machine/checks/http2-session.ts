@@ -41,7 +41,8 @@ export async function withHttp2Session<Result>(
 
 function open(target: Endpoint, tls: ProbeTls | undefined): ClientHttp2Session {
   const address = formatEndpoint(target);
-  // Refuse streams that a server opens: no code listens to them, so their errors would end the agent.
+  // Disable server push: no code listens to pushed streams, so an error on one would crash the
+  // agent.
   const options = { settings: { enablePush: false } };
   if (tls === undefined) return connect(`http://${address}`, options);
   return connect(`https://${address}`, { ...options, ...tlsOptionsOf(tls, target.host) });

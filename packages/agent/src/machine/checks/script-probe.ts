@@ -43,8 +43,8 @@ export function createScriptProbe(command: readonly string[], outputBytesMax: nu
 }
 
 /**
- * The output streams of a program. They are missing if the system has no file handles left; an
- * error event follows then.
+ * Returns the output streams of a program. They are missing if the system has run out of file
+ * handles; the child then emits an error event.
  */
 function outputsOf({ stdout, stderr }: ChildProcess): Readable[] {
   return [stdout, stderr].filter((output) => output !== null && output !== undefined);
@@ -55,6 +55,6 @@ function killGroup(child: ChildProcess): void {
   try {
     process.kill(-child.pid, 'SIGKILL');
   } catch {
-    // Ignore the error: the program has just ended by itself.
+    // Ignore the error: the program has already exited.
   }
 }

@@ -61,8 +61,8 @@ function ping(
     // Keep this listener for ever: an error may still occur while the socket closes.
     socket.on('error', finish);
     socket.once('message', () => finish());
-    // Connect the socket: the system reports refused datagrams only to connected ones. Use the event,
-    // since a callback of `connect` is also called on failure.
+    // Connect the socket, because the system reports refused datagrams only to connected sockets.
+    // Listen for the `connect` event, since the callback of `connect()` is also called on failure.
     socket.once('connect', () => {
       if (isDone) return;
       socket.send(PING, (error) => {

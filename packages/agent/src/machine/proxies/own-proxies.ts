@@ -48,7 +48,7 @@ interface Supervised {
   readonly proxy: OwnProxy | undefined;
 }
 
-/** Runs the proxies that are registered at this agent, while `connect.run_proxies` is on. */
+/** Runs the proxies that are registered with this agent, while `connect.run_proxies` is on. */
 export class OwnProxies {
   readonly #options: OwnProxiesOptions;
   readonly #supervised = new Map<string, Supervised>();
@@ -65,8 +65,8 @@ export class OwnProxies {
 
   start(): void {
     const { local } = this.#options;
-    // Remove the problem checks that survived the restart. A proxy that still fails gets its check
-    // again at once.
+    // Remove the checks that reported proxy problems before the restart. If a proxy still fails,
+    // its check is added again at once.
     for (const { checkId, serviceId } of [...local.checks().values()])
       if (checkId === CHECK_PREFIX + serviceId) this.#showProblem(serviceId, undefined);
     this.#stopListening = local.onChange(() => {
@@ -103,7 +103,7 @@ export class OwnProxies {
     const { config, local } = this.#options;
     const all = config.connect.isRunningProxies ? [...local.services().values()] : [];
     const wanted = new Map(all.filter(isProxy).map((one) => [one.id, one]));
-    // End proxies first: a new one may need their ports.
+    // Stop obsolete proxies before starting new ones, which may need their ports.
     for (const [id, { definition }] of this.#supervised) {
       if (serviceOf(wanted.get(id)) === serviceOf(definition)) continue;
       this.#end(id);

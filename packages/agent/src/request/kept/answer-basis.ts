@@ -1,16 +1,16 @@
 /**
- * How an earlier answer compares with one that would be made now.
+ * How a cached answer compares with the answer that a new read would give.
  *
  * - `current`: both are equal.
- * - `outdated`: only the index may have risen. Some answers, such as "no such key", carry the index
- *   of a whole table. A blocking query does not wake for that.
+ * - `outdated`: the content is the same, but the index may have risen. Some answers, such as "no
+ *   such key", carry the index of a whole table. A blocking query does not wake for such a change.
  * - `changed`: the content or the caller's rights may differ, or nobody tracks them any more.
  */
 export type Standing = 'current' | 'outdated' | 'changed';
 
 /**
- * Tracks whether one cached answer is `current`, `outdated` or `changed`. The status only ever
- * moves in that direction.
+ * Tracks whether one cached answer is `current`, `outdated` or `changed`. The status only advances
+ * in this order, and never goes back.
  */
 export class Validity {
   /** Called whenever the status changes. */

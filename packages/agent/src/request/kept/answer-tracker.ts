@@ -114,7 +114,8 @@ export class AnswerTracker {
   /** Expires idle sessions, then returns the subscriber's session and marks it as used. */
   #use(subscriber: string): Session | undefined {
     const nowMs = this.#world.clock.nowMs();
-    // End one session in each call, so that no turn of the event loop has to end them all.
+    // End at most one idle session per call, so that ending many of them never blocks the event
+    // loop.
     const [oldest] = this.#sessions;
     if (oldest !== undefined && nowMs - oldest[1].usedAtMs > IDLE_MS) this.#end(...oldest);
     const session = this.#sessions.get(subscriber);

@@ -37,8 +37,8 @@ export class KeptAnswers<Answer extends Keepable> {
   }
 
   /**
-   * Whether a key was requested before. Only then is its answer worth caching and watching, so a
-   * program that reads many keys once each evicts nothing.
+   * Whether a key was requested before. An answer is cached only from the second request on, so
+   * that a program that reads many keys once each does not evict useful answers.
    */
   isRepeated(key: string): boolean {
     let hash = 0;
@@ -69,7 +69,7 @@ export class KeptAnswers<Answer extends Keepable> {
     return true;
   }
 
-  /** Drops an answer, unless another one has taken its place. */
+  /** Removes an answer from the cache. Does nothing if the key holds a different answer by now. */
   drop(key: string, answer: Answer): void {
     if (this.#entries.get(key)?.answer === answer) this.#remove(key);
   }

@@ -33,8 +33,8 @@ export class LocalBasis implements AnswerBasis {
     if (this.validity.standing !== 'current' || !mayAnswer()) return undefined;
     const { expiresAtWallMs } = this.#watch;
     if (expiresAtWallMs !== Infinity && expiresAtWallMs <= clock.wallMs()) return undefined;
-    // Use a constant on the leader, because reading `lastContactMs` costs more than all other
-    // checks together.
+    // On the leader, return a constant freshness, because reading `lastContactMs` costs more than
+    // all other checks together.
     if (role.isReadyLeader) return AT_LEADER;
     return { lastContactMs: role.lastContactMs ?? 0, isLeaderKnown: role.isLeaderKnown };
   }

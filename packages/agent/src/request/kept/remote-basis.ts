@@ -2,7 +2,10 @@ import type { AnswerMetadata } from '../envelope.js';
 import { type AnswerBasis, type Freshness, Validity } from './answer-basis.js';
 import type { Confirmation, Moment, Subscription } from './subscription.js';
 
-/** How long after a confirmation a stale read is answered without asking a server again. */
+/**
+ * How long after a server has confirmed a cached answer it may serve stale reads without another
+ * confirmation.
+ */
 export const STALE_LEASE_MS = 1000;
 
 export interface RemoteBasisOptions {
@@ -18,8 +21,9 @@ export interface RemoteBasisOptions {
  * this agent's behalf.
  *
  * For a read with default consistency, the leader confirms the answer on every use, so it is as
- * fresh as a new read. A stale read trusts the subscription's long poll for a short time, except
- * after a write through this agent.
+ * fresh as a new read. For a stale read, the answer is reused for a short time without
+ * confirmation, since the subscription's long poll reports changes. After a write through this
+ * agent, it must be confirmed again.
  */
 export class RemoteBasis implements AnswerBasis {
   readonly validity: Validity = new Validity();
@@ -30,7 +34,7 @@ export class RemoteBasis implements AnswerBasis {
   #read: Confirmation;
   #expiresAtMs = Infinity;
 
-  /** Create the basis just before the read is sent. */
+  /** Must be called just before the read is sent, because it records the time of sending. */
   constructor(options: RemoteBasisOptions) {
     this.#options = options;
     this.admit = options.admit;

@@ -52,9 +52,9 @@ export function readWatched(
   const { state } = role;
   const content = role.createWatchSet();
   let ofIndex: WaitableWatchSet | undefined;
-  // Record which tables' indexes the endpoint reads, and watch those tables separately. The
-  // endpoint's own watches leave them out, since blocking queries must not wake for every write to
-  // such a table.
+  // Find out whether the endpoint reads the last-change index of a whole table, and watch such
+  // tables in a separate watch set. The endpoint's own watches omit them, since blocking queries
+  // must not wake for every write to the table.
   const tableIndexes = new Proxy(state.tableIndexes, {
     get(indexes, table: string): number | undefined {
       ofIndex ??= role.createWatchSet();

@@ -5,9 +5,9 @@ import type { PoolContext } from '../../../cluster/gossip/pools.js';
 const RETRY_INTERVAL_MS = 1000;
 
 /**
- * Begins a new run: a new series of version numbers for global writes. Without it, a new write
- * could get the same version as one that was lost with the disk. Tries again while `isWanted` says
- * so, and never rejects.
+ * Begins a new run: a new series of version numbers for global writes. Otherwise a new write could
+ * get the same version as an earlier write that was lost in a disk failure. Retries as long as
+ * `isWanted` returns true, and never rejects.
  */
 export async function coldStart(
   replicator: Replicator,

@@ -22,8 +22,8 @@ export interface ConfiguredPrimaryOptions {
 }
 
 /**
- * Creates or joins the federation of the datacenter that `primary_datacenter` in the configuration
- * names. Logs a warning if the actual primary is another datacenter.
+ * Creates or joins the federation whose primary is configured in `primary_datacenter`. Logs a
+ * warning if the actual primary is another datacenter.
  */
 export class ConfiguredPrimary {
   readonly #options: ConfiguredPrimaryOptions;
@@ -31,8 +31,8 @@ export class ConfiguredPrimary {
   readonly #repeater: Repeater;
   #leadingSinceMs = 0;
   /**
-   * The actual primary for which the warning about a different `primary_datacenter` was last
-   * logged.
+   * The actual primary at the time of the last warning that `primary_datacenter` names another
+   * datacenter. Prevents repeats of that warning.
    */
   #unnamed: string | undefined;
   /**

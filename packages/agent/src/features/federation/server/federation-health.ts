@@ -26,7 +26,10 @@ const REPORT_INTERVAL_MS = 10_000;
  * reported as a fault only after it.
  */
 const PATIENCE_MS = 10_000;
-/** If a leader does not report for this long, the check becomes critical. */
+/**
+ * The TTL of the health check. If the leader does not update the check for this long, it becomes
+ * critical.
+ */
 const TTL_MS = 60_000;
 /**
  * The check fails if a secondary has not caught up with the primary for this long: it is cut off,

@@ -124,8 +124,9 @@ function conditionOf(role: RoleState, datacenter: string, { lagMs }: ReplicatorS
   if (role.closed !== undefined) return 'closed';
   if (role.freeze !== undefined) return 'frozen';
   if (isOpen(role, datacenter)) return 'open';
-  // Right after joining, `catchUp` is undefined although nothing was replicated yet. In this case
-  // `lagMs` is undefined, too.
+  // An undefined `catchUp` alone does not prove that the datacenter is in sync (`level`): it is
+  // also undefined right after joining, before anything was replicated. So also require a known
+  // `lagMs`.
   return role.catchUp === undefined && lagMs !== undefined ? 'level' : 'catching-up';
 }
 

@@ -41,7 +41,7 @@ export type FederationStep =
   | { readonly type: 'return'; readonly hint: string }
   /**
    * The configured primary differs from the actual one. The configuration should be corrected,
-   * because a datacenter that is rebuilt later would follow it.
+   * because a datacenter that is rebuilt later would use the outdated setting.
    */
   | { readonly type: 'mend-file'; readonly primary: string };
 
@@ -102,8 +102,8 @@ export function hindranceOf(
 }
 
 /**
- * The error for an unknown primary. It lists the known datacenters, since the configured name may
- * have a typing error.
+ * Builds the error text for a configured primary that cannot be found. It lists the known
+ * datacenters, since the configured name may have a typo.
  */
 function lostPrimary(configured: string, seen: readonly string[]): string {
   const known = seen.length === 0 ? 'none' : seen.join(', ');

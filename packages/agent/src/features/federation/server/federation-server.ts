@@ -13,12 +13,17 @@ import {
 import { Federation } from './federation.js';
 import type { GlobalLog } from './write-everywhere.js';
 
-/** The part of federations that runs only on servers. Other features use its {@link Federation}. */
+/**
+ * The part of the federation feature that runs only on servers. Other features use its {@link
+ * Federation}.
+ */
 export interface FederationHalf extends ServerHalf {
   readonly federation: Federation;
 }
 
-/** Global data, and this datacenter's place in its federation. */
+/**
+ * Creates the server part that manages global data and this datacenter's role in its federation.
+ */
 export function federationServer(server: ServerParts): FederationHalf {
   const { context, group, widePools, use } = server;
   const { acl } = context.config;
@@ -36,8 +41,8 @@ export function federationServer(server: ServerParts): FederationHalf {
       bind(federationPreview, (datacenter, { neighbour }) => {
         // The preview reveals keys of the other datacenter. With access control, the endpoint
         // already demands `acl:write`, so nothing more is checked here. Without access control, a
-        // caller from a third datacenter sees the preview only if its own datacenter can reach the
-        // previewed one.
+        // caller from a third datacenter gets the preview only if the caller's datacenter can reach
+        // the previewed one.
         if (acl.isEnabled === true || use(reachServer).mayLearn(neighbour, datacenter)) {
           return federation.preview(datacenter);
         }

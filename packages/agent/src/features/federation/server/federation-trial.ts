@@ -30,8 +30,8 @@ export function objectionToWish(
     const isFree = members.length <= 1 || members.includes(wish.datacenter);
     return isFree ? undefined : 'already-federated';
   }
-  // A promotion always begins by waiting for all members, even if it may go on without some of them
-  // later.
+  // Dry-run only the first step of a promotion. That step waits for all members, even if the
+  // operator allows skipping some of them later.
   const isPromotion = wish.action === 'promote' && !isPrimary(role, datacenter);
   const action = actionOf(isPromotion ? { ...wish, without: 'nobody' } : wish, rng);
   const command = { action, random: drawId(rng), pool: [] };

@@ -41,8 +41,8 @@ export interface FederationUpkeepOptions {
 }
 
 /**
- * Deletes old records of deletions and old ids of writes, and decodes items that an earlier release
- * could not read.
+ * Does periodic cleanup: deletes old tombstones and old write ids, and decodes items that an
+ * earlier release could not read.
  */
 export class FederationUpkeep {
   readonly #options: FederationUpkeepOptions;
@@ -63,7 +63,8 @@ export class FederationUpkeep {
       onError: (error) =>
         this.#log.warn('read', 'global items of a later release are not read yet', { error }),
     });
-    // The first item of a new kind arrives as raw bytes. Decode it at once: a rollout waits for it.
+    // The first item of a new kind is stored as raw bytes. Decode it at once instead of at the next
+    // periodic scan, because a rollout may be waiting for it.
     this.#stopWatching = options.holder.onChanged((touched = []) => {
       const keys = touched.find(({ table }) => table === unreadTable.name)?.keys ?? [];
       if (keys.some((key) => isWaiting(options.holder.state, key))) {
@@ -137,7 +138,10 @@ export class FederationUpkeep {
   }
 }
 
-/** Whether an item is kept as raw bytes because the log has not used the format of its kind yet. */
+/**
+ * Whether an item is still stored as raw bytes because its kind needs a newer log format than this
+ * datacenter has written so far.
+ */
 function isWaiting(state: State, key: string): boolean {
   const format = kindOf(globalKinds, key)?.format ?? 0;
   return format > writtenFormat(state) && treeOf(state, unreadTable).get(key) !== undefined;

@@ -75,8 +75,8 @@ export class Federation {
   readonly #upkeep: FederationUpkeep;
   readonly #configured: ConfiguredPrimary;
   /**
-   * Whether this server has followed another leader since it started. If not, its data may come
-   * from a backup.
+   * Whether this server has been a follower of another leader since it started. If not, its data
+   * may have been restored from a backup.
    */
   #hasFollowed = false;
   /**
@@ -138,7 +138,7 @@ export class Federation {
     };
   }
 
-  /** Sets the request path, through which this server reaches the other datacenters. */
+  /** Sets the gateway through which this server sends requests to the other datacenters. */
   connect(gateway: RequestGateway): void {
     this.#gateway = gateway;
   }
@@ -205,8 +205,8 @@ export class Federation {
 
   /** Answers a message from the leader of another datacenter. */
   async handle({ from, message }: FederationCall): Promise<Uint8Array> {
-    // Refuse unknown datacenters: callers state their own name, and an invented one would stay in
-    // the list of members for ever.
+    // Refuse unknown datacenters. The caller supplies its own name, and a made-up name would stay
+    // in the list of members for ever.
     const { members = [] } = this.#store.state.record ?? {};
     if (!members.includes(from) && !this.#seenDatacenters().includes(from)) {
       const name = from.slice(0, NAME_LENGTH_SHOWN);
@@ -229,7 +229,7 @@ export class Federation {
     return reportOf(this.#reporter, this.#options.holder.state, this.#leading().status());
   }
 
-  /** Like {@link report}. If this server is not the leader, reports what it knew `ageMs` ago. */
+  /** Like {@link report}, but a follower reports its last known state, which is `ageMs` old. */
   lastKnown(ageMs: number | undefined): FederationReport {
     if (this.#replicator !== undefined) return this.report();
     return leaderlessReport(this.#reporter, this.#options.holder.state, ageMs);
@@ -282,7 +282,7 @@ export class Federation {
     return objection === undefined ? '' : refusalText(objection);
   }
 
-  /** Asks the primary to write set-aside items of this datacenter again. */
+  /** Restores set-aside items of this datacenter by sending them to the primary as new writes. */
   writeBack(request: WriteBackRequest, token: string): Promise<readonly WriteBackFate[]> {
     return writeItemsBack(request, {
       state: () => this.#options.holder.state,
@@ -320,7 +320,7 @@ export class Federation {
 
   /**
    * Sends a write to the primary and waits until this datacenter holds the written data. If the
-   * primary is another datacenter, it checks the caller's rights by the token.
+   * primary is another datacenter, the primary uses the token to check the caller's rights.
    */
   async write(
     operations: readonly WriteOperation[],
@@ -330,7 +330,7 @@ export class Federation {
     return await this.#writer.write(operations, token);
   }
 
-  /** Writes global data in this server's own name; see {@link objectionToOwnWrite}. */
+  /** Writes global data on this server's own behalf; see {@link objectionToOwnWrite}. */
   async writeOwn(operations: readonly WriteOperation[]): Promise<GlobalWriteReceipt> {
     const { datacenter } = this.#options.context.config;
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token: '' });
@@ -374,7 +374,7 @@ export class Federation {
       datacenter,
       signal,
       // Send the replication token only while this datacenter is not yet a member. Members need no
-      // token, and another datacenter may not know it.
+      // token, and the receiver might not recognise it.
       ...(isGuest(message) ? { token: acl.tokens.replication ?? '' } : {}),
     };
     return await this.#reach().serve(federationCall, { from, message }, options);

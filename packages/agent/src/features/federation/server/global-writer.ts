@@ -25,7 +25,7 @@ const RETRY_INTERVAL_MS = 250;
 /** A global write as it is sent to the primary, the same in each attempt. */
 export interface GlobalWriteRequest {
   readonly claim: Claim;
-  /** The id by which the primary recognises a repeated write. */
+  /** The id by which the primary recognises a retry of the same write. */
   readonly id: string;
   readonly operations: readonly WriteOperation[];
   /** The caller's token; empty: the caller has none, or is this datacenter itself. */

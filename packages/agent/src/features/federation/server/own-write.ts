@@ -1,10 +1,11 @@
 import { RequestError } from '../../../request/request-error.js';
 
 /**
- * Why a server cannot write global data in its own name; undefined: it leads the primary, so it can.
+ * Checks whether a server can write global data on its own behalf. Returns undefined if it can,
+ * which means that it is the primary's leader; otherwise returns the error.
  *
  * Such a write is never forwarded: it has no token, so another server would refuse it as anonymous.
- * The error `NO_LEADER` makes the request path repeat the whole request at the next leader instead.
+ * Instead, the error `NO_LEADER` causes the whole request to be retried at the next leader.
  */
 export function objectionToOwnWrite(server: {
   readonly datacenter: string;

@@ -12,7 +12,10 @@ import { writtenEverywhere } from '../global-writes.js';
 export interface GlobalLog {
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly holder: { readonly state: State };
-  /** Writes in this server's own name. Rejects with a RequestError unless it leads the primary. */
+  /**
+   * Writes on this server's own behalf, without a caller's token. Rejects with a RequestError
+   * unless this server is the primary's leader.
+   */
   readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
 }
 

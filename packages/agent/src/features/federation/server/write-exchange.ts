@@ -42,7 +42,7 @@ export class WriteExchange {
 
   /**
    * Sends a write to the leader of the primary, which may be this server. If the primary is another
-   * datacenter, it checks the caller's rights by the token.
+   * datacenter, the primary uses the token to check the caller's rights.
    */
   async send({ claim, id, operations, token }: GlobalWriteRequest): Promise<GlobalWriteResult> {
     const { datacenter, store, rng } = this.#options;

@@ -33,9 +33,10 @@ export interface AdmittedWrite {
 }
 
 /**
- * Lets another feature refuse or rewrite global writes. A method refuses a write by throwing a
- * RequestError. Gates see the leader's state, without the entries that are not applied yet, so a
- * rule that must always hold belongs in `GlobalKind.objectionToWrite`.
+ * A hook by which another feature can refuse or rewrite global writes. A method refuses a write by
+ * throwing a RequestError. Gates do not see log entries that the leader has yet to apply, so they
+ * can miss a concurrent write. Put a rule that must always hold into `GlobalKind.objectionToWrite`
+ * instead.
  */
 export interface WriteGate {
   /** Called on the leader of the writer's datacenter, once for each write. */
@@ -46,8 +47,9 @@ export interface WriteGate {
    */
   beforeAccept?(write: ArrivedWrite): AdmittedWrite | undefined;
   /**
-   * Called after `beforeAccept` of all gates, and for the primary's own decisions. @returns further
-   * operations for the same log entry.
+   * Called just before a write is proposed to the log: after `beforeAccept` of all gates, and also
+   * for writes that the primary makes on its own.
+   * @returns further operations for the same log entry.
    */
   beforeCommit?(author: Author): readonly WriteOperation[];
   /** Called when a write that reached `beforeAccept` was applied, was refused, or has failed. */

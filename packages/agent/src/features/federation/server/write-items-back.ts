@@ -12,7 +12,8 @@ export interface WriteBackHost {
 }
 
 /**
- * Writes set-aside items again, except those that somebody has written since.
+ * Restores set-aside items by writing them again. Skips items that somebody has written since they
+ * were set aside.
  *
  * @returns the outcome for each item.
  */
@@ -28,8 +29,8 @@ export async function writeItemsBack(
   const flush = async (): Promise<void> => {
     const operations = batch.map(({ operation }) => operation);
     const isDone = operations.length === 0 || (await write(operations)).isDone;
-    // If somebody has written one of the items meanwhile, the whole write fails. Try the items one
-    // by one then.
+    // The whole batch fails if somebody has written one of its items meanwhile. In that case, retry
+    // the items one by one.
     for (const { place, operation } of isDone ? [] : batch) {
       const isAlone = operations.length === 1;
       if (isAlone || !(await write([operation])).isDone) fates[place] = 'changed';

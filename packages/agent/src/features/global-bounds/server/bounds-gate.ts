@@ -53,7 +53,8 @@ export class BoundsGate implements WriteGate {
     const growth = growthOf(write.operations, items);
     this.#checkQuota(growth);
     this.#checkRate(write, state);
-    // Reserve growth, but do not credit shrinkage: a write that would free space may still fail.
+    // Reserve space for a write that adds data. Do not count the space that a write would free,
+    // because the write may still fail.
     const reserved = { bytes: Math.max(0, growth.bytes), items: Math.max(0, growth.items) };
     this.#reserved.set(write.id, reserved);
     this.#reservedSum = addUsage(this.#reservedSum, reserved);

@@ -77,7 +77,10 @@ export function boundsServer(server: ServerParts): BoundsHalf {
   };
 }
 
-/** Runs a meter while this server leads a datacenter that belongs to a federation. */
+/**
+ * Measures the size of global data while this server leads a datacenter that belongs to a
+ * federation.
+ */
 class LeaderMeter {
   meter: UsageMeter | undefined;
   readonly #server: ServerParts;

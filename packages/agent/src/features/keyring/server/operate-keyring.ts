@@ -70,7 +70,10 @@ function resultOf(
   };
 }
 
-/** Describes a failure in Serf's words. */
+/**
+ * Describes a failed keyring operation with the same error texts as Serf. Returns an empty text if
+ * nothing failed.
+ */
 function failureOf({ errorCount, responseCount, memberCount }: KeyResult): string {
   if (errorCount > 0) return `${errorCount}/${memberCount} nodes reported failure`;
   if (responseCount < memberCount) return `${responseCount}/${memberCount} nodes reported success`;

@@ -16,7 +16,7 @@ export function kvServer(server: ServerParts): ServerHalf {
   return { begin: () => reaper.begin(), end: () => reaper.end() };
 }
 
-/** The parts of a server that the reaper works with. */
+/** The dependencies of {@link TombstoneReaper}. */
 export interface TombstoneReaperParts {
   readonly context: Pick<ServerParts['context'], 'clock' | 'logger'> & {
     readonly config: Pick<ServerParts['context']['config'], 'tombstoneTtlMs'>;

@@ -6,8 +6,8 @@ import { statusFarServers } from '../endpoints.js';
 import type { FarServer } from '../messages.js';
 
 /**
- * Name of the router's area that contains the servers of other datacenters while a client must call
- * them directly.
+ * The id of the router area that holds the servers of other datacenters. A client agent uses this
+ * area only while it must call them directly.
  */
 const FAR_AREA_ID = 'far';
 const LOOK_INTERVAL_MS = 60_000;
@@ -18,8 +18,8 @@ const LOOK_INTERVAL_MS = 60_000;
 const SERVERS_PER_DATACENTER_MAX = 5;
 
 /**
- * The servers of other datacenters that a server of the datacenter `own` reports to its clients.
- * Clients call them in this order.
+ * Builds the list of servers in other datacenters that a server gives to its client agents. `own`
+ * is the local datacenter. Clients call the servers in this order.
  */
 export function farServers(
   router: Pick<FederationRouter, 'datacenters'>,

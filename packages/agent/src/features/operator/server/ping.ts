@@ -11,8 +11,8 @@ const PING_TIMEOUT_MS = 10_000;
 const PEERS_TIMEOUT_MS = 5000;
 
 /**
- * The slowest response from which the clock skew is still estimated. With a slower one, it is too
- * uncertain when the server read its clock.
+ * The longest round trip of a ping from which the clock skew is still estimated. After a longer
+ * one, it is too uncertain when the server read its clock.
  */
 const CLOCK_ANSWER_MS_MAX = 2000;
 
@@ -41,13 +41,14 @@ export async function askAheadMs(
   const startedMs = clock.nowMs();
   const told = await ping(connections, server, { usesTls });
   const tookMs = clock.nowMs() - startedMs;
-  // Older releases do not send the time.
+  // Give no estimate if the server sent no time, as older releases do, or if it answered too
+  // slowly.
   if (told.wallMs === 0 || tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
   return told.wallMs + tookMs / 2 - clock.wallMs();
 }
 
 /**
- * Checks that a server is alive. A server that refuses this agent's certificate is alive, too.
+ * Checks that a server is alive. A server that refuses this agent's certificate counts as alive.
  * Rejects if the server does not answer.
  */
 export async function pingServer(

@@ -40,15 +40,15 @@ export class QueryRunner {
     this.#options = options;
   }
 
-  /** Sets the request path, through which the runner reaches leaders and other datacenters. */
+  /** Sets the gateway through which the runner sends requests to leaders and other datacenters. */
   connect(gateway: RequestGateway): void {
     this.#gateway = gateway;
   }
 
   /**
-   * Runs a query. Rejects with RequestError NOT_FOUND if it does not exist. `neighbour` is the
-   * datacenter of the caller, if it is another one. The query then continues only in datacenters
-   * that the caller's datacenter can reach itself.
+   * Runs a query. Rejects with RequestError NOT_FOUND if it does not exist. If the caller is in
+   * another datacenter, `neighbour` names that datacenter. The query then fails over only to
+   * datacenters that `neighbour` can reach itself.
    */
   async run(
     request: ExecuteRequest,
@@ -91,10 +91,10 @@ export class QueryRunner {
   }
 
   /**
-   * Decides at random whether this datacenter serves the request. While recovered instances are
-   * being ramped up, it serves only a share of the requests. The ramp-up is tracked separately for
-   * each query and token (`asked`), so that one query or token that finds no instances does not
-   * divert other callers.
+   * Decides whether this datacenter serves the request. After its instances have recovered, it
+   * serves only a random, growing share of the requests. This ramp-up is tracked separately for
+   * each pair of query and token (`asked`). Otherwise one query or token that finds no instances
+   * would divert other callers too.
    */
   #isReady(asked: readonly [service: QueryService, token: string], isUsable: boolean): boolean {
     const { returns, rng, clock } = this.#options;
@@ -103,8 +103,8 @@ export class QueryRunner {
   }
 
   /**
-   * Runs the query in other datacenters, one after the other. They do not fail over in turn, so the
-   * query cannot loop.
+   * Runs the query in other datacenters, one after the other. Those datacenters do no failover of
+   * their own, so the query cannot loop.
    */
   async #failOver(
     query: PreparedQuery,
@@ -160,8 +160,8 @@ function readOptionsOf({ consistency, maxStaleMs }: ExecuteRequest): ReadOptions
 }
 
 /**
- * Distances are only known within one datacenter, so instances for callers from other datacenters
- * are not sorted by distance.
+ * Builds the request for the instances that match a query. If the caller is in another datacenter,
+ * the instances are not sorted by distance, because distances are only known within one datacenter.
  */
 function instancesRequestOf(
   request: ExecuteRequest,

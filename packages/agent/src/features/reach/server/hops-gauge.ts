@@ -1,11 +1,15 @@
 import type { Metrics } from '@konsul/runtime';
 
-/** A datacenter behind a relay is reported as lost for this long: nothing tells whether it still exists. */
+/**
+ * How long the gauge keeps reporting a datacenter as unreachable after its relayed route was lost.
+ * It is then dropped, because this server cannot know whether the datacenter still exists.
+ */
 const RELAYED_LOST_MS = 3_600_000;
 
 /**
- * Keeps the gauge `reach.hops`, on which an alert rests. A linked datacenter has it even if it never
- * answered, and loses it when its link is removed.
+ * Maintains the gauge `reach.hops`, which an alert uses: the number of hops to each datacenter, or
+ * 0 if it is unreachable. A directly linked datacenter is reported even if it has never answered,
+ * until its link is removed.
  */
 export class HopsGauge {
   readonly #metrics: Pick<Metrics, 'gauge'>;
@@ -17,7 +21,10 @@ export class HopsGauge {
     this.#metrics = metrics;
   }
 
-  /** @param linked - the other datacenters that share a pool with this one. */
+  /**
+   * Publishes the current hop counts.
+   * @param linked - the other datacenters that share a gossip pool with this one.
+   */
   update(
     linked: readonly string[],
     ways: readonly { readonly datacenter: string; readonly path: readonly string[] }[],

@@ -81,7 +81,10 @@ export function reachServer({ context, router, connections, holder, use }: Serve
   };
 }
 
-/** Updates the gauge when a route changes, and at intervals: removing a broken link changes no route. */
+/**
+ * Updates the gauge `reach.hops` whenever a route changes. Also updates it periodically, because
+ * removing a link that is already broken changes no route.
+ */
 function hopsReporter(
   { context, router }: Pick<ServerParts, 'context' | 'router'>,
   reach: Reach,

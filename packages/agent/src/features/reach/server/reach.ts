@@ -11,12 +11,15 @@ import { type Advert, advertsCodec } from '../adverts.js';
 import type { BeatFailure, Neighbour } from '../peer.js';
 import { ReachCore, type ReachEffect, type ReachInput } from '../reach-core.js';
 
-/** The method by which servers of linked datacenters keep asking each other for their adverts. */
+/**
+ * The RPC method of the heartbeats by which servers of linked datacenters ask each other for route
+ * adverts.
+ */
 export const REACH_METHOD = 'konsul.reach';
 
 /**
- * The deadline of a heartbeat call. It is longer than the interval, because a late answer still
- * counts; it only ends calls that are never answered.
+ * The deadline of a heartbeat call. Its only purpose is to end calls that are never answered. It is
+ * longer than the heartbeat interval, because a late answer still counts.
  */
 const BEAT_DEADLINE_MS = 2000;
 const NO_NEWS: Uint8Array = new Uint8Array(0);

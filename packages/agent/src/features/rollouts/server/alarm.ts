@@ -1,11 +1,11 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 
 /**
- * Minimum time between two calls, so that constant catalogue changes cannot keep the leader busy
- * with them.
+ * Minimum time between two calls of the alarm's function, so that constant catalogue changes cannot
+ * keep the leader busy.
  */
 const GAP_MS = 10;
-/** After a slow call, the next one waits for this multiple of the slow call's duration. */
+/** After a slow call, the time from its start to the next call is this multiple of its duration. */
 const GAP_FACTOR = 10;
 
 /** Calls a function at a deadline, or soon after a change. */

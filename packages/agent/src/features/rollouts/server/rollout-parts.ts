@@ -12,6 +12,6 @@ export interface RolloutParts
   readonly consensus: Pick<Consensus, 'propose'>;
   readonly federation: Federation;
   readonly quotaUse?: BoundsHalf['quotaUse'];
-  /** The servers of other datacenters that gossip knows. */
+  /** The servers of other datacenters that are known through gossip. */
   readonly wideMembers: () => readonly PoolMember[];
 }

@@ -68,7 +68,8 @@ function stepOf(state: State, rollout: RolloutRecord, action: SteerAction, wallM
   });
   if (action !== 'abort') {
     if (!isActive(rollout)) throw new RequestError('INVALID', `rollout "${id}" is ${present}`);
-    // Write even if the state seems right already: a secondary's copy may be outdated.
+    // Write even if the rollout already appears to be in the requested state: a secondary's copy
+    // may be outdated.
     return stepTo({ ...rollout, state: action === 'pause' ? 'paused' : 'open' });
   }
   const end = { reason: REASON, endedAtMs: wallMs };

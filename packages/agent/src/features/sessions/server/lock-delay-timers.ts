@@ -5,9 +5,9 @@ import type { LockDelay } from '../../kv/table.js';
 const RETRY_MS = 1000;
 
 /**
- * Measures lock delays. Every server does so from the moment at which it learns of a delay, so that
- * a new leader can continue the measurement. If a server learns of a delay late, the delay only
- * lasts longer.
+ * Keeps the timers of lock delays. Every server starts a timer when it learns of a delay, so that a
+ * new leader already has the timers running. A server that learns of a delay late only makes it
+ * last longer, which is safe.
  */
 export class LockDelayTimers {
   readonly #deadlines: DeadlineQueue<LockDelay> = new DeadlineQueue();
@@ -32,8 +32,8 @@ export class LockDelayTimers {
   }
 
   /**
-   * Returns the delays that are over, at most `countMax`. If a delay still exists after a while, it
-   * is returned again.
+   * Returns up to `countMax` delays whose time is up. A delay that still exists a while later is
+   * returned again, so that ending it is retried.
    */
   takeDue(nowMs: number, countMax: number): readonly LockDelay[] {
     const due: Deadline<LockDelay>[] = [];

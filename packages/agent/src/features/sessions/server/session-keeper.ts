@@ -20,7 +20,7 @@ import { type Session, sessionTable } from '../table.js';
 import { LockDelayTimers } from './lock-delay-timers.js';
 import { SessionTimers } from './session-timers.js';
 
-/** Maximum number of sessions or delays that one log entry ends. */
+/** Maximum number of sessions or lock delays that are ended in one log entry. */
 const ENTRY_COUNT_MAX = 64;
 
 export interface SessionKeeperOptions {

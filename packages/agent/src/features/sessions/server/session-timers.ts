@@ -58,8 +58,8 @@ export class SessionTimers {
   }
 
   /**
-   * Returns the sessions whose time is up, at most `countMax`. If a session still exists after a
-   * while, it is returned again.
+   * Returns up to `countMax` sessions whose time is up. A session that still exists a while later
+   * is returned again, so that ending it is retried.
    */
   takeDue(nowMs: number, countMax: number): readonly string[] {
     const due: string[] = [];

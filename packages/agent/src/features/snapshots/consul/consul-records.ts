@@ -41,16 +41,17 @@ export interface ConsulRecord {
 }
 
 /**
- * The records of a state that Consul saved, in order.
+ * Yields the records of a Consul snapshot's state, in order.
  *
- * @throws RangeError if the bytes are no such state, or are cut off.
+ * @throws RangeError if the bytes are not a Consul state, or are truncated.
  */
 export function* consulRecords(state: Uint8Array): Generator<ConsulRecord> {
   const reader = new MsgpackReader(state);
   if (!(reader.next() instanceof Map)) throw new RangeError('it does not begin with a header');
   while (!reader.isAtEnd) {
     const from = reader.offset;
-    // The byte for the type is below 128, so msgpack reads it as a number.
+    // Each record starts with a raw type byte. It is below 128, so the msgpack reader can read it
+    // as an integer.
     const type = reader.next();
     if (typeof type !== 'number')
       throw new RangeError(`there is no kind of record at byte ${from}`);
@@ -73,7 +74,7 @@ export function countConsulRecords(
   return rows.sort((left, right) => right.bytes - left.bytes);
 }
 
-/** One field of a record; null if the value is no record, or has no such field. */
+/** Returns one field of a record; null if the value is not a record, or has no such field. */
 export function fieldOf(value: Packed, name: string): Packed {
   return value instanceof Map ? ((value as ReadonlyMap<string, Packed>).get(name) ?? null) : null;
 }
@@ -84,7 +85,7 @@ export function textOf(value: Packed, name: string): string {
   return field instanceof Uint8Array ? Buffer.from(field).toString('utf8') : '';
 }
 
-/** The items of a list; none if the value is no list. */
+/** Returns the items of a list; an empty array if the value is not a list. */
 export function itemsOf(value: Packed): readonly Packed[] {
   return Array.isArray(value) ? (value as readonly Packed[]) : [];
 }
@@ -93,10 +94,10 @@ export function itemsOf(value: Packed): readonly Packed[] {
 const GO_EPOCH_SECONDS = 62_135_596_800n;
 
 /**
- * A time field in milliseconds since 1970; undefined if no time was set. Source: Go's binary form
- * of times.
+ * Reads a time field as milliseconds since 1970; undefined if no time was set. Source: Go's binary
+ * form of times.
  *
- * @throws RangeError if the field is no time.
+ * @throws RangeError if the field is not a valid time.
  */
 export function timeMsOf(value: Packed, name: string): number | undefined {
   const field = fieldOf(value, name);
@@ -107,7 +108,7 @@ export function timeMsOf(value: Packed, name: string): number | undefined {
   const seconds = bytes.readBigInt64BE(1);
   if (seconds === 0n) return undefined;
   const ms = Number(seconds - GO_EPOCH_SECONDS) * 1000 + Math.floor(bytes.readUInt32BE(9) / 1e6);
-  // JavaScript has no dates beyond this.
+  // JavaScript's `Date` cannot represent times beyond this limit.
   if (Math.abs(ms) > 8.64e15) throw new RangeError(`${name} is no time`);
   return ms;
 }

@@ -40,7 +40,10 @@ export class MsgpackReader {
     return this.#at >= this.#bytes.length;
   }
 
-  /** @throws RangeError if the bytes are no msgpack, or are cut off. */
+  /**
+   * Reads the next value.
+   * @throws RangeError if the bytes are not valid msgpack, or are truncated.
+   */
   next(depth = 0): Packed {
     if (depth > DEPTH_MAX)
       throw new RangeError(`a value is nested deeper than ${DEPTH_MAX} levels`);

@@ -39,8 +39,8 @@ export interface Takeover {
 }
 
 /**
- * Types of records that are left out without a notice, because they contain no data of their own,
- * or data that every cluster creates by itself.
+ * Types of records that the import skips without reporting them. They contain no user data, or only
+ * data that every cluster creates automatically.
  */
 const SILENT = new Set(['Index', 'Tombstone', 'CoordinateBatchUpdate', 'ChunkingState']);
 const NAMES: Readonly<Record<string, string>> = {
@@ -185,8 +185,8 @@ function addTo(nodes: Map<string, NodeParts>, record: Packed): void {
  */
 function nodeOf({ record, services, checks }: NodeParts): TakenNode | undefined {
   const isServer = services.delete(SERVER_SERVICE);
-  // Leave out the check `serfHealth`: servers remove a node that has this check but no living
-  // agent.
+  // Leave out the check `serfHealth`. The servers would remove an imported node that has this
+  // check, because it has no running agent.
   const kept = checks.filter((check) => textOf(check, 'CheckID') !== SERF_CHECK_ID);
   if (isServer && services.size === 0 && kept.length === 0) return undefined;
   const node = picked(record, NODE_FIELDS);

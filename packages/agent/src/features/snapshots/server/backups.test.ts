@@ -81,7 +81,7 @@ test('a backup is made at the start and then at each interval, and the newest tw
   expect(origin).toMatchObject({ datacenter: 'dc1', index: 7 });
   expect(Buffer.from(saved).toString()).toBe('one');
   for (let round = 0; round < 3; round += 1) {
-    // The timer is set once the previous check has ended.
+    // Wait for the next timer, which is set only after the previous check has ended.
     await vi.waitFor(() => expect(clock.pendingCount).toBe(1));
     await nextReport(() => clock.advanceBy(INTERVAL_MS));
   }

@@ -31,8 +31,8 @@ export interface BackupContent {
 }
 
 /**
- * The error while no leader is known. This is usually temporary, so it counts as a fault only once
- * the newest backup is too old.
+ * The error for a backup that is skipped because no leader is known. That is usually temporary, so
+ * it counts as a fault only once the newest backup is too old.
  */
 class NoLeaderError extends Error {}
 
@@ -69,7 +69,9 @@ export class Backups {
   readonly #options: BackupsOptions;
   readonly #repeater: Repeater;
   #hasLooked = false;
-  /** The time at which the newest good backup was made: one that could be restored in memory. */
+  /**
+   * When the newest good backup was made. A backup is good if it passed the test restore in memory.
+   */
   #newestAtMs: number | undefined;
   #failure = '';
 

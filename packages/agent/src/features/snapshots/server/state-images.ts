@@ -132,9 +132,9 @@ export class StateImages {
   }
 
   /**
-   * Adapts a restored state to the running cluster. Newer log entries follow it, so it keeps the
-   * newest log format that the log contains. It also keeps the datacenter's present role in its
-   * federation: a backup must not decide which datacenter is the primary.
+   * Adapts a restored state to the running cluster. The state keeps the cluster's current log
+   * format, because the log continues in that format. It also keeps the datacenter's current role
+   * in its federation: a backup must not decide which datacenter is the primary.
    */
   #continued(restored: State): State {
     const { datacenter, holder, drawId } = this.#options;

@@ -7,7 +7,10 @@ import type { SummaryPage, SummaryPlace } from '../messages.js';
 import { serviceSummaryCodec, summarise } from '../service-summary.js';
 import { SummaryLog } from '../summary-log.js';
 
-/** A service that changes all the time is summarised at most this often. */
+/**
+ * The minimum time between two updates of the summary, so that a service that changes all the time
+ * is not summarised constantly.
+ */
 const PAUSE_MS = 250;
 const NOTHING = new Uint8Array(0);
 
@@ -78,7 +81,7 @@ export class OwnSummary {
     const log = this.#log ?? new SummaryLog(appliedIndex);
     this.#log = log;
     const changed = isNew ? new Map<string, number>() : this.#changed;
-    // Collect changes from here on for the next update.
+    // Start a new map for changes that arrive during this update. The next update handles them.
     this.#changed = new Map();
     const pace = paceOf(this.#clock);
     for (const { value } of isNew ? treeOf(state, serviceIndexTable).entries('') : []) {

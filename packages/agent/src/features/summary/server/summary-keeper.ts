@@ -9,10 +9,13 @@ import { KnownSummaries, type SummaryEffect, type SummaryInput } from '../known-
 
 /** Each other datacenter is asked this often. */
 const LOOK_INTERVAL_MS = 1000;
-/** A datacenter that is slower than this is asked again. */
+/** The timeout of a summary request. A datacenter that does not answer in time is asked again. */
 const ANSWER_MS_MAX = 2000;
 
-/** The text for which a summary request's proof of federation membership is computed. */
+/**
+ * The subject text that a summary request signs to prove that its sender is a member of the
+ * federation.
+ */
 export const SUMMARY_SUBJECT = 'summary';
 
 /** Asks the other datacenters for their summaries, and keeps them in memory. */
@@ -52,8 +55,8 @@ export class SummaryKeeper {
 
   async #look(): Promise<void> {
     const { datacenter: own } = this.#server.context.config;
-    // A busy server may refuse the request. The list rarely changes, so the previous one is good
-    // enough.
+    // Keep the previous list of datacenters if a busy server refuses the request. The list rarely
+    // changes.
     const listed = await this.#gateway?.serve(catalogDatacenters, {}).catch(() => undefined);
     if (listed !== undefined) this.#others = listed.filter((datacenter) => datacenter !== own);
     this.#step({ type: 'look', datacenters: this.#others });

@@ -36,8 +36,8 @@ export function summaryServer(server: ServerParts): ServerHalf {
       bind(statusSummary, tell),
       bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
       bind(summaryServices, (_, { neighbour }) =>
-        // List only local services if the caller is another datacenter: it asks each datacenter
-        // directly.
+        // If the caller is another datacenter, list only local services. That caller asks the other
+        // datacenters directly.
         listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known),
       ),
     ],

@@ -27,8 +27,8 @@ export function watchChanges(server: ServerParts, note: Note): () => void {
   for (const pool of [lan, ...segments.values()]) {
     for (const [event, after] of MEMBER_EVENTS) {
       pool.on(event, (members) => {
-        // Skip servers in the events of segments: they belong to every segment, and the LAN pool
-        // already reports them.
+        // Ignore servers in the events of a segment's pool. Servers belong to every segment, and
+        // the LAN pool already reports them.
         const news = members.filter(({ tags }) => pool === lan || !decodeServerTags(tags));
         note(news.map(({ name }) => changeOf('member', name, after)));
       });

@@ -15,7 +15,10 @@ const PING_TIMEOUT_MS = 1000;
  * that server pings the others first.
  */
 const OPINION_TIMEOUT_MS = 2000;
-/** All callers within this time share one poll, since a poll makes a call for every pair of servers. */
+/**
+ * How long the result of a poll is reused for further callers. A poll is expensive: it makes one
+ * call for every pair of servers.
+ */
 const SHARED_MS = 1000;
 
 interface OtherServer {
