@@ -105,7 +105,7 @@ function introduction() {
       `\`konsul gateway\` with a real agent. The peer is HAProxy ${haproxy} with one thread and its ` +
       'default buffers. Both use the certificates of the agent (ECDSA P-256) and TLS 1.3, verify the ' +
       'certificate of the other end, and resume no session. Only ours checks identities and intentions.',
-    `A Go program is caller and service, on loopback. It moves messages of 1 MiB over ${connections} connections, or ` +
+    `One Go program acts as both the caller and the service, on loopback. It moves messages of 1 MiB over ${connections} connections, or ` +
       `opens connections, ${CONNECTING_COUNT} at a time, that ask for one byte each. After a warm-up the ` +
       `sides take turns ${runs} times for ${secs} s. A figure is the work done, divided by the CPU time of ` +
       'all threads of the proxy. A ratio is the median of the ratios of these pairs; above 1, ours needs less CPU.',

@@ -76,7 +76,7 @@ ${commit()}. \`npm run experiments -- lifeguard --grid ${grid}\` runs the missin
 
 function notes(): string {
   const { processorCount, messageMs } = MACHINES.paper;
-  return `## How the paper's setting is met
+  return `## How the paper's setup is reproduced
 
 - A member in trouble blocks immediately before a send and immediately after a receipt. The core is told so
   (\`datagrams-blocked\`): it stops gossiping, continues a probe up to its next send, and begins no other probe, but
@@ -113,7 +113,7 @@ function notes(): string {
   first news that the others hear, and nearly all healthy members believe it (the paper calls such false positives FP-). memberlist behaves in
   the same way.
 - Packets are not compressed here, so bytes compare only as ratios.
-- *Konsul defaults* is Lifeguard with Konsul's additions. New updates leave at once, and no member gets one twice. A
+- *Konsul defaults* is Lifeguard with Konsul's additions. New updates are sent at once, and no member gets one twice. A
   refused stream leads to an accusation at once. Members also try to reach dead members. Members that are asked late for an indirect probe
   still get their full time. A member that was declared dead asks another one for the full state.`;
 }

@@ -108,7 +108,7 @@ a probe with k helpers fails with probability (1 - q²)(1 - q⁴)^k. The paper's
 probability times e/(e - 1).`,
       suspicionTable(cells),
       show('swim', 'failed-probes', 'Share of probes that fail, by packet loss'),
-      '## Time until the end of a member is noticed',
+      '## Time until the failure of a member is noticed',
       `The table shows the number of periods from the failure of a member until the next ping that it should have answered. The
 paper expects e/(e - 1) = 1.58, because it counts whole periods. The periods of our members are not aligned, so
 fractions count, and 1.0 is to be expected. Members ping the others in turn and not at random, which limits the

@@ -64,7 +64,7 @@ test('a setting for an important function that is missing here is refused in one
   const base = 'server = true data_dir = "/srv/state"';
   expect(await said('/etc/consul.d/a.hcl', `${base} auto_config { enabled = true }`)).toEqual([
     'refused',
-    'auto_config: automatic configuration is not supported; auto_encrypt gets certificates, and security_file closes a cluster',
+    'auto_config: automatic configuration is not supported; auto_encrypt gets certificates, and security_file secures a cluster',
   ]);
   expect(
     await said('/etc/consul.d/a.hcl', `${base} retry_join = ["provider=digitalocean tag_name=y"]`),

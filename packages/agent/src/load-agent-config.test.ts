@@ -121,8 +121,8 @@ describe('configuration files that start Consul', () => {
       disable_update_check = true disable_remote_exec = true ui_dir = "/a" session_ttl_min = "20s"
       raft_logstore { backend = "wal" } service { name = "a" connect { sidecar_service {} } }`);
     expect(warnings).toEqual([
-      'acl_ttl has no effect here, because access control does not look at it',
-      'version has no effect here, because an agent says its own version',
+      'acl_ttl has no effect here, because access control does not use it',
+      'version has no effect here, because an agent reports its own version',
       'ports.proxy_min_port has no effect here, because the built-in proxy has no such setting',
       'telemetry.circonus_api_token has no effect here, because nothing is sent to Circonus; see `statsd_address` and `prometheus_retention_time`',
       'server_name has no effect here, because certificates are checked by the names that they carry',
@@ -135,8 +135,8 @@ describe('configuration files that start Consul', () => {
   test('may have keys that Consul has removed', async () => {
     const text = 'ports { rpc = 8400 } addresses { rpc = "127.0.0.1" } atlas_join = true';
     expect(await warningsOf(text)).toEqual([
-      'ports.rpc has no effect here, because commands ask the HTTP API',
-      'addresses.rpc has no effect here, because commands ask the HTTP API',
+      'ports.rpc has no effect here, because commands use the HTTP API',
+      'addresses.rpc has no effect here, because commands use the HTTP API',
       'atlas_join has no effect here, because it belongs to another product or program',
     ]);
     const { telemetry } = await load(hcl('statsd_addr = "10.0.0.9:8125" dogstatsd_tags = ["a:b"]'));
@@ -162,7 +162,7 @@ describe('configuration files that start Consul', () => {
       ),
     ).toEqual([
       'disable_remote_exec has no effect here, because there is no remote execution',
-      'disable_host_node_id has no effect here, because ids are always drawn',
+      'disable_host_node_id has no effect here, because generated ids are always random',
     ]);
   });
 

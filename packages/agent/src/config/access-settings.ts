@@ -26,7 +26,7 @@ export const aclFields = {
   enableKeyListPolicy: ['flag', 'Requires the right `list` for lists of keys.'],
   tokenTtlMs: [
     'duration',
-    'How long a client remembers the rights of a token; the shortest of the three times counts.',
+    'How long a client caches the rights of a token. The shortest of `token_ttl`, `policy_ttl` and `role_ttl` applies.',
     { default: '30s' },
   ],
   policyTtlMs: ['duration', 'The same for a policy.', { default: '30s' }],
@@ -46,7 +46,7 @@ export const connectFields = {
   ],
   isRunningProxies: [
     'flag',
-    'The agent runs the proxies that are registered at it, in its own process, so they need no `konsul connect proxy`.',
+    'The agent runs its registered proxies in its own process, so they need no `konsul connect proxy`.',
     { key: 'run_proxies', isReloaded: true },
   ],
   proxyDrainTimeMs: [

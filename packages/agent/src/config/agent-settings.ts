@@ -18,7 +18,7 @@ export const identityFields = {
   nodeId: [
     'text',
     'Identifies the node, also after it is renamed.',
-    { rule: 'uuid', otherwise: 'drawn once and kept in the data directory' },
+    { rule: 'uuid', otherwise: 'generated once and kept in the data directory' },
   ],
   isServer: [
     'flag',
@@ -32,7 +32,7 @@ export const identityFields = {
   ],
   bootstrapExpect: [
     'count',
-    'Number of servers to wait for before the cluster is founded; 0 waits for none.',
+    'Number of servers to wait for before the cluster is created; 0 waits for none.',
     { max: 255 },
   ],
   isReadReplica: ['flag', 'A server that never votes.', { key: 'read_replica' }],
@@ -43,7 +43,7 @@ export const identityFields = {
   ],
   wanGateway: [
     'texts',
-    'The addresses at which other datacenters reach the gateways of this one, each as `host` or `host:port` (8443). In network areas they then call this server through a gateway. Requires TLS.',
+    'The addresses at which other datacenters reach the gateways of this one, each as `host` or `host:port` (8443). In network areas, other datacenters then call this server through a gateway. Requires TLS.',
   ],
   dataDirectory: [
     'text',
@@ -72,12 +72,12 @@ export const networkFields = {
   advertiseAddressIpv4: [
     'text',
     "The node's IPv4 address in the catalogue; if not set, the advertised address is used.",
-    { key: 'advertise_addr_ipv4', otherwise: '`advertise_addr`, if it is one' },
+    { key: 'advertise_addr_ipv4', otherwise: '`advertise_addr`, if it is of this IP version' },
   ],
   advertiseAddressIpv6: [
     'text',
     "The node's IPv6 address in the catalogue; if not set, the advertised address is used.",
-    { key: 'advertise_addr_ipv6', otherwise: '`advertise_addr`, if it is one' },
+    { key: 'advertise_addr_ipv6', otherwise: '`advertise_addr`, if it is of this IP version' },
   ],
   advertiseAddressWan: [
     'text',
@@ -87,12 +87,18 @@ export const networkFields = {
   advertiseAddressWanIpv4: [
     'text',
     'The IPv4 address for other datacenters, as the catalogue shows it.',
-    { key: 'advertise_addr_wan_ipv4', otherwise: '`advertise_addr_wan`, if it is one' },
+    {
+      key: 'advertise_addr_wan_ipv4',
+      otherwise: '`advertise_addr_wan`, if it is of this IP version',
+    },
   ],
   advertiseAddressWanIpv6: [
     'text',
     'The IPv6 address for other datacenters, as the catalogue shows it.',
-    { key: 'advertise_addr_wan_ipv6', otherwise: '`advertise_addr_wan`, if it is one' },
+    {
+      key: 'advertise_addr_wan_ipv6',
+      otherwise: '`advertise_addr_wan`, if it is of this IP version',
+    },
   ],
   serfLanBindAddress: [
     'text',
@@ -119,7 +125,7 @@ export const nameFields = {
     { default: 'consul.', rule: 'domainName' },
   ],
   altDomain: ['text', 'A second DNS domain.', { rule: 'domainName' }],
-  recursors: ['texts', 'DNS servers that are asked for all other names.'],
+  recursors: ['texts', 'DNS servers that are asked for names outside the domain of the agent.'],
 } as const;
 
 /** Settings for how gossip pools find and protect their members. */
@@ -152,7 +158,7 @@ export const poolFields = {
     'Encrypts gossip; the same on all members. `konsul keygen` makes one.',
     { key: 'encrypt', rule: 'gossipKey' },
   ],
-  encryptVerifyIncoming: ['flag', 'Refuse plain gossip.', { default: true }],
+  encryptVerifyIncoming: ['flag', 'Refuse unencrypted gossip.', { default: true }],
   encryptVerifyOutgoing: ['flag', 'Send no unencrypted gossip.', { default: true }],
   disableKeyringFile: ['flag', 'Do not write gossip keys into the data directory.'],
   segment: ['text', 'The segment of a client; empty for the default one.', { default: '' }],
@@ -194,8 +200,8 @@ export const serverFields = {
   ],
   raftSnapshotIntervalMs: [
     'duration',
-    'How often the threshold is looked at.',
-    { default: '30s', min: '1s', idle: 'the threshold is looked at with every entry' },
+    'How often `raft_snapshot_threshold` is checked.',
+    { default: '30s', min: '1s', idle: 'the threshold is checked after every entry' },
   ],
   raftTrailingLogCount: [
     'count',
@@ -209,11 +215,11 @@ export const serverFields = {
   ],
   securityFile: [
     'text',
-    'Turns on encryption and access control by a file of `konsul secure init`. There is one file for servers and one for clients.',
+    'A file from `konsul secure init`, which turns on encryption and access control. There is one file for servers and one for clients.',
   ],
   certificateTtlMs: [
     'duration',
-    'Life of the certificates that servers issue to agents, with `security_file`.',
+    'Lifetime of the certificates that servers issue to agents when `security_file` is set.',
     { default: '72h', min: '1m' },
   ],
   discoveryMaxStaleMs: [
@@ -222,7 +228,7 @@ export const serverFields = {
   ],
   failoverReturnMs: [
     'duration',
-    'Time over which callers that were sent to another datacenter come back once instances here are healthy again: 10%, 25%, 50% and 75% of them for a quarter of the time each, then all. 0 brings all back at once. Only servers use this setting.',
+    'After a failover, callers return gradually over this time once the local instances are healthy again: 10%, 25%, 50% and 75% of them for a quarter of the time each, then all. 0 brings all back at once. Only servers use this setting.',
     { key: 'failover_return_time', default: '30s' },
   ],
   maxQueryTimeMs: [
@@ -235,7 +241,7 @@ export const serverFields = {
     'Wait of a blocking query without `wait`.',
     { default: '5m', min: '1ms' },
   ],
-  sessionTtlMinMs: ['duration', 'Least TTL of a session.', { default: '10s', min: '1ms' }],
+  sessionTtlMinMs: ['duration', 'Minimum TTL of a session.', { default: '10s', min: '1ms' }],
 } as const;
 
 /** Settings for the services, checks and logs of this machine. */
@@ -269,7 +275,10 @@ export const machineFields = {
     },
   ],
   logJson: ['flag', 'Log one JSON object per line.'],
-  logFile: ['text', 'Log to this file as well; in a directory it is `konsul.log`.'],
+  logFile: [
+    'text',
+    'Log to this file as well. If the path is a directory, the file is `konsul.log` in it.',
+  ],
   logRotateBytes: [
     'count',
     'Length at which the log file is renamed, with the time in its name, and a new one begun; 0: no limit.',
@@ -287,12 +296,12 @@ export const machineFields = {
   leaveOnTerminate: [
     'flag',
     'Leave the cluster on SIGTERM.',
-    { default: null, otherwise: 'clients do' },
+    { default: null, otherwise: 'true on clients' },
   ],
   skipLeaveOnInterrupt: [
     'flag',
     'Stay a member on SIGINT.',
-    { default: null, otherwise: 'servers do' },
+    { default: null, otherwise: 'true on servers' },
   ],
   disableRemoteExec: [
     'flag',
@@ -301,7 +310,7 @@ export const machineFields = {
   ],
   disableHostNodeId: [
     'flag',
-    'Draw a random node id instead of deriving one from the machine.',
-    { default: true, idle: 'ids are always drawn', same: true },
+    'Generate a random node id instead of deriving one from the machine.',
+    { default: true, idle: 'generated ids are always random', same: true },
   ],
 } as const;

@@ -7,15 +7,15 @@ import type { PlainPart } from './plain-fields.js';
  */
 export const checkFields = {
   name: ['text', 'Must be given, except inside a service.'],
-  notes: ['text', 'For people.'],
+  notes: ['text', 'Human-readable notes.'],
   serviceId: [
     'text',
     'The service that the check belongs to. The check waits until the service is registered.',
     { otherwise: 'the node' },
   ],
   ttlMs: ['duration', 'The check turns critical unless a report arrives within this time.'],
-  method: ['text', 'Of the request.', { otherwise: 'GET' }],
-  body: ['text', 'Of the request.'],
+  method: ['text', 'HTTP method of the request.', { otherwise: 'GET' }],
+  body: ['text', 'Body of the HTTP request.'],
   disableRedirects: ['flag', 'Do not follow redirects.'],
   tlsSkipVerify: ['flag', 'Accept any certificate.'],
   tlsServerName: [
@@ -24,10 +24,10 @@ export const checkFields = {
     { otherwise: 'that of the address' },
   ],
   tcp: ['text', '`host:port`; passes when it can be connected to.'],
-  tcpUseTls: ['flag', 'With TLS.'],
+  tcpUseTls: ['flag', 'Connect with TLS.'],
   udp: ['text', '`host:port`; critical when the host reports that the port is closed.'],
   grpc: ['text', "`host:port/service`; gRPC's own health check."],
-  grpcUseTls: ['flag', 'With TLS.'],
+  grpcUseTls: ['flag', 'Connect with TLS.'],
   h2ping: ['text', '`host:port`; an HTTP/2 ping.', { json: 'H2PING' }],
   dockerContainerId: [
     'text',

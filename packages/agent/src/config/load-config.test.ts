@@ -203,7 +203,7 @@ describe('sources', () => {
     expect(config.warnings).toEqual([
       'flag -hcl: xds has no effect here, because the built-in proxy needs no such setting',
       'flag -hcl: ports.grpc has no effect here, because nothing is served by gRPC',
-      'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because there is one set of names',
+      'flag -hcl: telemetry.disable_compat_1.9 has no effect here, because the set of metrics is fixed',
     ]);
   });
 });
@@ -265,7 +265,7 @@ test('autopilot is on with the documented defaults, and every part of it can be 
     serverStabilizationTimeMs: 30_000,
   });
   expect(warnings).toEqual([
-    'flag -hcl: autopilot.redundancy_zone_tag has no effect here, because servers are all of one kind, in no zones',
+    'flag -hcl: autopilot.redundancy_zone_tag has no effect here, because autopilot does not group servers by zone or version',
   ]);
 });
 

@@ -123,8 +123,16 @@ export const dnsFields = {
     'The order in which `recursors` are asked.',
     { default: 'sequential', words: ['sequential', 'random'] },
   ],
-  useCache: ['flag', 'Answer from a cache.', { idle: 'DNS is not answered from a cache' }],
-  cacheMaxAgeMs: ['duration', 'Age of such answers.', { idle: 'DNS is not answered from a cache' }],
+  useCache: [
+    'flag',
+    'Answer DNS queries from a cache.',
+    { idle: 'the agent always reuses DNS answers while they are current' },
+  ],
+  cacheMaxAgeMs: [
+    'duration',
+    'Maximum age of cached DNS answers.',
+    { idle: 'the agent always reuses DNS answers while they are current' },
+  ],
 } as const;
 
 export interface DnsSettings extends SettingsOf<typeof dnsFields> {
@@ -158,7 +166,7 @@ export const httpFields = {
   ],
   allowedHosts: [
     'texts',
-    'Further names by which people reach the HTTP API, such as `consul.example.com` or `*.example.com`; `*` allows all.',
+    'Additional host names under which the HTTP API may be reached, such as `consul.example.com` or `*.example.com`; `*` allows all.',
   ],
   headerBytesMax: [
     'count',
@@ -186,7 +194,7 @@ export const uiFields = {
   isEnabled: ['flag', 'Serve the web interface. On with `-dev`.', { key: 'enabled' }],
   directory: [
     'text',
-    'Files that are served in its place.',
+    'Files to serve instead of the built-in web interface.',
     { key: 'dir', idle: 'the pages are part of the agent' },
   ],
 } as const;

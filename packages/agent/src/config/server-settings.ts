@@ -4,7 +4,7 @@ import type { SettingsOf } from './setting-fields.js';
 export const performanceFields = {
   raftMultiplier: [
     'count',
-    "Stretches Raft's timers on slow machines; 0 means the default.",
+    "Multiplies Raft's timeouts, for slow machines; 0 means the default.",
     { default: 1, max: 10 },
   ],
   leaveDrainTimeMs: [
@@ -69,12 +69,12 @@ export type BackupSettings = SettingsOf<typeof backupFields>;
 export const globalDataFields = {
   maxBytes: [
     'count',
-    'Quota for the keys and values of all global data. 0: no write is refused, and warnings refer to 1 GiB.',
+    'Quota for the keys and values of all global data. With 0, no write is refused, but warnings are given as if the quota were 1 GiB.',
     { isReloaded: true },
   ],
   maxItems: [
     'count',
-    'Quota for the number of global entries. 0: no write is refused, and warnings refer to a million.',
+    'Quota for the number of global entries. With 0, no write is refused, but warnings are given as if the quota were a million.',
     { isReloaded: true },
   ],
   writesPerSecond: [
@@ -84,7 +84,7 @@ export const globalDataFields = {
   ],
   history: [
     'text',
-    'Whether changes are recorded. `auto` records unless that would keep the servers from going back to an older release.',
+    'Whether changes are recorded. `auto` records them unless that would prevent a downgrade of the servers to an older release.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
   ],
   historyBytes: [

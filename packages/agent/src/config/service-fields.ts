@@ -4,7 +4,7 @@ import type { PlainPart } from './plain-fields.js';
 export const serviceFields = {
   socketPath: [
     'text',
-    'Path of the socket where it is reached on this machine.',
+    'Path of the Unix socket of the service on this machine.',
     { number: 10, option: 'socket', isLeftOutEmpty: true },
   ],
   // When true, tags in the catalogue are kept even if they differ from the agent's.

@@ -4,20 +4,23 @@ import { protocolMetrics } from './protocol-metrics.js';
 const requests: readonly MetricDescription[] = [
   ...metrics('sample', 'ms', [
     ['api.http', 'Time to answer a request of the HTTP API, waiting included.', 'method', 'path'],
-    ['dns.query_time', 'Time to answer a question.', 'transport'],
+    ['dns.query_time', 'Time to answer a DNS query.', 'transport'],
   ]),
   ...metrics('counter', '', [
     ['acl.login_refused', 'Logins that got no token.', 'reason'],
-    ['dns.dropped', 'Questions and connections given up.', 'reason'],
-    ['dns.queries', 'Questions.', 'transport'],
-    ['dns.ready_answers', 'Questions that were answered with a kept response.'],
-    ['dns.rejected', 'Questions refused, by the code of the answer.', 'reason'],
+    ['dns.dropped', 'DNS queries and connections dropped.', 'reason'],
+    ['dns.queries', 'DNS queries.', 'transport'],
+    ['dns.ready_answers', 'DNS queries that were answered with a cached response.'],
+    ['dns.rejected', 'DNS queries refused, by response code.', 'reason'],
     ['http.connections_refused', 'Connections above the limit of one client.'],
     ['http.errors', 'Responses with a status of 400 or above.', 'status'],
-    ['http.readers_given_up', 'Answers whose reader took nothing for too long.'],
-    ['http.ready_answers', 'Reads that were answered with a kept response.'],
-    ['http.requests_malformed', 'Requests that are no HTTP.', 'reason'],
-    ['http.requests_refused', 'Requests above the number that may wait at a time.'],
+    ['http.readers_given_up', 'Responses aborted because the client read nothing for too long.'],
+    ['http.ready_answers', 'Reads that were answered with a cached response.'],
+    ['http.requests_malformed', 'Requests that are not valid HTTP.', 'reason'],
+    [
+      'http.requests_refused',
+      'Requests refused because too many were running or waiting at the same time.',
+    ],
     ['http.tls_handshakes_failed', 'Connections without a usable TLS handshake.'],
     [
       'rpc.rate_limit.exceeded',
@@ -33,7 +36,7 @@ const machine: readonly MetricDescription[] = [
   ...metrics('sample', 'ms', [
     ['catalog.deregister', 'Time to take something out of the catalogue, on the leader.'],
     ['catalog.register', 'Time to put something into the catalogue, on the leader.'],
-    ['acl.login', 'Time to check who logs in and to make a token, on the leader.'],
+    ['acl.login', 'Time to verify a login and create its token, on the leader.'],
     ['kvs.apply', 'Time to write a key or to delete keys, on the leader.'],
     ['leader.reconcile', 'Time in which the leader compared members with the catalogue.'],
     ['local.sync', 'Time to bring services and checks of this agent into the catalogue.'],
@@ -43,7 +46,10 @@ const machine: readonly MetricDescription[] = [
     ['session_ttl.invalidate', 'Time to end sessions that were not renewed.'],
   ]),
   ...metrics('counter', '', [
-    ['backup.failures', 'Backups that could not be made, or not be restored in memory.'],
+    [
+      'backup.failures',
+      'Backups that could not be made, or that failed their test restore in memory.',
+    ],
     [
       'local.sync.failed',
       'Failed attempts to bring services and checks of this agent into the catalogue.',
@@ -53,7 +59,7 @@ const machine: readonly MetricDescription[] = [
   ...metrics('gauge', 's', [
     [
       'agent.tls.cert.expiry',
-      'Remaining life of the certificates that this agent shows or trusts.',
+      'Remaining life of the certificates that this agent presents or trusts.',
       'file',
     ],
     [
@@ -79,7 +85,7 @@ const machine: readonly MetricDescription[] = [
     ['runtime.num_goroutines', 'Sockets, timers and files in use.'],
   ]),
   ...metrics('gauge', 'bytes', [
-    ['runtime.alloc_bytes', 'Memory of objects.'],
+    ['runtime.alloc_bytes', 'Memory in use by JavaScript objects and buffers.'],
     ['runtime.sys_bytes', 'Memory of the process.'],
   ]),
   ...metrics('gauge', 's', [['runtime.uptime_seconds', 'Time since the start.']]),
@@ -88,10 +94,10 @@ const machine: readonly MetricDescription[] = [
 const federation: readonly MetricDescription[] = [
   ...metrics('counter', '', [
     ['rollouts.done', 'Rollouts that the primary finished after their last wave.'],
-    ['rollouts.halted', 'Rollouts that the primary took back by itself.'],
+    ['rollouts.halted', 'Rollouts that the primary reverted automatically.'],
     [
       'cross_dc.queries_total',
-      'Requests to other datacenters. Those for the instances of a service name it.',
+      'Requests to other datacenters. The label `service` is set for requests for the instances of a service.',
       'source_dc',
       'target_dc',
       'service',
@@ -100,7 +106,7 @@ const federation: readonly MetricDescription[] = [
   ...metrics('sample', 's', [
     [
       'cross_dc.query_duration_seconds',
-      'Time until another datacenter answered, without requests that wait for a change.',
+      'Time until another datacenter answered. Blocking queries are left out.',
       'source_dc',
       'target_dc',
     ],
@@ -114,13 +120,13 @@ const federation: readonly MetricDescription[] = [
     ],
     [
       'federation.wan_gossip_health',
-      'The part of the servers in pools with other datacenters that gossip holds for alive, from 0 to 1.',
+      'Share of servers that gossip considers alive, in the pools shared with other datacenters; from 0 to 1.',
     ],
     ['rollouts.active', 'Rollouts of global data that are open or paused.'],
     ['federation.connected_datacenters', 'Datacenters of the federation that answer.'],
     [
       'reach.hops',
-      'Datacenters that calls pass on their way, the one that answers included; 0: there is no way.',
+      'Number of datacenters on the route to a datacenter, including the destination; 0: there is no route.',
       'datacenter',
     ],
     [
@@ -133,7 +139,7 @@ const federation: readonly MetricDescription[] = [
   ...metrics('gauge', 's', [
     [
       'federation.replication_lag_seconds',
-      'How far global data is behind the primary. The primary has it for each secondary.',
+      'How far global data is behind the primary. The primary reports it for each secondary.',
       'source_dc',
       'target_dc',
     ],
@@ -147,42 +153,52 @@ const federation: readonly MetricDescription[] = [
   ...metrics('counter', '', [
     [
       'area.connections.outgoing',
-      'Connections for one packet each, to peers that take no more.',
+      'Connections opened for a single packet, to peers that accept only one packet per connection.',
       'area',
     ],
-    ['area.links.held', 'Times that a sender had to wait.', 'area'],
+    [
+      'area.links.held',
+      'Times that reading from a link was paused, so that its sender had to wait.',
+      'area',
+    ],
     ['area.links.rejected', 'Links closed because of invalid data.', 'area', 'reason'],
-    ['area.packets.dropped', 'Gossip packets given up.', 'area', 'reason'],
+    ['area.packets.dropped', 'Gossip packets dropped.', 'area', 'reason'],
     ['area.packets.received', 'Gossip packets received.', 'area'],
     ['area.packets.sent', 'Gossip packets sent.', 'area'],
     [
       'area.ways.refused',
-      'Connections refused that servers with `dial_only` opened to be reached by.',
+      'Refused reverse connections: those that a server with `dial_only` opens so that it can be called.',
       'area',
       'reason',
     ],
-    ['federation.replication.items', 'Global items taken over.'],
+    ['federation.replication.items', 'Global items copied from another datacenter.'],
     ['federation.replication.rejected', 'Messages of other datacenters refused.', 'from'],
-    ['federation.replication.set_aside', 'Global items given up and kept aside.'],
-    ['federation.replication.unreadable', 'Global items taken over without effect.'],
+    [
+      'federation.replication.set_aside',
+      'Global items that were set aside because the primary had different values.',
+    ],
+    [
+      'federation.replication.unreadable',
+      'Replicated global items that have no effect because this server cannot read them.',
+    ],
     [
       'summary.refused',
-      'Summaries of services that were not taken: `foreign`, about another datacenter than the one that sent it, or `too-large`.',
+      'Service summaries that were refused, by `reason`: `foreign` (not about the datacenter that sent it) or `too-large`.',
       'datacenter',
       'reason',
     ],
-    ['reach.rejected', 'Messages about ways that were refused, because no server would send them.'],
+    ['reach.rejected', 'Route advertisements that were refused as malformed.'],
     [
       'relay.calls',
-      'Calls between two other datacenters that came here: `passed` on, `denied` by the area, in a `loop`, or `invalid`.',
+      'Calls that this datacenter was asked to relay, by `outcome`: `passed` on, `denied` by the area, in a `loop`, or `invalid`.',
       'outcome',
     ],
-    ['router.datacenter-offline', 'Times that a datacenter was lost.', 'datacenter'],
-    ['router.datacenter-online', 'Times that a datacenter was reached.', 'datacenter'],
+    ['router.datacenter-offline', 'Times that a datacenter became unreachable.', 'datacenter'],
+    ['router.datacenter-online', 'Times that a datacenter became reachable.', 'datacenter'],
   ]),
   ...metrics('counter', 'bytes', [
-    ['federation.replication.received_bytes', 'Received to copy global data.'],
-    ['federation.replication.sent_bytes', 'Sent to copy global data.'],
+    ['federation.replication.received_bytes', 'Bytes received for the replication of global data.'],
+    ['federation.replication.sent_bytes', 'Bytes sent for the replication of global data.'],
   ]),
 ];
 
@@ -195,7 +211,7 @@ const globalData: readonly MetricDescription[] = [
     ['global.items', 'Global entries, at the leader.'],
     [
       'global.quota.used_ratio',
-      "The used part of the quota for `bytes` or `items`, at the primary's leader; 1: it is reached.",
+      "The used share of the quota for `bytes` or `items`, at the primary's leader; 1 means full.",
       'quota',
     ],
   ]),
@@ -245,8 +261,8 @@ const serviceTraffic: readonly MetricDescription[] = [
     ['connect.bytes_sent', 'Sent to callers.', 'service'],
     ['connect.upstream.bytes_received', 'Received from called services.', 'service', 'upstream'],
     ['connect.upstream.bytes_sent', 'Sent to called services.', 'service', 'upstream'],
-    ['mesh_gateway.bytes_received', 'Passed back to callers.', 'source_dc', 'target_dc'],
-    ['mesh_gateway.bytes_sent', 'Passed on from callers.', 'source_dc', 'target_dc'],
+    ['mesh_gateway.bytes_received', 'Bytes forwarded to callers.', 'source_dc', 'target_dc'],
+    ['mesh_gateway.bytes_sent', 'Bytes forwarded from callers.', 'source_dc', 'target_dc'],
   ]),
 ];
 

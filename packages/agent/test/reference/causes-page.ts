@@ -9,11 +9,11 @@ const INTRODUCTION = `# Causes of failures
 konsul explain dc2
 \`\`\`
 
-It prints the causes with their cures and with what was seen, the deepest cause first, and exits with 1 if there is
+It prints the causes with their cures and the evidence, the root cause first, and exits with 1 if there is
 one. Without a name it looks at the datacenter of the agent. It answers within 10 s, even if the agent does not run.
 
-The agent asks its servers. They open new connections to the servers of a datacenter, ask those for their state, and
-let them connect back. If no server answers, the agent looks at the servers by itself. The token needs
+The agent asks its servers. These open new connections to the servers of the named datacenter, ask for their state, and
+let them connect back. If no server answers, the agent probes the servers itself. The token needs
 \`operator:read\`.
 
 \`GET /v1/internal/explain/NAME\` returns the same as JSON: \`Working\`, and in \`Causes\` for each cause its name

@@ -31,7 +31,7 @@ Several can be set.
 
 | | statsd, statsite | DogStatsD |
 | --- | --- | --- |
-| labels | their values follow the name: \`consul.api.http.GET.v1_agent_self\` | tags, behind \`telemetry.dogstatsd_tags\` |
+| labels | their values follow the name: \`consul.api.http.GET.v1_agent_self\` | tags, after \`telemetry.dogstatsd_tags\` |
 | names of gauges | with the node's name, as above | without the node's name, because DogStatsD knows the host |
 
 Datagrams stay below 1,400 bytes. If a receiver cannot be reached, the agent logs this once and tries again every

@@ -31,7 +31,7 @@ import {
 const changeable = { isReloaded: true };
 
 /** The reason that a warning gives for an ACL key that has no effect. */
-export const NO_ACL = 'access control does not look at it';
+export const NO_ACL = 'access control does not use it';
 
 export function defaultPolicy(): ValueKind<'allow' | 'deny'> {
   return oneOf('allow', 'deny');
@@ -54,7 +54,7 @@ export const acl: ValueKind<Fragment<AclSettings>> = section<AclSettings>({
   ...plainKeys(aclFields),
   tokens: ['tokens', tokens, 'Tokens that the agent itself uses.'],
   ...idle(NO_ACL, {
-    disabled_ttl: 'How long a client remembers that there is none.',
+    disabled_ttl: 'How long a client remembers that access control is off.',
     enable_legacy_policy: 'Reads rules of old releases.',
     msp_disable_bootstrap: 'Refuses to make the first token.',
   }),
@@ -82,7 +82,7 @@ const sink: ValueKind<Fragment<AuditSinkSettings>> = section<AuditSinkSettings>(
   format: { meaning: 'How lines are written.', idle: 'they are JSON', same: 'json' },
   delivery_guarantee: {
     meaning: 'Whether requests wait until they are written down.',
-    idle: 'none does',
+    idle: 'requests never wait for the audit log',
     same: 'best-effort',
   },
 });
@@ -104,17 +104,17 @@ export const connect: ValueKind<Fragment<ConnectSettings>> = section<ConnectSett
   ...plainKeys(connectFields),
   ...idle('it is changed by `konsul connect ca set-config`', {
     ca_config: 'How certificates are issued.',
-    ca_provider: 'Who issues them.',
+    ca_provider: 'The provider that issues certificates.',
   }),
   ...idle('servers are put behind gateways by `wan_gateway`', {
     enable_mesh_gateway_wan_federation: 'Datacenters reach each other by gateways of the mesh.',
   }),
   ...idle('the built-in proxy has no such setting', {
-    enable_serverless_plugin: 'Certificates for functions of a cloud.',
+    enable_serverless_plugin: 'Support for serverless cloud functions.',
   }),
   ...idle('an agent runs the registered proxies with `connect.run_proxies`', {
     proxy: 'Programs that agents once started as proxies.',
-    proxy_defaults: 'Settings of such programs.',
+    proxy_defaults: 'Default settings of the proxies that agents once started.',
   }),
 });
 

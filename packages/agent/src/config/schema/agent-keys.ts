@@ -88,7 +88,7 @@ const servers: KeyTable<AgentSettings> = {
   auto_encrypt: [
     'autoEncrypt',
     autoEncrypt,
-    'Certificates that client agents get from the servers. Clients check the servers by `ca_file`.',
+    'Certificates that client agents get from the servers. Clients verify the servers against `ca_file`.',
   ],
   acl: ['acl', acl, 'Access control.'],
   audit: ['audit', audit, 'A log of requests and their callers.'],
@@ -123,7 +123,7 @@ const localKeys: KeyTable<AgentSettings> = {
     globalData,
     'The quota and the history of global data. Give all servers of all datacenters the same values, since any of them may become the leader of the primary.',
   ],
-  telemetry: ['telemetry', telemetry, 'Measurements.'],
+  telemetry: ['telemetry', telemetry, 'Metrics and traces.'],
 };
 
 const agentKind: ValueKind<Fragment<AgentSettings>> = section<AgentSettings>({

@@ -23,7 +23,7 @@ import {
 const status = (): ValueKind<CheckStatus> => oneOf('passing', 'warning', 'critical');
 
 const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistration>({
-  id: ['id', text(), 'Unique on this machine.', { otherwise: 'made of the name' }],
+  id: ['id', text(), 'Id, unique on this machine.', { otherwise: 'derived from the name' }],
   check_id: ['id', text(), 'Older spelling of `id`.'],
   ...plainKeys(checkFields),
   status: ['status', status(), 'Status at the beginning.', { otherwise: 'critical' }],
@@ -31,14 +31,14 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
   http: [
     'http',
     textLike(/^https?:\/\/./i, 'an http or https URL'),
-    '2xx passes, 429 warns, all else is critical.',
+    'URL to request. Status 2xx passes, 429 warns, all others are critical.',
   ],
   header: ['header', mapOf(exactTexts()), 'Headers of the request, each with a list of values.'],
-  h2ping_use_tls: ['h2pingUseTls', flag(), 'With TLS.', { otherwise: 'true' }],
+  h2ping_use_tls: ['h2pingUseTls', flag(), 'Connect with TLS.', { otherwise: 'true' }],
   args: [
     'args',
     exactTexts(),
-    'A program with arguments; 0 passes, 1 warns, all else is critical.',
+    'A program with arguments. Exit code 0 passes, 1 warns, all others are critical.',
   ],
   script_args: ['args', exactTexts(), 'Older spelling of `args`.'],
   script: {

@@ -30,7 +30,7 @@ export { checks } from './check-keys.js';
 const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
   section<ConfiguredServiceAddress>({
     address: ['address', text(), 'An address under this name.'],
-    port: ['port', whole(0, 65_535), 'And its port.'],
+    port: ['port', whole(0, 65_535), 'The port at that address.'],
   }),
   (schema) => schema.transform((parts) => ({ address: '', ...parts })),
 );
@@ -72,7 +72,7 @@ const namedPort: ValueKind<ConfiguredPort> = section<ConfiguredPort>({
 });
 
 const failoverTarget: ValueKind<ConfiguredFailover> = section<ConfiguredFailover>({
-  datacenter: ['datacenter', datacenterName(), 'Must be given.'],
+  datacenter: ['datacenter', datacenterName(), 'Datacenter to fail over to. Must be given.'],
   targets: [
     'instanceCount',
     whole(0, 65_535),
@@ -84,16 +84,16 @@ const failoverTarget: ValueKind<ConfiguredFailover> = section<ConfiguredFailover
 type Locality = NonNullable<ConfiguredService['locality']>;
 
 const locality: ValueKind<Fragment<Locality>> = section<Locality>({
-  region: ['region', text(), 'Of the cloud.'],
-  zone: ['zone', text(), 'Of the region.'],
+  region: ['region', text(), 'Region of the cloud.'],
+  zone: ['zone', text(), 'Zone within the region.'],
 });
 
 const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
-  id: ['id', text(), 'Unique on this machine.', { otherwise: 'the name' }],
+  id: ['id', text(), 'Id, unique on this machine.', { otherwise: 'the name' }],
   name: ['name', text(), 'Must be given. Instances of one service share it.'],
   tags: ['tags', texts(), 'Labels to select instances by.'],
-  address: ['address', text(), 'Where it is reached.', { otherwise: 'the address of the node' }],
-  port: ['port', whole(0, 65_535), 'Where it is reached.'],
+  address: ['address', text(), 'Address of the service.', { otherwise: 'the address of the node' }],
+  port: ['port', whole(0, 65_535), 'Port of the service.'],
   tagged_addresses: ['taggedAddresses', mapOf(taggedAddress), 'Further addresses, such as `wan`.'],
   meta: ['meta', meta, 'Names and values shown in the catalogue, at most 64.'],
   weights: ['weights', weights, 'Weights of the instance in DNS answers.'],
@@ -101,7 +101,11 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
   check: ['checks', blocks(check), 'A health check.'],
   checks: ['checks', blocks(check), 'Health checks.'],
-  ports: ['ports', blocks(namedPort), 'Several named ports instead of `port`, one the default.'],
+  ports: [
+    'ports',
+    blocks(namedPort),
+    'Several named ports instead of `port`. One of them is the default.',
+  ],
   locality: [
     'locality',
     locality,

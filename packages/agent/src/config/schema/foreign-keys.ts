@@ -8,8 +8,8 @@ import { flag, secret, text, textMap, texts } from './values.js';
 const NO_MESH = 'the built-in proxy needs no such setting';
 const NO_STREAM = 'answers to `?cached` are kept up to date without it';
 const NO_SYSLOG = 'logs go to standard output and to log_file';
-const NOT_SENT = 'nothing is sent home';
-const NOT_TUNED = "Consul's own tests tune with it";
+const NOT_SENT = 'the agent sends no update checks or usage reports';
+const NOT_TUNED = "it exists only for Consul's own tests";
 
 const older = (key: string): string => `Older spelling of \`${key}\`.`;
 
@@ -77,7 +77,7 @@ function refused(reason: string, meaning: string): ForeignKey {
 /** Keys of Consul that have no corresponding setting in Konsul. */
 export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   auto_config: refused(
-    'automatic configuration is not supported; auto_encrypt gets certificates, and security_file closes a cluster',
+    'automatic configuration is not supported; auto_encrypt gets certificates, and security_file secures a cluster',
     "Fetches a client's settings from the servers.",
   ),
   partition: {
@@ -85,7 +85,7 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
     same: 'default',
   },
   ...idle(NO_ACL, {
-    acl_disabled_ttl: 'How long a client remembers that there is none.',
+    acl_disabled_ttl: 'How long a client remembers that access control is off.',
     acl_enable_key_list_policy: older('acl.enable_key_list_policy'),
     acl_enforce_version_8: 'Rules of Consul 0.8.',
     acl_ttl: older('acl.token_ttl'),
@@ -97,40 +97,40 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   }),
   ...idle('gateways are joined by `konsul operator area create -retry-join`', {
     primary_gateways: 'Gateways of the primary.',
-    primary_gateways_interval: 'How often they are looked for.',
+    primary_gateways_interval: 'How often the gateways of the primary are looked up.',
   }),
   ...idle(NO_STREAM, {
     cache: 'Bounds how often answers to `?cached` are fetched.',
-    use_streaming_backend: 'Keeps such answers up to date by a stream.',
-    rpc: 'Lets servers send such streams.',
+    use_streaming_backend: 'Keeps cached answers up to date by streaming.',
+    rpc: 'Lets servers stream updates to clients.',
   }),
   ...idle(NO_SYSLOG, {
     enable_syslog: 'Logs to syslog.',
-    syslog_facility: 'Where syslog files it.',
+    syslog_facility: 'The syslog facility to log to.',
   }),
   ...idle(NOT_TUNED, {
-    ae_interval: 'Between two comparisons with the catalogue.',
-    check_deregister_interval_min: 'Least `deregister_critical_service_after`.',
-    check_reap_interval: 'Between two looks for services to remove.',
+    ae_interval: 'Time between two comparisons with the catalogue.',
+    check_deregister_interval_min: 'Minimum of `deregister_critical_service_after`.',
+    check_reap_interval: 'Time between two searches for services to remove.',
     consul: 'Timing of servers.',
-    segment_limit: 'Most segments.',
-    segment_name_limit: 'Longest name of one.',
-    sync_coordinate_interval_min: 'Between two reports of the position.',
-    sync_coordinate_rate_target: 'Reports per second in the whole datacenter.',
+    segment_limit: 'Maximum number of segments.',
+    segment_name_limit: 'Maximum length of a segment name.',
+    sync_coordinate_interval_min: 'Minimum time between two coordinate updates.',
+    sync_coordinate_rate_target: 'Coordinate updates per second in the whole datacenter.',
   }),
-  ...idle('an agent says its own version', {
-    build_date: 'Of Consul.',
-    revision: 'Of Consul.',
-    version: 'Of Consul.',
-    version_metadata: 'Of Consul.',
-    version_prerelease: 'Of Consul.',
+  ...idle('an agent reports its own version', {
+    build_date: 'Build information of Consul.',
+    revision: 'Build information of Consul.',
+    version: 'Build information of Consul.',
+    version_metadata: 'Build information of Consul.',
+    version_prerelease: 'Build information of Consul.',
   }),
   ...idle('it belongs to another product or program', {
-    atlas_acl_token: 'Of Atlas.',
-    atlas_endpoint: 'Of Atlas.',
-    atlas_infrastructure: 'Of Atlas.',
-    atlas_join: 'Of Atlas.',
-    atlas_token: 'Of Atlas.',
+    atlas_acl_token: "A setting for HashiCorp's Atlas.",
+    atlas_endpoint: "A setting for HashiCorp's Atlas.",
+    atlas_infrastructure: "A setting for HashiCorp's Atlas.",
+    atlas_join: "A setting for HashiCorp's Atlas.",
+    atlas_token: "A setting for HashiCorp's Atlas.",
     cloud: "Links the datacenter to HashiCorp's cloud.",
     license_path: 'A licence.',
     reporting: 'Reports for a licence.',
@@ -141,18 +141,18 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
     raft_logstore: 'How the log is stored.',
   }),
   ...idle('there is nothing to turn on', {
-    disable_http_unprintable_char_filter: 'Lets such characters into paths.',
-    disable_kv_key_validation: 'Lets any key in; any is.',
-    enable_agent_tls_for_checks: "Shows the agent's certificate to what is checked.",
+    disable_http_unprintable_char_filter: 'Allows unprintable characters in paths.',
+    disable_kv_key_validation: 'Accepts any key name, as Konsul always does.',
+    enable_agent_tls_for_checks: "Presents the agent's certificate to the targets of checks.",
     enable_debug: 'Serves profiles of Go.',
     experiments: 'Features of coming releases.',
     peering: 'Peering of clusters; see network areas.',
-    raft_prevote_disabled: 'Elections without asking first.',
+    raft_prevote_disabled: 'Elections without pre-votes.',
     reap: 'Ends orphaned processes.',
-    server_rejoin_age_max: 'Keeps servers out that were away for long.',
+    server_rejoin_age_max: 'Keeps servers from rejoining after a long absence.',
   }),
   disable_anonymous_signature: {
-    meaning: 'Leaves out a number of this machine.',
+    meaning: 'Leaves the anonymous id out of update checks.',
     idle: NOT_SENT,
     same: true,
   },
@@ -161,10 +161,10 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
     idle: NOT_SENT,
     same: true,
   },
-  ...idle('members are told the lifetime of their own pool', {
-    advertise_reconnect_timeout: 'How long others remember this node once it failed.',
+  ...idle('each member applies its own reconnect timeout', {
+    advertise_reconnect_timeout: 'How long other members remember this node after it has failed.',
   }),
-  ...idle('they are made of the advertised addresses', {
+  ...idle('they are derived from the advertised addresses', {
     tagged_addresses: 'Addresses of the node by name.',
   }),
   ...idle('certificates are checked by the names that they carry', {
@@ -172,9 +172,11 @@ export const foreignKeys: Readonly<Record<string, ForeignKey>> = {
   }),
   ...idle('Node.js chooses them', {
     tls_cipher_suites: 'Cipher suites.',
-    tls_prefer_server_cipher_suites: 'Whose order of them counts.',
+    tls_prefer_server_cipher_suites: "Prefers the server's order of cipher suites.",
   }),
   ...idle('there is one version', { protocol: "Version of the agents' protocol." }),
   ...idle('the datacenter is one zone', { locality: 'Region and zone.' }),
-  ...idle('nothing is served by gRPC', { verify_incoming_grpc: 'Asks for certificates there.' }),
+  ...idle('nothing is served by gRPC', {
+    verify_incoming_grpc: 'Requires client certificates for gRPC.',
+  }),
 };

@@ -35,7 +35,7 @@ import {
   whole,
 } from './values.js';
 
-const NO_COMMAND_PORT = 'commands ask the HTTP API';
+const NO_COMMAND_PORT = 'commands use the HTTP API';
 const NO_GRPC = 'nothing is served by gRPC';
 const FIXED_SIDECAR_PORTS =
   'the agent chooses from 21000 to 21255; set `port` in `sidecar_service` for another one';
@@ -51,7 +51,7 @@ const NO_DASHBOARDS = 'the web interface shows no measurements';
 export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
   ...plainKeys(portFields),
   ...idle(NO_GRPC, { grpc: 'gRPC.', grpc_tls: 'gRPC with TLS.' }),
-  ...idle(NO_COMMAND_PORT, { rpc: 'Commands of Consul before 0.8.' }),
+  ...idle(NO_COMMAND_PORT, { rpc: 'Port for the command line of Consul before 0.8.' }),
   ...idle(FIXED_SIDECAR_PORTS, {
     sidecar_min_port: 'First port of proxies.',
     sidecar_max_port: 'Last port of proxies.',
@@ -66,8 +66,8 @@ export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
 
 export const addresses: ValueKind<Fragment<AddressSettings>> = section<AddressSettings>({
   ...plainKeys(addressFields),
-  ...idle(NO_GRPC, { grpc: 'Of gRPC.', grpc_tls: 'Of gRPC with TLS.' }),
-  ...idle(NO_COMMAND_PORT, { rpc: 'Of commands of Consul before 0.8.' }),
+  ...idle(NO_GRPC, { grpc: 'Address for gRPC.', grpc_tls: 'Address for gRPC with TLS.' }),
+  ...idle(NO_COMMAND_PORT, { rpc: 'Address for the command line of Consul before 0.8.' }),
 });
 
 export const unixSockets: ValueKind<Fragment<UnixSocketSettings>> = section<UnixSocketSettings>({
@@ -89,8 +89,8 @@ const segment: ValueKind<Fragment<SegmentSettings>> = section<SegmentSettings>({
     textLike(/^[A-Za-z0-9_-]{1,64}$/, '1 to 64 of the characters A-Z a-z 0-9 _ and -'),
     'Name that clients of the segment set as `segment`.',
   ],
-  bind: ['bindAddress', text(), 'For its gossip.', { otherwise: '`bind_addr`' }],
-  port: ['port', whole(0, 65_535), 'For its gossip.'],
+  bind: ['bindAddress', text(), 'Address for gossip in the segment.', { otherwise: '`bind_addr`' }],
+  port: ['port', whole(0, 65_535), 'Port for gossip in the segment.'],
   advertise: [
     'advertiseAddress',
     text(),
@@ -137,19 +137,23 @@ export const dns: ValueKind<Fragment<DnsSettings>> = section<DnsSettings>({
     'TTL of answers about services, by their names; `prefix*` and `*` are patterns.',
   ],
   soa: ['soa', soa, 'The SOA record.'],
-  ...idle('there are no namespaces', { prefer_namespace: 'How a name of two parts is read.' }),
+  ...idle('there are no namespaces', {
+    prefer_namespace: 'Reads an ambiguous DNS label as a namespace, not as a datacenter.',
+  }),
 });
 
-const NOT_CUT = 'slow readers are bounded in other ways, and long polls are never cut';
+const NOT_CUT = 'slow clients are limited in other ways, and blocking queries are never cut off';
 
 export const http: ValueKind<Fragment<HttpSettings>> = section<HttpSettings>({
   ...plainKeys(httpFields),
-  ...idle('`?cached` always is', { use_cache: 'Answer `?cached` from a cache.' }),
+  ...idle('`?cached` is always answered from the cache', {
+    use_cache: 'Answer `?cached` from a cache.',
+  }),
   ...idle(NOT_CUT, {
-    idle_timeout: 'Between two requests.',
-    read_header_timeout: "For a request's headers.",
-    read_timeout: 'For a whole request.',
-    write_timeout: 'For an answer.',
+    idle_timeout: 'Time limit between two requests.',
+    read_header_timeout: "Time limit for reading a request's headers.",
+    read_timeout: 'Time limit for reading a whole request.',
+    write_timeout: 'Time limit for writing an answer.',
   }),
 });
 
@@ -162,10 +166,10 @@ export const ui: ValueKind<Fragment<UiSettings>> = section<UiSettings>({
   ],
   ...idle(NO_DASHBOARDS, {
     dashboard_url_templates: 'Links to dashboards.',
-    metrics_provider: 'Where it gets measurements.',
-    metrics_provider_files: 'Scripts that fetch them.',
-    metrics_provider_options_json: 'Settings of these.',
-    metrics_proxy: 'How it reaches them.',
+    metrics_provider: 'Source of the metrics in the web interface.',
+    metrics_provider_files: 'Scripts that fetch metrics for the web interface.',
+    metrics_provider_options_json: 'Settings of the metrics provider.',
+    metrics_proxy: 'Proxy through which the web interface fetches metrics.',
   }),
 });
 
@@ -181,7 +185,7 @@ const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerS
   ca_path: [
     'caPath',
     text(),
-    'A directory of such files. Their names do not matter.',
+    'A directory of files like `ca_file`. Their names do not matter.',
     { isReloaded },
   ],
   cert_file: [
@@ -198,7 +202,11 @@ const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerS
     flag(),
     'Also check that the certificate is for `server.<datacenter>.<domain>`.',
   ],
-  tls_min_version: ['minVersion', tlsVersion(), 'Oldest version of TLS; below 1.2 means 1.2.'],
+  tls_min_version: [
+    'minVersion',
+    tlsVersion(),
+    'Oldest TLS version that is accepted; lower values are treated as 1.2.',
+  ],
   ...idle('Node.js chooses them', { tls_cipher_suites: 'Cipher suites.' }),
 });
 

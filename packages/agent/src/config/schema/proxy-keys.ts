@@ -12,29 +12,45 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   destination_type: ['DestinationType', text(), '`service` or `prepared_query`.'],
   destination_name: ['DestinationName', text(), 'Name of the service or query.'],
   destination_peer: ['DestinationPeer', text(), 'The peer that it is imported from.'],
-  datacenter: ['Datacenter', text(), 'Where it is.'],
-  local_bind_address: ['LocalBindAddress', text(), 'Where the proxy accepts calls for it.'],
-  local_bind_port: ['LocalBindPort', port(), 'Where the proxy accepts calls for it.'],
-  local_bind_socket_path: ['LocalBindSocketPath', text(), 'Where the proxy accepts calls for it.'],
+  datacenter: ['Datacenter', text(), 'Datacenter of the upstream service.'],
+  local_bind_address: [
+    'LocalBindAddress',
+    text(),
+    'Where the proxy accepts calls for the upstream service.',
+  ],
+  local_bind_port: [
+    'LocalBindPort',
+    port(),
+    'Where the proxy accepts calls for the upstream service.',
+  ],
+  local_bind_socket_path: [
+    'LocalBindSocketPath',
+    text(),
+    'Where the proxy accepts calls for the upstream service.',
+  ],
   local_bind_socket_mode: ['LocalBindSocketMode', text(), 'Permissions of that socket.'],
-  config: ['Config', freeMap(), 'For the proxy.'],
+  config: ['Config', freeMap(), 'Free-form proxy settings for this upstream.'],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
 });
 
 const exposedPath: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
-  listener_port: ['ListenerPort', port(), 'Where the proxy lets calls through.'],
+  listener_port: ['ListenerPort', port(), 'Port on which the proxy accepts calls for the path.'],
   path: ['Path', text(), 'The path of the calls.'],
-  local_path_port: ['LocalPathPort', port(), 'Where the service answers them.'],
+  local_path_port: ['LocalPathPort', port(), 'Port on which the service serves the path.'],
   protocol: ['Protocol', text(), '`http` or `http2`.'],
 });
 
 const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
-  checks: ['Checks', flag(), 'The health checks of the service.'],
+  checks: ['Checks', flag(), 'Expose the health checks of the service.'],
   paths: ['Paths', blocks(exposedPath), 'Paths of the service.'],
 });
 
 const transparentProxy: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
-  outbound_listener_port: ['OutboundListenerPort', port(), 'Where outgoing calls are redirected.'],
+  outbound_listener_port: [
+    'OutboundListenerPort',
+    port(),
+    'Port to which outgoing calls are redirected.',
+  ],
   dialed_directly: ['DialedDirectly', flag(), 'Instances may be called by their own address.'],
 });
 
@@ -46,14 +62,22 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
     'The service that the proxy serves.',
   ],
   destination_service_id: ['DestinationServiceID', text(), 'The instance that the proxy serves.'],
-  local_service_address: ['LocalServiceAddress', text(), 'Where the service is.'],
-  local_service_port: ['LocalServicePort', port(), 'Where the service is.'],
-  local_service_socket_path: ['LocalServiceSocketPath', text(), 'Where the service is.'],
+  local_service_address: [
+    'LocalServiceAddress',
+    text(),
+    'Where the proxy reaches the local service.',
+  ],
+  local_service_port: ['LocalServicePort', port(), 'Where the proxy reaches the local service.'],
+  local_service_socket_path: [
+    'LocalServiceSocketPath',
+    text(),
+    'Where the proxy reaches the local service.',
+  ],
   mode: ['Mode', text(), '`direct` or `transparent`.'],
-  config: ['Config', freeMap(), 'For the proxy.'],
+  config: ['Config', freeMap(), 'Free-form settings for the proxy.'],
   upstreams: ['Upstreams', blocks(upstream), 'Other services that the proxy gives access to.'],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
   expose: ['Expose', expose, 'Paths that can be called from outside the mesh.'],
   transparent_proxy: ['TransparentProxy', transparentProxy, 'For the mode `transparent`.'],
-  access_logs: ['AccessLogs', freeMap(), 'For the proxy.'],
+  access_logs: ['AccessLogs', freeMap(), 'Settings for the access logs of the proxy.'],
 });

@@ -23,12 +23,12 @@ import { evenEmpty, textLike, type ValueKind } from './values.js';
 export const performance: ValueKind<Fragment<PerformanceSettings>> = section<PerformanceSettings>({
   ...plainKeys(performanceFields),
   ...idle('nothing is served by gRPC', {
-    grpc_keepalive_interval: 'Pause between signs of life.',
-    grpc_keepalive_timeout: 'How long an answer to them is waited for.',
+    grpc_keepalive_interval: 'Time between keepalive pings.',
+    grpc_keepalive_timeout: 'Time limit for the answer to a keepalive ping.',
   }),
 });
 
-const ONE_KIND = 'servers are all of one kind, in no zones';
+const ONE_KIND = 'autopilot does not group servers by zone or version';
 
 export const autopilot: ValueKind<Fragment<AutopilotSettings>> = section<AutopilotSettings>({
   ...plainKeys(autopilotFields),
@@ -63,7 +63,7 @@ export const telemetry: ValueKind<Fragment<TelemetrySettings>> = section<Telemet
   metrics_prefix: [
     'metricsPrefix',
     evenEmpty(textLike(/^[A-Za-z0-9_.-]*$/, 'letters, digits and . _ -')),
-    'First part of every name.',
+    'Prefix of every metric name.',
   ],
   ...plainKeys(telemetryFields),
   ...idle(NO_CIRCONUS, {
@@ -82,16 +82,16 @@ export const telemetry: ValueKind<Fragment<TelemetrySettings>> = section<Telemet
     circonus_submission_url: 'Circonus.',
   }),
   retry_failed_connection: {
-    meaning: 'Goes on trying to reach servers of measurements.',
-    idle: 'a server that is away is always tried again',
+    meaning: 'Retries failed connections to metrics servers.',
+    idle: 'an unreachable server is always retried',
     same: true,
   },
   ...idle('names begin with `metrics_prefix`', {
     statsite_prefix: 'Older spelling of `metrics_prefix`.',
   }),
-  ...idle('there is one set of names', {
-    'disable_compat_1.9': 'Leaves out names of Consul 1.9.',
-    disable_per_tenancy_usage_metrics: 'Leaves out the parts of a datacenter.',
+  ...idle('the set of metrics is fixed', {
+    'disable_compat_1.9': 'Leaves out the metric names of Consul 1.9.',
+    disable_per_tenancy_usage_metrics: 'Leaves out usage metrics per partition and namespace.',
     enable_host_metrics: 'Measures the machine.',
   }),
 });

@@ -58,7 +58,7 @@ const watchFields = section<ConfiguredWatch>({
     'The name of the events to watch, for the type `event`.',
     { otherwise: 'all' },
   ],
-  filter: ['filter', text(), 'An expression that items must fulfil.'],
+  filter: ['filter', text(), 'A filter expression that items must match.'],
   stale: ['isStale', flag(), 'Any server may answer.'],
   datacenter: ['datacenter', text(), 'Datacenter to watch.', { otherwise: 'that of the agent' }],
   token: [

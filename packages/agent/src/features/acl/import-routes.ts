@@ -61,7 +61,7 @@ export function importRoute<Definition, Value>(
 ): Route {
   return {
     path: `/v1/acl/import/${word}`,
-    summary: `Takes over ${word.startsWith('a') ? 'an' : 'a'} ${word.replace('-', ' ')} as another cluster had it.`,
+    summary: `Imports ${word.startsWith('a') ? 'an' : 'a'} ${word.replace('-', ' ')} unchanged from another cluster.`,
     methods: {
       PUT: async (request) => {
         const definition = await bodyOf(request, body, title);

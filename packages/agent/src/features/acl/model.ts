@@ -44,7 +44,7 @@ export interface AclGrants {
 export const policyFields = {
   id: ['text', 'A UUID, like all ids of access control.', { number: 1 }],
   name: ['text', 'Unique among policies.', { number: 2 }],
-  description: ['text', 'For people.', { number: 3 }],
+  description: ['text', 'Human-readable notes.', { number: 3 }],
   rules: ['text', 'The rights that it gives.', { number: 4 }],
   datacenters: [
     'texts',
@@ -60,7 +60,7 @@ export type PolicyDefinition = PlainPart<typeof policyFields>;
 export const roleFields = {
   id: ['text', 'A UUID.', { number: 1 }],
   name: ['text', 'Unique among roles.', { number: 2 }],
-  description: ['text', 'For people.', { number: 3 }],
+  description: ['text', 'Human-readable notes.', { number: 3 }],
 } as const;
 
 /** A set of rights that several tokens share. */
@@ -70,7 +70,7 @@ export interface RoleDefinition extends PlainPart<typeof roleFields>, AclGrants 
 export const tokenFields = {
   accessorId: ['text', 'Identifies the token without revealing its secret.', { number: 1 }],
   secretId: ['text', 'The secret that callers send.', { number: 2 }],
-  description: ['text', 'For people.', { number: 3 }],
+  description: ['text', 'Human-readable notes.', { number: 3 }],
 } as const;
 
 /** A secret that callers send, and the rights that it gives them. */

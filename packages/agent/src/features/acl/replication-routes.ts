@@ -11,7 +11,8 @@ export function replicationRoutes({ gateway, clock }: RouteContext): readonly Ro
   return [
     {
       path: '/v1/acl/replication',
-      summary: 'Says how policies, roles and tokens come from the primary datacenter.',
+      summary:
+        'Reports the state of the replication of policies, roles and tokens from the primary datacenter.',
       methods: {
         GET: async ({ options }) => {
           const status = await gateway.serve(aclReplication, {}, options);

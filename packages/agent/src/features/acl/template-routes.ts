@@ -14,7 +14,7 @@ export function templateRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/acl/templated-policies',
-      summary: 'Lists the templates of policies.',
+      summary: 'Lists the policy templates.',
       methods: {
         GET: async (request) => {
           await demandRead(context, request);
@@ -25,7 +25,7 @@ export function templateRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/acl/templated-policy/name/*',
-      summary: 'Reads a template of policies.',
+      summary: 'Reads a policy template.',
       methods: {
         GET: (request) =>
           withTemplate(context, request, async (template) => json(templateView(template))),

@@ -28,7 +28,7 @@ export function tokenRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/acl/bootstrap',
-      summary: 'Makes the first token that may do everything.',
+      summary: 'Creates the first token, which may do everything.',
       methods: { PUT: (request) => bootstrap(context, request) },
     },
     {

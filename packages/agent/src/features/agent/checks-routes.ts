@@ -69,7 +69,7 @@ export function agentCheckRoutes(context: RouteContext): readonly Route[] {
     report('/v1/agent/check/fail/*', 'critical'),
     {
       path: '/v1/agent/check/update/*',
-      summary: 'Reports the status and output of a TTL check that the body gives.',
+      summary: 'Sets the status and output of a TTL check to those in the body.',
       rights: { PUT: changing },
       methods: { PUT: (request) => updateCheck(context, request) },
     },

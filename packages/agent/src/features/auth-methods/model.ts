@@ -5,8 +5,8 @@ import type { Indexed } from '../../store/indexed.js';
 export const authMethodFields = {
   name: ['text', 'Logins name the method by it.', { number: 1 }],
   kind: ['text', 'The kind of proof: `jwt` or `kubernetes`.', { number: 2, json: 'Type' }],
-  displayName: ['text', 'For people.', { number: 3, isLeftOutEmpty: true }],
-  description: ['text', 'For people.', { number: 4 }],
+  displayName: ['text', 'Human-readable notes.', { number: 3, isLeftOutEmpty: true }],
+  description: ['text', 'Human-readable notes.', { number: 4 }],
 } as const;
 
 /** A system that proves the identity of callers, and how its proofs are checked. */
@@ -25,7 +25,7 @@ export interface AuthMethodDefinition extends PlainPart<typeof authMethodFields>
 /** The plain fields of a binding rule. */
 export const bindingRuleFields = {
   id: ['text', 'A UUID.', { number: 1 }],
-  description: ['text', 'For people.', { number: 2 }],
+  description: ['text', 'Human-readable notes.', { number: 2 }],
   authMethod: ['text', 'Applies to logins by this method.', { number: 3 }],
   // The selector is a filter over the fields that the auth method read from the login's proof.
   selector: ['text', 'Applies to logins that match; empty: to all.', { number: 4 }],

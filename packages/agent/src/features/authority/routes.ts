@@ -34,7 +34,7 @@ export function authorityRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/agent/connect/ca/leaf/:service',
-      summary: 'A certificate for a service, and its key, which this agent made.',
+      summary: 'A certificate for a service, with a private key that this agent generated.',
       rights: { GET: ['service:write'] },
       methods: { GET: (request) => answerLeaf(context, request, leaves) },
     },

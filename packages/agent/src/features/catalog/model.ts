@@ -141,7 +141,7 @@ export interface CheckProbe extends PlainPart<typeof probeFields> {
 
 /** The plain fields of a check in the catalogue. To add one, add a line here. */
 export const catalogCheckFields = {
-  notes: ['text', 'For people.', { number: 5 }],
+  notes: ['text', 'Human-readable notes.', { number: 5 }],
   output: ['text', 'The result of the last run.', { number: 6 }],
   serviceId: [
     'text',

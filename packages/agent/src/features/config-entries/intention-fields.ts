@@ -4,5 +4,5 @@
  * derived from this table. Field numbers up to 15 are already in use.
  */
 export const intentionFields = {
-  description: ['text', 'For people.', { number: 5 }],
+  description: ['text', 'Human-readable notes.', { number: 5 }],
 } as const;

@@ -19,7 +19,7 @@ export function configRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/config',
-      summary: 'Writes an entry of configuration.',
+      summary: 'Writes a config entry.',
       methods: {
         PUT: async (request) => {
           const entry = await request.json(entryBody);
@@ -32,14 +32,14 @@ export function configRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/config/:kind',
-      summary: 'Lists the entries of a kind.',
+      summary: 'Lists the config entries of a kind.',
       methods: {
         GET: (request) => listEntries(context, request),
       },
     },
     {
       path: '/v1/config/:kind/:name',
-      summary: 'Reads or deletes an entry.',
+      summary: 'Reads or deletes a config entry.',
       methods: {
         GET: (request) => readEntry(context, request),
         DELETE: async (request) => {

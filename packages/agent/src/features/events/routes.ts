@@ -32,7 +32,7 @@ export function eventRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/event/list',
-      summary: 'The last 256 events that were for this agent, oldest first.',
+      summary: 'The last 256 events that were addressed to this agent, oldest first.',
       rights: { GET: ['event:read'] },
       methods: { GET: (request) => list(context, request) },
     },

@@ -60,11 +60,11 @@ export type CauseName =
 export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'agent-down': {
     text: 'does not run: nothing listens at its address',
-    cure: 'Start the agent, or name the address of a running one with -http-addr. If it ended by itself, the end of its log gives the reason.',
+    cure: 'Start the agent, or name the address of a running one with -http-addr. If it exited unexpectedly, the end of its log gives the reason.',
   },
   'agent-silent': {
     text: 'accepts connections, but does not answer',
-    cure: 'Look whether its machine has processor time and memory left, then start the agent anew.',
+    cure: 'Check whether its machine has CPU time and memory left, then restart the agent.',
   },
   'agent-unreachable': {
     text: 'cannot be asked',
@@ -92,7 +92,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'certificate-early': {
     text: 'shows a certificate that is not valid yet',
-    cure: 'Synchronise the clocks of both machines by NTP. If they are right, issue the certificate anew.',
+    cure: 'Synchronise the clocks of both machines by NTP. If they are right, issue a new certificate.',
   },
   'certificate-foreign': {
     text: 'shows a certificate of an authority that is not trusted here',
@@ -116,7 +116,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   version: {
     text: 'runs a release that does not understand this one',
-    cure: 'Upgrade the older side. Releases next to each other work together.',
+    cure: 'Upgrade the older side. Consecutive releases work together.',
   },
   'wrong-datacenter': {
     text: 'belongs to another datacenter than this agent',
@@ -124,7 +124,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'address-elsewhere': {
     text: 'announces an address at which another server answers',
-    cure: 'Set advertise_addr_wan there to an address that leads to it from outside. Private addresses can exist on both sides.',
+    cure: 'Set advertise_addr_wan there to an address that leads to it from outside. The same private address may be in use in both networks.',
   },
   'address-private': {
     text: 'announces an address that does not lead to it from here, though another address does',
@@ -148,11 +148,11 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'nothing-found': {
     text: 'finds no address to join',
-    cure: "Compare the query with the tags or labels of the servers, and give this agent's credentials the right to list them.",
+    cure: "Compare the cloud query in retry_join with the tags or labels of the servers, and give this agent's credentials the right to list them.",
   },
   'name-unresolved': {
     text: 'has a name that does not resolve',
-    cure: 'Correct the name, or let the name servers of this machine know it.',
+    cure: 'Correct the name, or add it to the DNS servers that this machine uses.',
   },
   'no-route': {
     text: 'is in a network to which no route leads from here',
@@ -160,11 +160,11 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   refused: {
     text: 'refuses connections: nothing listens on its port',
-    cure: 'Start the agent there. If it runs, compare its ports with the announced one, and look for a firewall that rejects.',
+    cure: 'Start the agent there. If it runs, compare its ports with the announced one, and look for a firewall that rejects the connections.',
   },
   'no-answer': {
     text: 'does not answer: packets to it are lost',
-    cure: 'Look whether its machine runs, and whether routes and firewalls let TCP pass to its port.',
+    cure: 'Check whether its machine runs, and whether routes and firewalls let TCP pass to its port.',
   },
   'one-way': {
     text: 'is reached from here, but cannot connect back',
@@ -172,14 +172,14 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'dial-only': {
     text: 'must open the connections itself (dial_only), and has none open to this side',
-    cure: 'Look whether its agent runs, and whether it reaches the server port here (ports.server).',
+    cure: 'Check whether its agent runs, and whether it reaches the server port here (ports.server).',
   },
   interrupted: {
     text: 'ends the connection before it is usable',
-    cure: 'Look into the log there for the reason, and for proxies or firewalls on the way.',
+    cure: 'Look for the reason in its log, and check proxies and firewalls between the two sides.',
   },
   overloaded: {
-    text: 'takes connections, but answers too slowly',
+    text: 'accepts connections, but answers too slowly',
     cure: 'Look for a lack of processor time, memory or disk speed on its machine.',
   },
   'area-missing': {
@@ -187,12 +187,12 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     cure: 'Create the area there, too: konsul operator area create -peer-datacenter=DATACENTER.',
   },
   'relay-denied': {
-    text: 'is behind a datacenter that passes on no calls from here',
-    cure: 'Connect the two datacenters by a network area, or let the datacenter between them pass calls on: konsul operator area update -relay-to there.',
+    text: 'is behind a datacenter that does not relay calls from here',
+    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -relay-to in that datacenter.',
   },
   'no-way': {
-    text: 'is in the federation, but no way leads there from here',
-    cure: 'Connect the two datacenters by a network area, or let a datacenter between them pass calls on.',
+    text: 'is in the federation, but no route leads there from here',
+    cure: 'Connect the two datacenters by a network area, or let a datacenter between them relay calls.',
   },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
@@ -208,7 +208,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'node-failed': {
     text: 'no longer answers the other members',
-    cure: 'Look whether its machine and its agent run, and whether UDP and TCP reach its gossip port.',
+    cure: 'Check whether its machine and its agent run, and whether UDP and TCP reach its gossip port.',
   },
   maintenance: {
     text: 'is in maintenance mode',
@@ -216,7 +216,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'checks-failing': {
     text: 'has failing checks',
-    cure: 'Repair the reason that the output of the check gives.',
+    cure: 'Fix the problem that the output of the check reports.',
   },
   'not-registered': {
     text: 'runs on this agent, but is missing in the catalogue',
@@ -228,7 +228,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. If it is behind a hub, ask there, too: the hub may have lost it, or pass on no calls to it (konsul operator area update -relay-to).',
+    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. If it is behind a hub, run konsul explain at the hub, too: the hub may have lost contact with it, or may not relay calls to it (konsul operator area update -relay-to).',
   },
 };
 

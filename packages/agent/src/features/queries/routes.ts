@@ -40,7 +40,7 @@ export function queryRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/query/:id/execute',
-      summary: 'Runs the prepared query of an id or a name.',
+      summary: 'Runs the prepared query with this id or name.',
       methods: { GET: (request) => executeQuery(context, request) },
     },
     {

@@ -23,8 +23,9 @@ import type { RequestedWrite } from './requested-writes.js';
 import { datacentersView, prefixView, rolloutView } from './views.js';
 
 const steering: Readonly<Record<SteerAction, string>> = {
-  pause: 'Opens no further wave of a rollout. The open waves stay open and watched.',
-  continue: 'Lets a paused rollout go on. Its hold time starts again.',
+  pause:
+    'Pauses a rollout before its next wave. Waves that have begun keep the new values, and their health is still watched.',
+  continue: 'Resumes a paused rollout. Its hold time starts again.',
   abort: 'Rolls a rollout back in all datacenters, even if it is done.',
 };
 

@@ -26,7 +26,7 @@ export function snapshotRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/snapshot/check',
-      summary: 'Refuses callers who may not restore a snapshot, and changes nothing.',
+      summary: 'Checks whether the caller may restore a snapshot. Changes nothing.',
       methods: { GET: (request) => check(context, request) },
     },
   ];

@@ -72,7 +72,8 @@ export function listRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/internal/ui/keys',
-      summary: 'Searches all keys. Answers with the first 1000 that match, and the number of all.',
+      summary:
+        'Searches all keys. Answers with the first 1000 matches and the total number of matches.',
       methods: { GET: (request) => searchKeys(context, request) },
     },
   ];

@@ -4,11 +4,11 @@ import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command
 export const clientFlags: readonly FlagSpec[] = valueFlags({
   'ca-file': 'File of certificate authorities to trust.',
   'ca-path': 'Directory of certificate authorities to trust.',
-  'client-cert': 'Certificate to show to the agent.',
-  'client-key': 'Key of that certificate.',
+  'client-cert': 'Client certificate to present to the agent.',
+  'client-key': 'Private key of the client certificate.',
   'http-addr': 'Address of the agent, for example http://127.0.0.1:8500.',
-  namespace: 'There are none, so the agent refuses it and says so.',
-  partition: 'Only the partition default exists.',
+  namespace: 'Not supported: Konsul has no namespaces, so the agent answers with an error.',
+  partition: 'Admin partition. Only "default" exists.',
   'tls-server-name': 'Name expected in the certificate of the agent.',
   token: 'ACL token.',
   'token-file': 'File that holds the ACL token.',
@@ -18,5 +18,5 @@ export const clientFlags: readonly FlagSpec[] = valueFlags({
 export const serverFlags: readonly FlagSpec[] = [
   ...clientFlags,
   ...valueFlags({ datacenter: 'Datacenter to ask.' }),
-  ...booleanFlags({ stale: 'Take the answer of any server.' }),
+  ...booleanFlags({ stale: 'Let any server answer, even if its data is stale.' }),
 ];

@@ -121,7 +121,7 @@ const raft: AgentCommands = {
 
 const datacenter: AgentCommands = {
   federate: {
-    synopsis: 'Founds a federation of datacenters, or joins one',
+    synopsis: 'Creates a federation of datacenters, or joins one',
     load: async () => (await import('./commands/datacenter/federate.js')).datacenterFederate,
   },
   list: {
@@ -137,7 +137,7 @@ const datacenter: AgentCommands = {
     load: async () => (await import('./commands/datacenter/remove.js')).datacenterRemove,
   },
   'set-aside': {
-    synopsis: 'Shows global keys that replication gave up',
+    synopsis: 'Shows global keys that replication discarded in a conflict',
     load: async () => (await import('./commands/datacenter/set-aside.js')).datacenterSetAside,
   },
   switch: {
@@ -189,7 +189,7 @@ const cluster: AgentCommands = {
     load: async () => (await import('./commands/cluster/reconcile.js')).clusterReconcile,
   },
   recover: {
-    synopsis: 'Lets one server go on alone when most others are gone for good',
+    synopsis: 'Lets one server continue alone after most others are lost',
     load: async () => (await import('./commands/cluster/recover.js')).clusterRecover,
   },
   status: {
@@ -251,7 +251,7 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/force-leave.js')).forceLeave,
   },
   gateway: {
-    synopsis: 'Runs the single port by which a datacenter is entered',
+    synopsis: 'Runs the gateway through which traffic enters a datacenter',
     load: async () => (await import('./commands/gateway.js')).gateway,
   },
   global: {
@@ -271,11 +271,11 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/join.js')).join,
   },
   keygen: {
-    synopsis: 'Makes a key for gossip',
+    synopsis: 'Generates a gossip encryption key',
     load: async () => (await import('./commands/keygen.js')).keygen,
   },
   keyring: {
-    synopsis: 'Manages the keys of gossip',
+    synopsis: 'Manages the gossip encryption keys',
     load: async () => (await import('./commands/keyring.js')).keyring,
   },
   kv: { synopsis: 'Works with the key-value store', children: kv },
@@ -284,7 +284,7 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/leave.js')).leave,
   },
   lock: {
-    synopsis: 'Runs a program while it has a lock',
+    synopsis: 'Runs a program while holding a lock',
     load: async () => (await import('./commands/lock.js')).lock,
   },
   login: {
@@ -292,11 +292,11 @@ export const commandTree: AgentCommands = {
     load: async () => (await import('./commands/login.js')).login,
   },
   logout: {
-    synopsis: 'Deletes a token that a login got',
+    synopsis: 'Deletes a token that was created by a login',
     load: async () => (await import('./commands/logout.js')).logout,
   },
   maint: {
-    synopsis: 'Takes a node or service out of use, or back',
+    synopsis: 'Turns maintenance mode of a node or service on or off',
     load: async () => (await import('./commands/maint.js')).maint,
   },
   members: {

@@ -4,7 +4,7 @@ import type { CommandContext } from './command.js';
 /** The flags of commands that show a plan before they change anything. */
 export const confirmFlags: readonly FlagSpec[] = [
   ...booleanFlags({
-    yes: 'Do it. Without this the command says what it would do, and asks at a terminal.',
+    yes: 'Proceed without asking. Otherwise the command says what it would do and, in a terminal, asks for confirmation.',
   }),
   ...valueFlags({ format: 'pretty, or json for tools.' }),
 ];

@@ -9,7 +9,7 @@ export const tls: AgentCommands = {
     synopsis: 'Works with the authority that signs the certificates of agents',
     children: {
       create: {
-        synopsis: 'Makes an authority',
+        synopsis: 'Creates a certificate authority',
         load: async () => (await import('./commands/tls/ca-create.js')).tlsCaCreate,
       },
     },
@@ -51,19 +51,19 @@ export const connect: AgentCommands = {
 
 export const config: AgentCommands = {
   delete: {
-    synopsis: 'Deletes an entry of configuration',
+    synopsis: 'Deletes a config entry',
     load: async () => (await import('./commands/config/entries.js')).configDelete,
   },
   list: {
-    synopsis: 'Lists the entries of a kind',
+    synopsis: 'Lists the config entries of a kind',
     load: async () => (await import('./commands/config/entries.js')).configList,
   },
   read: {
-    synopsis: 'Shows an entry of configuration',
+    synopsis: 'Shows a config entry',
     load: async () => (await import('./commands/config/entries.js')).configRead,
   },
   write: {
-    synopsis: 'Writes an entry of configuration',
+    synopsis: 'Writes a config entry',
     load: async () => (await import('./commands/config/entries.js')).configWrite,
   },
 };

@@ -21,7 +21,7 @@ import { startupBlock } from '../startup-block.js';
 const LOOK_INTERVAL_MS = 1000;
 
 const sourceFlags: readonly FlagSpec[] = [
-  ...booleanFlags({ dev: 'A lone server in memory, for development.' }),
+  ...booleanFlags({ dev: 'Run a single server that keeps its state in memory, for development.' }),
   ...listFlags({
     'config-dir': 'Directory of configuration files, read in the order of their names.',
     'config-file': 'Configuration file; may be a directory.',

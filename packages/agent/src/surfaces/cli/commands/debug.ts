@@ -22,7 +22,7 @@ export const debug: CliCommand = {
     ...clientFlags,
     ...valueFlags({
       capture: `Data to collect: ${CAPTURE_TARGETS.join(', ')}. Repeatable. Default: all.`,
-      duration: 'How long, at least 10s. Default: 5m.',
+      duration: 'How long to collect, at least 10s. Default: 5m.',
       interval: 'How often measurements are taken, at least 5s. Default: 30s.',
       output: 'Name of the archive, without .tar.gz. Default: konsul-debug- and the time.',
     }),

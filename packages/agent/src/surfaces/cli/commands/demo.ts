@@ -7,11 +7,13 @@ export const demo: CliCommand = {
   usage: '[options]',
   help: 'Runs two datacenters on this machine and walks through their federation, or shows one network model.',
   flags: [
-    ...booleanFlags({ once: 'End after the walk; the exit code says whether all of it held.' }),
+    ...booleanFlags({
+      once: 'Exit after the walkthrough; the exit code says whether every step succeeded.',
+    }),
     ...valueFlags({
       model: 'The network model to show: lan, segments, wan, areas or hub.',
       address:
-        'One address for all agents, each with ports of its own from 9300 on. Default: 127.0.1.1 and so on, with the usual ports, where the machine has them, else 127.0.0.1.',
+        'One address for all agents; each agent gets its own ports, starting at 9300. Default: 127.0.1.1 and following, with the usual ports, if the machine has these addresses; otherwise 127.0.0.1.',
     }),
   ],
   async run({ host, flags, positionals, runCommandLine }) {

@@ -14,7 +14,7 @@ export const event: CliCommand = {
       name: 'Name of the event.',
       node: 'Only nodes whose name matches.',
       service: 'Only nodes with a service whose id matches.',
-      tag: 'Only where that service has a tag that matches.',
+      tag: 'Only nodes on which the service of -service has a matching tag.',
     }),
   ],
   async run({ client, flags, positionals, say }) {

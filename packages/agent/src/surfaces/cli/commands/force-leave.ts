@@ -11,8 +11,8 @@ export const forceLeave: CliCommand = {
   flags: [
     ...clientFlags,
     ...booleanFlags({
-      prune: 'Take it out of the list of members too.',
-      wan: 'A server of another datacenter, named NAME.DATACENTER.',
+      prune: 'Also remove it from the list of members.',
+      wan: 'The member is a server of another datacenter, named NAME.DATACENTER.',
     }),
   ],
   async run({ client, flags, positionals }) {

@@ -17,7 +17,7 @@ import { withPortAdvice } from './connect/port-advice.js';
  */
 export const gateway: CliCommand = {
   usage: '[options]',
-  help: 'Runs the single port by which a datacenter is entered: for calls to its services, and for traffic to servers that have wan_gateway set. It passes TLS on by its server name, and has no key. Variables of a deployment count, too: DATACENTER, WAN_ADDRESS and TLS_ENABLED.',
+  help: 'Runs a gateway: the single port through which outside traffic reaches the services of a datacenter, and its servers that have wan_gateway set. The gateway routes TLS connections by their server name (SNI) and has no key to decrypt them. It also reads the environment variables DATACENTER, WAN_ADDRESS and TLS_ENABLED.',
   flags: [
     ...clientFlags,
     ...meshFlags,

@@ -26,10 +26,11 @@ export const keyring: CliCommand = {
       'local-only': 'List the keys of this datacenter alone.',
     }),
     ...valueFlags({
-      install: 'Add a key everywhere; it can then decrypt.',
+      install: 'Install a key on all members, which can then decrypt with it.',
       use: 'Encrypt with an installed key.',
-      remove: 'Forget a key that is not in use.',
-      'relay-factor': 'Members by which answers come besides, 0 to 5, against loss.',
+      remove: 'Remove a key that is not in use.',
+      'relay-factor':
+        'Number of other members that also relay each answer, in case packets are lost: 0 to 5.',
     }),
   ],
   async run(context) {

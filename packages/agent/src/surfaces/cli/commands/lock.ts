@@ -24,19 +24,20 @@ const CHILD_FAILED = 2;
 export const lock: CliCommand = {
   usage: '[options] PREFIX CHILD...',
   programAt: 1,
-  help: 'Runs a program while it has a lock, and gives the lock back when the program ends. If the lock is lost the program is ended.',
+  help: 'Acquires a lock, runs a program, and releases the lock when the program exits. If the lock is lost, the program is terminated.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
-      'child-exit-code': 'Exit with 2 if the program fails. Default: 0 whatever it does.',
+      'child-exit-code':
+        'Exit with 2 if the program fails. By default, its failure is ignored and the exit code is 0.',
       'pass-stdin': 'Let the program read standard input.',
-      shell: 'Give the program to a shell. Default true.',
+      shell: 'Run the program in a shell. Default true.',
       verbose: 'Report what happens to the lock.',
     }),
     ...valueFlags({
       'monitor-retry':
-        'How often in a row the lock may not be seen before it counts as lost. Default 3.',
-      n: 'How many may have the lock at a time. Default 1.',
+        'How many reads of the lock may fail in a row before it counts as lost. Default 3.',
+      n: 'Number of holders that may have the lock at the same time. Default 1.',
       name: 'Name of the session.',
       timeout: 'Longest wait for the lock, such as 30s. Default: for ever.',
       try: 'The same as -timeout.',

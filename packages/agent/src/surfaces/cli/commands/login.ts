@@ -13,9 +13,9 @@ export const login: CliCommand = {
   flags: [
     ...valueFlags({
       method: 'The auth method.',
-      type: 'Its type; of no meaning.',
-      'bearer-token-file': 'File with the proof: a JWT.',
-      'token-sink-file': 'File that gets the secret of the token, for its owner alone.',
+      type: 'Type of the auth method. Has no effect.',
+      'bearer-token-file': 'File with the JWT that proves the identity.',
+      'token-sink-file': 'File to write the secret of the token to. Only its owner can read it.',
     }),
     ...listFlags({ meta: 'KEY=VALUE for the description of the token. Repeatable.' }),
     ...serverFlags,

@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.js';
 /** `logout`. Source: Consul's command of that name. */
 export const logout: CliCommand = {
   usage: '[options]',
-  help: 'Deletes the token that the command uses, which `konsul login` got.',
+  help: 'Deletes the token that the command uses. The token must come from `konsul login`.',
   flags: serverFlags,
   async run({ client, positionals }) {
     refuseMore(positionals, 0);

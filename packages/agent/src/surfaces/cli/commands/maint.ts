@@ -16,7 +16,7 @@ export const maint: CliCommand = {
     ...clientFlags,
     ...booleanFlags({ enable: 'Begin maintenance.', disable: 'End maintenance.' }),
     ...valueFlags({
-      reason: 'Why, for people; becomes the notes of the check.',
+      reason: 'Human-readable reason; becomes the notes of the check.',
       service: 'Id of a service instead of the whole node.',
     }),
   ],

@@ -25,7 +25,7 @@ export const members: CliCommand = {
       wan: 'List the servers of all datacenters.',
     }),
     ...valueFlags({
-      filter: 'Expression that members must fulfil.',
+      filter: 'Filter expression that members must match.',
       segment: 'List the members of this segment only.',
       status: 'Regular expression for the status.',
     }),

@@ -11,7 +11,7 @@ export const monitor: CliCommand = {
     ...clientFlags,
     ...valueFlags({
       'log-level':
-        'The least level: trace, debug, info, warn or error; it may be finer than what the agent writes. Default: info.',
+        'The lowest level to show: trace, debug, info, warn or error. It may be lower than the log level of the agent. Default: info.',
     }),
     ...booleanFlags({ 'log-json': 'Show lines as JSON.' }),
   ],

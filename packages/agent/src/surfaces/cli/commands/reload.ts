@@ -10,7 +10,7 @@ export const reload: CliCommand = {
   flags: [
     ...clientFlags,
     ...booleanFlags({
-      force: 'Take a security_file that would cut the agent off from its cluster, too.',
+      force: 'Accept a security_file even if it would cut the agent off from its cluster.',
     }),
   ],
   async run({ client, flags, positionals, say }) {

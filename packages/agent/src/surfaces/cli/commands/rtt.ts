@@ -16,7 +16,7 @@ export const rtt: CliCommand = {
   help: 'Estimates the round-trip time between two nodes by their network coordinates. The second node defaults to this agent.',
   flags: [
     ...clientFlags,
-    ...booleanFlags({ wan: 'Servers of any datacenters, named NAME.DATACENTER.' }),
+    ...booleanFlags({ wan: 'The nodes are servers of any datacenter, named NAME.DATACENTER.' }),
   ],
   async run(context) {
     const { client, flags, positionals, say, complain } = context;

@@ -14,7 +14,7 @@ export const validate: CliCommand = {
       'config-format': 'Format of all files, whatever their names: json, hcl or yaml.',
     }),
     ...booleanFlags({
-      force: 'Accept a security_file of another cluster than that of the data directory.',
+      force: 'Accept a security_file even if the data directory belongs to a different cluster.',
       quiet: 'Say nothing when all is well.',
     }),
   ],

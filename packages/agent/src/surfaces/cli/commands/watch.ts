@@ -18,22 +18,22 @@ const WORDS = 'Error querying Konsul agent';
 /** `watch`. Source: Consul's command of that name. */
 export const watch: CliCommand = {
   usage: '[options] [PROGRAM [ARGUMENT...]]',
-  help: 'Runs a program with the present data, and again whenever the data changes, until the program fails. It reads the data as JSON, and the index in CONSUL_INDEX. Without a program, the data is printed once.',
+  help: 'Runs a program with the current data, and again whenever the data changes, until the program fails. The program gets the data as JSON on standard input, and the index in CONSUL_INDEX. Without a program, the data is printed once.',
   flags: [
     ...serverFlags,
     ...valueFlags({
       type: 'Subject of the watch: key, keyprefix, services, nodes, service, checks, event, agent_service, connect_roots or connect_leaf.',
-      filter: 'An expression that items must fulfil.',
-      key: 'The key of type key.',
-      name: 'The name of type event. Default: all.',
-      prefix: 'The prefix of type keyprefix.',
-      service: 'The service of types service, checks and connect_leaf.',
-      'service-id': 'The id of type agent_service.',
-      state: 'The state of type checks. Default: any.',
-      tag: 'A tag that instances of type service must have. Repeatable.',
+      filter: 'A filter expression that items must match.',
+      key: 'The key to watch, for -type=key.',
+      name: 'The name of the events to watch, for -type=event. Default: all.',
+      prefix: 'The prefix to watch, for -type=keyprefix.',
+      service: 'The service to watch, for the types service, checks and connect_leaf.',
+      'service-id': 'The id of the service to watch, for -type=agent_service.',
+      state: 'The state of the checks to watch, for -type=checks. Default: any.',
+      tag: 'A tag that instances must have, for -type=service. Repeatable.',
     }),
     ...booleanFlags({
-      passingonly: 'Only instances of type service whose checks all pass.',
+      passingonly: 'Only instances whose checks all pass, for -type=service.',
       shell: 'Let a shell run the program. Default true.',
     }),
   ],

@@ -27,15 +27,17 @@ const methods: AccessObjects = {
   renderAll: renderMethods,
 };
 const content: readonly FlagSpec[] = valueFlags({
-  'display-name': 'Name for people.',
-  description: 'Its purpose.',
+  'display-name': 'Human-readable name.',
+  description: 'Human-readable description.',
   'max-token-ttl':
-    'How long tokens live that it makes, such as 1h. Default: until they are deleted.',
-  'token-locality': 'Where these count: local, or global for every datacenter.',
+    'Lifetime of the tokens that the method creates, such as 1h. Default: until they are deleted.',
+  'token-locality':
+    'Where the tokens are valid: local (this datacenter) or global (all datacenters).',
   config:
-    'Configuration of the type, as JSON: given directly, as @FILE, or as - for standard input.',
+    'Type-specific configuration, as JSON: given directly, as @FILE, or as - for standard input.',
   'kubernetes-host': 'Address of the API of Kubernetes.',
-  'kubernetes-ca-cert': 'Its authority in PEM: as it is, or as @FILE.',
+  'kubernetes-ca-cert':
+    'CA certificate of the Kubernetes API, in PEM: given directly, or as @FILE.',
   'kubernetes-service-account-jwt':
     'Token of a service account that may review tokens: given directly, or as @FILE.',
 });
@@ -99,7 +101,7 @@ export const authMethodUpdate: CliCommand = shownCommand({
   flags: [
     ...methods.flags,
     ...content,
-    ...booleanFlags({ 'no-merge': 'Empty all settings that no flag names.' }),
+    ...booleanFlags({ 'no-merge': 'Clear all settings that are not given as flags.' }),
   ],
   failure: 'Error updating auth method',
   render: renderMethod,

@@ -18,7 +18,7 @@ import { renderRule, renderRules } from './render.js';
 
 const rules: AccessObjects = {
   word: 'binding rule',
-  flags: valueFlags({ id: 'Id of the rule, or its beginning.' }),
+  flags: valueFlags({ id: 'Id of the rule, or a prefix of the id.' }),
   usage: '-id ID [options]',
   path: 'acl/binding-rule',
   listPath: 'acl/binding-rules',
@@ -31,13 +31,15 @@ const rules: AccessObjects = {
   renderAll: renderRules,
 };
 const content: readonly FlagSpec[] = valueFlags({
-  description: 'Its purpose.',
+  description: 'Human-readable description.',
   selector:
-    'Logins that it applies to: a filter over the facts that the method finds. Default: all.',
+    'Filter that selects the logins that the rule applies to, by the identity attributes that the auth method reports. Default: all.',
   'bind-type':
     'Kind of right that it gives: service, node, role, policy or templated-policy. Default service.',
-  'bind-name': 'The name of that; may hold variables of the method.',
-  'bind-vars': 'Variable of a template: name=VALUE, which may hold variables, too.',
+  'bind-name':
+    'Name of the service, node, role, policy or template to bind to. It may contain variables of the auth method.',
+  'bind-vars':
+    'Variable of a template: name=VALUE. The value may contain variables of the auth method.',
 });
 
 function contentOf({ flags }: CommandContext): ApiFields {
@@ -80,7 +82,7 @@ export const bindingRuleUpdate: CliCommand = shownCommand({
   flags: [
     ...rules.flags,
     ...content,
-    ...booleanFlags({ 'no-merge': 'Empty all settings that no flag names.' }),
+    ...booleanFlags({ 'no-merge': 'Clear all settings that are not given as flags.' }),
   ],
   failure: 'Error updating binding rule',
   render: renderRule,
@@ -105,6 +107,6 @@ export const bindingRuleDelete: CliCommand = deleteCommand(
 
 /** `acl binding-rule list`. Source: Consul's command of that name. */
 export const bindingRuleList: CliCommand = listCommand(rules, 'Lists binding rules.', {
-  flags: valueFlags({ method: 'Only those of this auth method.' }),
+  flags: valueFlags({ method: 'List only the rules of this auth method.' }),
   parameters: { authmethod: 'method' },
 });

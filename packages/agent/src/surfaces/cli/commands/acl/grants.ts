@@ -13,10 +13,11 @@ type Item = Readonly<Record<string, unknown>>;
 export type Grants = Readonly<Record<string, readonly Item[]>>;
 
 const flagHelp = {
-  'policy-id': 'Id of a policy, or its beginning. Repeatable.',
+  'policy-id': 'Id of a policy, or a prefix of the id. Repeatable.',
   'policy-name': 'Name of a policy. Repeatable.',
-  'service-identity': 'Rights that a service needs: NAME, or NAME:DC1,DC2. Repeatable.',
-  'node-identity': 'Rights that a node needs: NAME:DC. Repeatable.',
+  'service-identity':
+    'Grant the rights that this service needs: NAME, or NAME:DC1,DC2. Repeatable.',
+  'node-identity': 'Grant the rights that this node needs: NAME:DC. Repeatable.',
   'templated-policy': 'Name of a template, such as builtin/service. Repeatable.',
 };
 const fileHelp = {
@@ -24,7 +25,7 @@ const fileHelp = {
     'File with blocks such as TemplatedPolicy "builtin/service" { Name = "web" }, in place of -templated-policy and -var.',
 };
 const roleHelp = {
-  'role-id': 'Id of a role, or its beginning. Repeatable.',
+  'role-id': 'Id of a role, or a prefix of the id. Repeatable.',
   'role-name': 'Name of a role. Repeatable.',
 };
 
@@ -49,7 +50,7 @@ export const appendFlags: readonly FlagSpec[] = [
 function appending(help: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const names = Object.keys(help);
   return Object.fromEntries(
-    names.map((name) => [`append-${name}`, `As -${name}, but adds to the present ones.`]),
+    names.map((name) => [`append-${name}`, `As -${name}, but adds to the existing ones.`]),
   );
 }
 

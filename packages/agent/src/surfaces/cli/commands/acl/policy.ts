@@ -19,7 +19,7 @@ import { renderPolicies, renderPolicy } from './render.js';
 const policies: AccessObjects = {
   word: 'policy',
   flags: valueFlags({
-    id: 'Id of the policy, or its beginning.',
+    id: 'Id of the policy, or a prefix of the id.',
     name: 'Name of the policy.',
   }),
   usage: '[options]',
@@ -31,10 +31,10 @@ const policies: AccessObjects = {
 };
 const content: readonly FlagSpec[] = [
   ...valueFlags({
-    description: 'Its purpose.',
-    rules: 'The rules: as they are, of a file as @FILE, or of standard input as -.',
+    description: 'Human-readable description.',
+    rules: 'The rules: given directly, as @FILE, or as - for standard input.',
   }),
-  ...listFlags({ 'valid-datacenter': 'Datacenter in which it counts. Repeatable.' }),
+  ...listFlags({ 'valid-datacenter': 'Datacenter in which the policy is valid. Repeatable.' }),
 ];
 
 async function rulesOf({ flags, host }: CommandContext): Promise<string> {
@@ -78,11 +78,11 @@ export const policyUpdate: CliCommand = shownCommand({
   help: 'Changes a policy. Settings without a flag stay as they are.',
   flags: [
     ...valueFlags({
-      id: 'Id of the policy, or its beginning.',
-      name: 'New name of the policy; without -id, the name that it has.',
+      id: 'Id of the policy, or a prefix of the id.',
+      name: 'With -id: the new name of the policy. Without -id: the name of the policy to change.',
     }),
     ...content,
-    ...booleanFlags({ 'no-merge': 'Empty all settings that no flag names.' }),
+    ...booleanFlags({ 'no-merge': 'Clear all settings that are not given as flags.' }),
   ],
   failure: 'Error updating policy',
   render: renderPolicy,

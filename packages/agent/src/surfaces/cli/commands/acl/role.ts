@@ -17,7 +17,7 @@ import { renderRole, renderRoles } from './render.js';
 
 const roles: AccessObjects = {
   word: 'role',
-  flags: valueFlags({ id: 'Id of the role, or its beginning.', name: 'Name of the role.' }),
+  flags: valueFlags({ id: 'Id of the role, or a prefix of the id.', name: 'Name of the role.' }),
   usage: '[options]',
   path: 'acl/role',
   listPath: 'acl/roles',
@@ -26,7 +26,7 @@ const roles: AccessObjects = {
   renderAll: renderRoles,
 };
 const content: readonly FlagSpec[] = [
-  ...valueFlags({ description: 'Its purpose.' }),
+  ...valueFlags({ description: 'Human-readable description.' }),
   ...roleGrantFlags,
 ];
 
@@ -58,14 +58,14 @@ export const roleCreate: CliCommand = shownCommand({
 /** `acl role update`. Source: Consul's command of that name. */
 export const roleUpdate: CliCommand = shownCommand({
   usage: '-id ID [options]',
-  help: 'Changes a role. Policies and identities in flags are added to those that it has.',
+  help: 'Changes a role. Policies and identities given as flags are added to its existing ones.',
   flags: [
     ...valueFlags({
-      id: 'Id of the role, or its beginning.',
-      name: 'New name of the role; without -id, the name that it has.',
+      id: 'Id of the role, or a prefix of the id.',
+      name: 'With -id: the new name of the role. Without -id: the name of the role to change.',
     }),
     ...content,
-    ...booleanFlags({ 'no-merge': 'Remove everything that no flag names.' }),
+    ...booleanFlags({ 'no-merge': 'Remove everything that is not given as a flag.' }),
   ],
   failure: 'Error updating role',
   render: renderRole,

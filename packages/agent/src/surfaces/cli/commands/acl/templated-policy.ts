@@ -33,7 +33,7 @@ const renderTemplate: Render = (template, hasMeta) => {
 /** `acl templated-policy list`. Source: Consul's command of that name. */
 export const templatedPolicyList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the templates of policies.',
+  help: 'Lists the policy templates.',
   flags: [...outputFlags, ...serverFlags],
   async run(context) {
     refuseMore(context.positionals, 0);
@@ -62,7 +62,7 @@ export const templatedPolicyRead: CliCommand = {
 /** `acl templated-policy preview`. Source: Consul's command of that name. */
 export const templatedPolicyPreview: CliCommand = {
   usage: '-name NAME|-file FILE [options]',
-  help: 'Shows the policy that a template makes.',
+  help: 'Shows the policy that a template produces.',
   flags: [
     ...nameFlag,
     ...valueFlags({

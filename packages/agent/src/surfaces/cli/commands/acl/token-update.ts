@@ -21,17 +21,17 @@ const MERGING: Readonly<Record<string, string>> = {
 /** `acl token update`. Source: Consul's command of that name. */
 export const tokenUpdate: CliCommand = shownCommand({
   usage: '-accessor-id ID [options]',
-  help: 'Changes a token. Policies, roles and identities that flags name replace those that it has, each kind by itself; all other settings stay.',
+  help: 'Changes a token. Policies, roles or identities given as flags replace the existing ones of the same kind. All other settings stay.',
   flags: [
     ...accessorFlags,
-    ...valueFlags({ description: 'Its purpose.' }),
+    ...valueFlags({ description: 'Human-readable description.' }),
     ...tokenGrantFlags,
     ...appendFlags,
     ...booleanFlags(
       Object.fromEntries(
         Object.values(MERGING).map((name) => [
           name,
-          'Add to the present ones instead of replacing them, like -append-... flags.',
+          'Add to the existing ones instead of replacing them, like -append-... flags.',
         ]),
       ),
     ),

@@ -11,7 +11,7 @@ import { renderExpandedToken, renderToken, renderTokens } from './render.js';
 
 /** Flags that identify a token. */
 export const accessorFlags: readonly FlagSpec[] = [
-  ...valueFlags({ 'accessor-id': 'Accessor id of the token, or its beginning.' }),
+  ...valueFlags({ 'accessor-id': 'Accessor id of the token, or a prefix of the id.' }),
   ...valueFlags({ id: 'The same as -accessor-id.' }).map((flag) => ({ ...flag, isHidden: true })),
 ];
 
@@ -31,10 +31,10 @@ export const tokenCreate: CliCommand = shownCommand({
     ...valueFlags({
       accessor: 'Its accessor id, a UUID. Default: a new one.',
       secret: 'Its secret id, a UUID. Default: a new one.',
-      description: 'Its purpose.',
+      description: 'Human-readable description.',
       'expires-ttl': 'How long it lives, such as 10m. Default: until it is deleted.',
     }),
-    ...booleanFlags({ local: 'It counts in this datacenter alone.' }),
+    ...booleanFlags({ local: 'Make the token valid in this datacenter only.' }),
     ...tokenGrantFlags,
   ],
   failure: 'Failed to create new token',
@@ -66,8 +66,8 @@ export const tokenRead: CliCommand = {
   flags: [
     ...accessorFlags,
     ...booleanFlags({
-      self: 'The token that the command itself uses.',
-      expanded: 'With the rules of everything that it has its rights from.',
+      self: 'Show the token that the command itself uses.',
+      expanded: 'Also show the rules of all policies and roles that give the token its rights.',
     }),
     ...outputFlags,
     ...serverFlags,
@@ -90,7 +90,7 @@ export const tokenClone: CliCommand = shownCommand({
   help: 'Creates a token with the rights of another.',
   flags: [
     ...accessorFlags,
-    ...valueFlags({ description: 'Its purpose. Default: that of the other token.' }),
+    ...valueFlags({ description: 'Description of the new token. Default: that of the original.' }),
   ],
   failure: 'Error cloning token',
   render: renderToken,

@@ -124,11 +124,11 @@ const token: AclCommands = {
 
 const templatedPolicy: AclCommands = {
   list: {
-    synopsis: 'Lists the templates of policies',
+    synopsis: 'Lists the policy templates',
     load: async () => (await import('./templated-policy.js')).templatedPolicyList,
   },
   preview: {
-    synopsis: 'Shows the policy that a template makes',
+    synopsis: 'Shows the policy that a template produces',
     load: async () => (await import('./templated-policy.js')).templatedPolicyPreview,
   },
   read: {
@@ -148,7 +148,7 @@ export const aclCommands: AclCommands = {
     children: bindingRule,
   },
   bootstrap: {
-    synopsis: 'Makes the first token that may do everything',
+    synopsis: 'Creates the first token, which may do everything',
     load: async () => (await import('./bootstrap.js')).aclBootstrap,
   },
   policy: { synopsis: 'Works with policies: rules for tokens and roles', children: policy },

@@ -21,7 +21,8 @@ export const backupRestore: CliCommand = {
       datacenter: 'Datacenter to restore. Default: that of the agent.',
       file: 'File to read.',
       format: 'pretty, or json for tools.',
-      prefix: 'Restore only keys below this, for example global/app/; all else stays as it is.',
+      prefix:
+        'Restore only keys with this prefix, for example global/app/. All other data stays as it is.',
     }),
   ],
   async run(context) {

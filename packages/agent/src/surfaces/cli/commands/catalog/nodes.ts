@@ -16,8 +16,8 @@ export const catalogNodes: CliCommand = {
     ...booleanFlags({ detailed: 'Show ids in full, tagged addresses and meta.' }),
     ...listFlags({ 'node-meta': 'Only nodes with this key=value.' }),
     ...valueFlags({
-      filter: 'Expression that nodes must fulfil.',
-      near: 'Sort by nearness to this node, or _agent.',
+      filter: 'Filter expression that nodes must match.',
+      near: 'Sort by round-trip time from this node; _agent means the node of the agent.',
       service: 'Only nodes with this service.',
     }),
   ],

@@ -26,12 +26,12 @@ const COLUMNS = ['Datacenter', 'Primary', 'Epoch', 'State', 'Proven', 'Set aside
 /** `cluster reconcile`. */
 export const clusterReconcile: CliCommand = {
   usage: '[options]',
-  help: 'Checks whether the datacenters of a federation have the same primary and the same global data, and makes them agree again, for example after a network failure or two promotions. Each compares all its global data with the primary.',
+  help: 'Checks whether the datacenters of a federation have the same primary and the same global data, and makes them agree again, for example after a network failure or two promotions. Each datacenter compares all its global data with the primary.',
   flags: [
     ...changeFlags,
     ...booleanFlags({
       force:
-        'As -yes; a primary of this datacenter that waits for silent ones goes on without them.',
+        'Like -yes. In addition, a primary that waits for datacenters that do not answer continues without them.',
     }),
   ],
   async run(context) {

@@ -17,7 +17,7 @@ export const clusterRecover: CliCommand = {
   help: 'Makes the addressed server the only Raft member of its datacenter, when most of the others are gone for good and there is no leader. New servers are then added by starting them.',
   flags: [
     ...clientFlags,
-    ...booleanFlags({ yes: 'Do it. Without this the command only says what it would do.' }),
+    ...booleanFlags({ yes: 'Proceed. Without this flag the command only says what it would do.' }),
     ...valueFlags({ format: 'pretty, or json for tools.' }),
   ],
   async run(context) {

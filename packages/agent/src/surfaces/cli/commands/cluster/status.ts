@@ -20,7 +20,7 @@ export const clusterStatus: CliCommand = {
   help: 'Shows whether the servers of a datacenter have a leader, are healthy, and how many more may fail.',
   flags: [
     ...serverFlags,
-    ...booleanFlags({ 'all-datacenters': 'Of every known datacenter.' }),
+    ...booleanFlags({ 'all-datacenters': 'Show every known datacenter.' }),
     ...valueFlags({ format: 'pretty, or json for tools.' }),
   ],
   async run({ client, flags, positionals, say }) {

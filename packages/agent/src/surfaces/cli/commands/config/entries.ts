@@ -23,7 +23,7 @@ function pathOf(flags: FlagValues): string {
 /** `config read`. Source: Consul's command of that name. */
 export const configRead: CliCommand = {
   usage: '-kind=KIND -name=NAME [options]',
-  help: 'Prints an entry of configuration.',
+  help: 'Prints a config entry.',
   flags: [...serverFlags, ...kindFlag, ...nameFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -52,7 +52,7 @@ export const configList: CliCommand = {
 /** `config write`. Source: Consul's command of that name. */
 export const configWrite: CliCommand = {
   usage: '[options] FILE',
-  help: 'Writes an entry of configuration from a file in HCL or JSON, or from standard input for "-".',
+  help: 'Writes a config entry from a file in HCL or JSON, or from standard input for "-".',
   flags: [
     ...serverFlags,
     ...booleanFlags({ cas: 'Write it only if it was not changed since -modify-index.' }),
@@ -88,14 +88,14 @@ export const configWrite: CliCommand = {
 /** `config delete`. Source: Consul's command of that name. */
 export const configDelete: CliCommand = {
   usage: '-kind=KIND -name=NAME [options] | -filename=FILE [options]',
-  help: 'Deletes an entry of configuration.',
+  help: 'Deletes a config entry.',
   flags: [
     ...serverFlags,
     ...kindFlag,
     ...nameFlag,
     ...booleanFlags({ cas: 'Delete it only if it was not changed since -modify-index.' }),
     ...valueFlags({
-      filename: 'File with the entry, as it was written; instead of -kind and -name.',
+      filename: 'File that defines the entry to delete; an alternative to -kind and -name.',
       'modify-index': 'Index that -cas compares with.',
     }),
   ],

@@ -22,8 +22,8 @@ export const meshFlags: readonly FlagSpec[] = [
   ...booleanFlags({ 'log-json': 'Log in JSON.' }),
   ...valueFlags({
     'drain-time':
-      'Time for open connections to end by themselves after a signal to stop, such as 30s. Default: 10s.',
-    'log-level': 'The least level to log: trace, debug, info, warn or error. Default: info.',
+      'How long to wait for open connections to close after a stop signal, such as 30s. Default: 10s.',
+    'log-level': 'The lowest level to log: trace, debug, info, warn or error. Default: info.',
     metrics:
       'Address at which Prometheus reads metrics, for example 127.0.0.1:9102. Default: none.',
   }),

@@ -17,7 +17,7 @@ export const proxyFlags: readonly FlagSpec[] = [
     'pprof-addr': 'Has no effect: the profiler of Go does not exist here.',
     'proxy-id': 'ID of the registered proxy to run. Default: the variable CONNECT_PROXY_ID.',
     'register-id':
-      'Tells several proxies of one service apart: with -register, the ID is SERVICE-proxy-VALUE.',
+      'Suffix that distinguishes several proxies of one service: with -register, the ID is SERVICE-proxy-VALUE.',
     service: 'Name of the service that the proxy belongs to.',
     'service-addr': 'Address of the service itself, for example 127.0.0.1:8080.',
     'sidecar-for':
@@ -25,7 +25,7 @@ export const proxyFlags: readonly FlagSpec[] = [
   }),
   ...listFlags({
     upstream:
-      'A service to call and its port here, such as db:9191 or db:127.0.0.1:9191. With datacenters in the order in which they are tried: db@dc1,dc2:9191. A prepared query: db.query:9191. Repeatable.',
+      'An upstream service and its local port, such as db:9191 or db:127.0.0.1:9191. With datacenters in the order in which they are tried: db@dc1,dc2:9191. A prepared query: db.query:9191. Repeatable.',
   }),
   ...booleanFlags({ register: 'Register the proxy of -service while it runs.' }),
 ];

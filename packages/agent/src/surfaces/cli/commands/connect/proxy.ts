@@ -24,7 +24,7 @@ type World = ReturnType<typeof meshWorldOf>;
 /** `connect proxy`. Source: Consul's command of that name. */
 export const connectProxy: CliCommand = {
   usage: '[options]',
-  help: 'Connects a service with others by mutual TLS. Callers are let in as intentions say; each service that is called has a port on this machine. Give either -sidecar-for or -proxy-id, and the rest comes from the registration, or -service with the other flags.',
+  help: 'Connects a service with others by mutual TLS. Intentions decide which callers are accepted. Each upstream service gets a port on this machine. With -sidecar-for or -proxy-id, the settings come from the registration. Otherwise give -service and the other flags.',
   flags: [...clientFlags, ...meshFlags, ...proxyFlags],
   async run(context) {
     refuseMore(context.positionals, 0);

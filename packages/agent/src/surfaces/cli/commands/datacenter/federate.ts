@@ -11,13 +11,13 @@ import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 /** `datacenter federate`. */
 export const datacenterFederate: CliCommand = {
   usage: '[options] -primary=DATACENTER',
-  help: 'Brings two datacenters into one federation, of which one is the primary. If only one of the two belongs to a federation, that federation keeps its global data. Naming the same datacenter as primary and as secondary founds a new federation.',
+  help: 'Brings two datacenters into one federation, of which one is the primary. If only one of the two belongs to a federation, that federation keeps its global data. Naming the same datacenter as primary and as secondary creates a new federation.',
   flags: [
     ...changeFlags,
     ...valueFlags({
       primary: 'The datacenter that is the primary.',
       secondary:
-        'The datacenter that follows it, by default that of the agent. Where it is given, another primary hands over.',
+        'The secondary datacenter, by default that of the agent. If this flag is given and the federation has a different primary, that one hands its role over to -primary.',
     }),
   ],
   async run(context) {

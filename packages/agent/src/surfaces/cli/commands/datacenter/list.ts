@@ -14,7 +14,7 @@ const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last 
 /** `datacenter list`. */
 export const datacenterList: CliCommand = {
   usage: '[options]',
-  help: 'Lists the known datacenters with their part in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary.',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);

@@ -26,11 +26,12 @@ const LOOK_INTERVAL_MS = 250;
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
-  help: 'Makes a datacenter, by default that of the agent, the primary when the old one is gone. It fetches missing data from all datacenters that answer, and goes on without the others.',
+  help: 'Makes a datacenter, by default that of the agent, the primary when the old one is gone. The new primary fetches missing data from all datacenters that answer, and does not wait for the others.',
   flags: [
     ...changeFlags,
     ...valueFlags({
-      without: 'Datacenters to go on without: silent (default), nobody or unmerged.',
+      without:
+        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data) or nobody.',
     }),
   ],
   async run(context) {

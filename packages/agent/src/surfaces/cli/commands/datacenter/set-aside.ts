@@ -17,15 +17,17 @@ const KEYS_SHOWN_MAX = 10;
 /** `datacenter set-aside`. */
 export const datacenterSetAside: CliCommand = {
   usage: '[options]',
-  help: 'Lists global items that a datacenter gave up because the primary had other values, for example the writes that only a lost primary had accepted before it returned. Write back the items that you still need, then forget the list.',
+  help: 'Lists global items that a datacenter set aside because the primary had different values. For example, a former primary that returns sets aside the writes that it had not replicated. Write back the items that you still need, then clear the list with -forget.',
   flags: [
     ...changeFlags,
     ...booleanFlags({
-      forget: 'Forget all listed items. There may be no other copy.',
-      overwrite: 'With -write-back: also replace keys that were written since.',
-      'write-back': 'Write the items back, except keys that were written since.',
+      forget: 'Delete all listed items. There may be no other copy.',
+      overwrite:
+        'With -write-back: also replace keys that were written after the item was set aside.',
+      'write-back':
+        'Write the items back, except keys that were written after the item was set aside.',
     }),
-    ...valueFlags({ prefix: 'Only keys below this, for example global/app/.' }),
+    ...valueFlags({ prefix: 'Only keys with this prefix, for example global/app/.' }),
   ],
   async run(context) {
     const { client, flags, positionals } = context;

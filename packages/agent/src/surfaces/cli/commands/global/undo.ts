@@ -18,7 +18,7 @@ import {
 /** `global undo`. */
 export const globalUndo: CliCommand = {
   usage: '[options] KEY',
-  help: `Restores the previous value of a global entry in all datacenters. Nothing is changed if somebody writes the entry meanwhile. The undo is a change itself, so a second undo takes it back; use -to to go further back. ${KEY_FORMS}`,
+  help: `Restores the previous value of a global entry in all datacenters. Nothing is changed if somebody writes the entry meanwhile. The undo is a change itself, so a second undo reverts the first; use -to to go further back. ${KEY_FORMS}`,
   flags: [
     ...clientFlags,
     ...confirmFlags,

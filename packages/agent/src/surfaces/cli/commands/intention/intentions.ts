@@ -72,12 +72,12 @@ export const intentionCreate: CliCommand = {
   flags: [
     ...serverFlags,
     ...booleanFlags({
-      allow: 'They may. Default.',
-      deny: 'They may not.',
+      allow: 'Allow the connections. Default.',
+      deny: 'Deny the connections.',
       file: 'Read the intentions from files in JSON or HCL, or from standard input for "-".',
-      replace: 'Replace the present intention for these services.',
+      replace: 'Replace the existing intention for these services.',
     }),
-    ...listFlags({ meta: 'Kept with it, as name=value.' }),
+    ...listFlags({ meta: 'Metadata to store with the intention, as name=value.' }),
   ],
   async run(context) {
     const { client, flags, say } = context;
@@ -213,7 +213,10 @@ export const intentionMatch: CliCommand = {
   help: 'Shows the intentions with a service as destination, or as source.',
   flags: [
     ...serverFlags,
-    ...booleanFlags({ destination: 'As destination. Default.', source: 'As source.' }),
+    ...booleanFlags({
+      destination: 'Match the service as destination. Default.',
+      source: 'Match the service as source.',
+    }),
   ],
   async run({ client, flags, positionals, say }) {
     const [name = ''] = positionals;

@@ -13,7 +13,7 @@ const DETAIL_GAP_WIDTH = 6;
 /** `kv get`. Source: Consul's command of that name. */
 export const kvGet: CliCommand = {
   usage: '[options] [KEY_OR_PREFIX]',
-  help: 'Prints the value of a key, or all below a prefix. A key that this datacenter does not have is looked for among the global ones.',
+  help: 'Prints the value of a key, or all below a prefix. If this datacenter does not have the key, the global keys are searched.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -22,7 +22,9 @@ export const kvGet: CliCommand = {
       keys: 'Print keys below the prefix without values.',
       recurse: 'Print everything below the prefix.',
     }),
-    ...valueFlags({ separator: 'Fold keys at this text. Default "/".' }),
+    ...valueFlags({
+      separator: 'With -keys: list keys only up to this separator, like directories. Default "/".',
+    }),
   ],
   async run(context) {
     const { flags, positionals } = context;

@@ -20,13 +20,13 @@ export const kvMirror: CliCommand = {
     ...valueFlags({
       datacenter: 'Datacenter that is written to.',
       from: 'The source: a datacenter, or an address such as http://10.0.0.1:8500.',
-      'from-token': 'ACL token for the source, where that is an address.',
+      'from-token': 'ACL token for the source, if -from is an address.',
       status: `Key below which the mirror keeps its records. Default: one below ${STATUS_ROOT}.`,
-      to: 'Prefix that is written to, where one PREFIX is given. Default: the same.',
+      to: 'Destination prefix, if only one PREFIX is given. Default: the source prefix.',
     }),
     ...booleanFlags({
-      'allow-empty': 'Take an empty source at its word, even when its index went back.',
-      once: 'Make them equal once and end; exit code 1 when that was not possible.',
+      'allow-empty': 'Trust an empty source, even if its index has decreased.',
+      once: 'Synchronise once and exit; the exit code is 1 if that failed.',
     }),
   ],
   async run(context) {

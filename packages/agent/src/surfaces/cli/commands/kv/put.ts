@@ -21,10 +21,10 @@ export const kvPut: CliCommand = {
       cas: 'Write only if the key is still at -modify-index; 0 means absent.',
       global:
         'Write a global key, which every datacenter of the federation holds: KEY below global/.',
-      release: 'Give the lock of the key back; needs -session.',
+      release: 'Release the lock of the key; needs -session.',
     }),
     ...valueFlags({
-      flags: 'A number of 64 bits kept with the value.',
+      flags: 'A 64-bit number that is stored with the value.',
       'modify-index': 'Index for -cas. Default 0.',
       session: 'Session for -acquire and -release.',
     }),

@@ -12,12 +12,12 @@ import { refuseMore } from '../../attempt.js';
 /** The flags that describe waves. */
 export const scheduleFlags: readonly FlagSpec[] = [
   ...listFlags({
-    wave: 'Datacenters of the next wave, with commas between them; * stands for any text. Repeatable. All other datacenters form a last wave.',
+    wave: 'Datacenters of the next wave, separated by commas; * is a wildcard. Repeatable. All other datacenters form a last wave.',
   }),
   ...valueFlags({ hold: 'How long each wave must be healthy before the next opens. Default 1m.' }),
   ...booleanFlags({
     'allow-older':
-      'Go on although some datacenters run a release without rollouts. They get the values after the last wave.',
+      'Proceed even if some datacenters run a release that does not support rollouts. They get the values after the last wave.',
   }),
 ];
 

@@ -11,7 +11,7 @@ const COLUMNS = ['ID', 'State', 'Wave', 'Changes', 'Notes'];
 /** `rollout list`. */
 export const rolloutList: CliCommand = {
   usage: '[options]',
-  help: 'Lists rollouts, the newest first: how far they are, or why they were taken back.',
+  help: 'Lists rollouts, the newest first, with their progress or the reason why they were reverted.',
   flags: [...serverFlags, ...formatFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -27,12 +27,12 @@ export const rolloutList: CliCommand = {
 /** `rollout show`. */
 export const rolloutShow: CliCommand = {
   usage: '[options] ID',
-  help: 'Shows a rollout with its old and new values, and asks each datacenter about it. A rollout that was taken back keeps its values if they fit into 64 KiB.',
+  help: 'Shows a rollout with its old and new values, and asks each datacenter about it. A reverted rollout keeps its values only if they fit into 64 KiB.',
   flags: [
     ...serverFlags,
     ...formatFlag,
     ...booleanFlags({
-      wait: 'Wait for the end of the rollout first; exit with 1 unless it is done.',
+      wait: 'Wait for the end of the rollout first; exit with 1 unless it succeeded.',
     }),
   ],
   async run(context) {

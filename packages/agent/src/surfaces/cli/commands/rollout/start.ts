@@ -11,7 +11,7 @@ import { changesText, datacentersText } from './render.js';
 /** `rollout start`. */
 export const rolloutStart: CliCommand = {
   usage: '[options] [KEY=DATA | KEY=@FILE | KEY | SOURCE:DESTINATION[=allow|deny]]...',
-  help: 'Changes global keys, intentions, config entries, policies and roles in one wave of datacenters after the other. All changes are taken back if a check becomes critical or a service vanishes. A key or an intention without "=" is deleted.',
+  help: 'Changes global keys, intentions, config entries, policies and roles in one wave of datacenters after the other. All changes are reverted if a check becomes critical or a service vanishes. A key or an intention without "=" is deleted.',
   flags: [
     ...serverFlags,
     ...scheduleFlags,
@@ -23,7 +23,7 @@ export const rolloutStart: CliCommand = {
     }),
     ...booleanFlags({
       'dry-run': 'Only show the changes, and which datacenters each wave would reach.',
-      wait: 'Wait for the end of the rollout; exit with 1 unless it is done.',
+      wait: 'Wait for the end of the rollout; exit with 1 unless it succeeded.',
     }),
   ],
   async run(context) {

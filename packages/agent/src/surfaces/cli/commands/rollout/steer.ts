@@ -30,19 +30,19 @@ function steerCommand(action: string, failure: string, help: string): CliCommand
 export const rolloutPause: CliCommand = steerCommand(
   'pause',
   'Error pausing the rollout',
-  'Opens no further wave of a rollout. The open waves keep the new values, and still take them back if a check becomes critical.',
+  'Pauses a rollout before its next wave. Datacenters that already have the new values keep them. The rollout is still reverted if a check becomes critical.',
 );
 
 /** `rollout continue`. */
 export const rolloutContinue: CliCommand = steerCommand(
   'continue',
   'Error continuing the rollout',
-  'Lets a paused rollout go on. The hold time of its present wave begins anew.',
+  'Resumes a paused rollout. The hold time of its current wave starts again.',
 );
 
 /** `rollout abort`. */
 export const rolloutAbort: CliCommand = steerCommand(
   'abort',
   'Error aborting the rollout',
-  'Takes a rollout back in all datacenters at once. If it is done, writes the old values back, unless somebody has changed them since.',
+  'Reverts a rollout in all datacenters at once. If the rollout has already finished, the old values are written back, unless somebody has changed them since.',
 );

@@ -21,11 +21,11 @@ const prefix: Commands = {
 /** The subcommands of `rollout`. */
 export const rolloutCommands: Commands = {
   abort: {
-    synopsis: 'Takes a rollout back in all datacenters',
+    synopsis: 'Reverts a rollout in all datacenters',
     load: async () => (await import('./steer.js')).rolloutAbort,
   },
   continue: {
-    synopsis: 'Lets a paused rollout go on',
+    synopsis: 'Resumes a paused rollout',
     load: async () => (await import('./steer.js')).rolloutContinue,
   },
   list: {
@@ -33,7 +33,7 @@ export const rolloutCommands: Commands = {
     load: async () => (await import('./show.js')).rolloutList,
   },
   pause: {
-    synopsis: 'Opens no further wave of a rollout',
+    synopsis: 'Pauses a rollout before its next wave',
     load: async () => (await import('./steer.js')).rolloutPause,
   },
   prefix: { synopsis: 'Prefixes whose keys only change in waves', children: prefix },

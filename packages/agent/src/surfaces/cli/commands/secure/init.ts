@@ -17,7 +17,7 @@ export const secureInit: CliCommand = {
   usage: '[options]',
   help: 'Writes the security files for a new cluster: one for its servers and one for its clients. They turn encryption and access control on from its first start.',
   flags: valueFlags({
-    days: 'For how many days the authority of the agents counts. Default 3650.',
+    days: 'Days for which the certificate authority of the agents is valid. Default 3650.',
     domain: 'DNS domain of the cluster. Default consul.',
   }),
   async run({ host, flags, positionals, say }) {

@@ -15,7 +15,7 @@ const COLUMNS = ['Datacenter', 'Node', 'ID', 'Address', 'Status'];
 /** `service get`. */
 export const serviceGet: CliCommand = {
   usage: '[options] NAME',
-  help: 'Shows the instances of a service, by default those of the own datacenter. It exits with 1 if there is none.',
+  help: 'Shows the instances of a service, by default those of the local datacenter. It exits with 1 if there is none.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -24,7 +24,7 @@ export const serviceGet: CliCommand = {
     }),
     ...valueFlags({
       failover:
-        'Datacenters, separated by commas. If the own one has no healthy instance, the first of them that has any answers.',
+        'Datacenters, separated by commas. If the local datacenter has no healthy instance, the answer comes from the first listed one that has.',
       format: 'pretty, or json for tools.',
     }),
   ],

@@ -17,11 +17,11 @@ const plainOptions = fieldsOf(serviceFields).filter(({ option }) => option !== u
 /** Flags that describe a service, so that no file is needed. */
 const describingFlags: readonly FlagSpec[] = [
   ...valueFlags({
-    address: 'Where it is reached. Default: the address of the node.',
-    id: 'Unique on the machine. Default: the name.',
+    address: 'Address of the service. Default: the address of the node.',
+    id: 'Id of the service, unique on this machine. Default: the name.',
     kind: 'Kind of proxy or gateway; none for an ordinary service.',
     name: 'Name of the service.',
-    port: 'Where it is reached.',
+    port: 'Port of the service.',
     ...Object.fromEntries(plainOptions.map(({ option, meaning }) => [option, meaning])),
   }),
   ...listFlags({
@@ -34,7 +34,7 @@ const describingFlags: readonly FlagSpec[] = [
 /** `services register`. Source: Consul's command of that name. */
 export const servicesRegister: CliCommand = {
   usage: '[options] [FILE...]',
-  help: 'Registers the services that configuration files define, or one that the options describe, with the agent. They stay until they are deregistered.',
+  help: 'Registers services with the agent: those that the given files define, or one that the flags describe. They stay until they are deregistered.',
   flags: [...serverFlags, ...describingFlags],
   async run(context) {
     const { client, flags, host, positionals, say } = context;

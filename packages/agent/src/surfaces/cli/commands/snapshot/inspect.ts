@@ -15,7 +15,7 @@ export const snapshotInspect: CliCommand = {
   flags: [
     ...valueFlags({
       format: 'pretty, or json for tools.',
-      kvdepth: 'How many parts of a key, between slashes, are told apart. Default 2.',
+      kvdepth: 'Number of leading path segments by which keys are grouped. Default 2.',
       kvfilter: 'Only keys that begin with this.',
     }),
     ...booleanFlags({ kvdetails: 'Show the size of the keys in the KV store, by prefix.' }),

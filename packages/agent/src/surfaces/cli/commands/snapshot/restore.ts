@@ -13,7 +13,9 @@ export const snapshotRestore: CliCommand = {
   help: 'Replaces everything that the servers replicate by a saved state. Later writes are lost. The primary datacenter stays the same.',
   flags: [
     ...clientFlags,
-    ...booleanFlags({ yes: 'For scripts that give it to every command; nothing is asked.' }),
+    ...booleanFlags({
+      yes: 'Has no effect: this command never asks for confirmation. Accepted for scripts that always pass it.',
+    }),
   ],
   async run({ client, host, flags, positionals, say, complain }) {
     const [path, ...more] = positionals;

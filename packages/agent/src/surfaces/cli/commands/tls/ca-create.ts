@@ -10,9 +10,9 @@ export const tlsCaCreate: CliCommand = {
   help: 'Makes a certificate authority for the TLS of agents, in two files of the current folder.',
   flags: [
     ...valueFlags({
-      'cluster-id': 'Id of the cluster, where it is known.',
+      'cluster-id': 'Id of the cluster, if it is known.',
       'common-name': 'Common name of the authority. Default "Consul Agent CA" and a number.',
-      days: 'For how many days it counts. Default 1825.',
+      days: 'Days for which the certificate is valid. Default 1825.',
       domain: 'DNS domain of the cluster. Default consul.',
     }),
     ...booleanFlags({

@@ -29,14 +29,14 @@ export const tlsCertCreate: CliCommand = {
     ...valueFlags({
       ca: 'Certificate of the authority. Default consul-agent-ca.pem.',
       key: 'Key of the authority. Default consul-agent-ca-key.pem.',
-      days: 'For how many days it counts. Default 365.',
+      days: 'Days for which the certificate is valid. Default 365.',
       dc: 'Datacenter. Default dc1.',
       domain: 'DNS domain of the cluster. Default consul.',
-      node: 'Name of the server, for callers that address this one server.',
+      node: 'Node name of the server, for callers that address this particular server.',
     }),
     ...listFlags({
-      'additional-dnsname': 'A further DNS name to count for.',
-      'additional-ipaddress': 'A further address to count for.',
+      'additional-dnsname': 'An additional DNS name that the certificate is valid for.',
+      'additional-ipaddress': 'An additional IP address that the certificate is valid for.',
     }),
   ],
   async run({ host, flags, positionals, say }) {

@@ -8,16 +8,16 @@ import { namesOf } from './names-of.js';
 /** `operator area create`. Source: Consul's command of that name. */
 export const areaCreate: CliCommand = {
   usage: '[options]',
-  help: 'Creates a network area with another datacenter; do the same there.',
+  help: 'Creates a network area with another datacenter. Run the command in both datacenters.',
   flags: [
     ...serverFlags,
     ...valueFlags({ 'peer-datacenter': 'The other datacenter.' }),
     ...listFlags({
-      'retry-join': 'Address of a server there, tried until it works.',
+      'retry-join': 'Address of a server of the other datacenter, retried until the join works.',
       'relay-to':
         'Datacenter that the other one may reach through this one; * for all. Default: none.',
     }),
-    ...booleanFlags({ 'use-tls': 'Use TLS in this area. Default: where servers have it.' }),
+    ...booleanFlags({ 'use-tls': 'Use TLS in this area. Default: on if the servers have TLS.' }),
   ],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);

@@ -15,9 +15,9 @@ export const areaUpdate: CliCommand = {
     ...areaFlags,
     ...booleanFlags({ 'use-tls': 'Use TLS in this area.' }),
     ...listFlags({
-      'retry-join': 'Address of a server there; replaces those that were given.',
+      'retry-join': 'Address of a server of the other datacenter; replaces the existing addresses.',
       'relay-to':
-        'Datacenter that the other one may reach through this one; * for all, empty for none. Replaces those that were given.',
+        'Datacenter that the other one may reach through this one; * for all, empty for none. Replaces the existing list.',
     }),
   ],
   async run(context) {

@@ -33,15 +33,17 @@ function readDuration(text: string, name: string): string {
 /** `operator autopilot set-config`. Source: Consul's command of that name. */
 export const setConfig: CliCommand = {
   usage: '[options]',
-  help: 'Changes the settings of autopilot that are named; the others stay.',
+  help: 'Changes the autopilot settings that are given as flags; the others stay.',
   flags: [
     ...serverFlags,
     ...valueFlags({
       'cleanup-dead-servers': 'Whether dead servers lose their vote: true or false.',
-      'last-contact-threshold': 'How long a healthy server may be out of touch, such as 200ms.',
+      'last-contact-threshold':
+        'Longest time without contact to the leader before a server counts as unhealthy, such as 200ms.',
       'max-trailing-logs': 'How many log entries a healthy server may be behind.',
-      'min-quorum': 'How many voters are kept, dead or alive.',
-      'server-stabilization-time': 'How long a new server is healthy before it votes, such as 10s.',
+      'min-quorum': 'Minimum number of voters; dead servers are not removed below it.',
+      'server-stabilization-time':
+        'How long a new server must be healthy before it votes, such as 10s.',
     }),
   ],
   async run({ client, flags, positionals, say }) {

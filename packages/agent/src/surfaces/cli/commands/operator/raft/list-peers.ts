@@ -14,7 +14,7 @@ export const raftListPeers: CliCommand = {
   help: 'Lists the servers of the Raft configuration.',
   flags: [
     ...serverFlags,
-    ...booleanFlags({ detailed: 'Has no effect: how far each server is stands there anyway.' }),
+    ...booleanFlags({ detailed: 'Has no effect: the progress of each server is always shown.' }),
   ],
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);

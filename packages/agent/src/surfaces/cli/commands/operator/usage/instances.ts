@@ -17,9 +17,9 @@ export const usageInstances: CliCommand = {
   flags: [
     ...serverFlags,
     ...booleanFlags({
-      'all-datacenters': 'Of every datacenter that can be reached.',
-      billable: 'Only services proper.',
-      connect: 'Only those with a part in the service mesh.',
+      'all-datacenters': 'Count in every datacenter that can be reached.',
+      billable: 'Count only billable instances.',
+      connect: 'Count only instances that take part in the service mesh.',
     }),
   ],
   async run({ client, flags, positionals, say }) {
