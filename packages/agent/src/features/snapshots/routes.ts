@@ -49,8 +49,8 @@ async function save({ gateway, clock }: RouteContext, request: ApiRequest): Prom
 
 async function restore(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { gateway, rng } = context;
-  // Check the right before reading the body, although the servers check it again: callers without
-  // the right could otherwise fill this agent's memory with a gigabyte.
+  // Check the caller's right here before reading the body, although the servers check it again.
+  // Otherwise an unauthorised caller could make this agent buffer a gigabyte.
   const isElsewhere = (await decidedDatacenter(context, request)) !== context.config.datacenter;
   if (isElsewhere) await gateway.serve(snapshotCheck, {}, request.options);
   else await request.demand({ resource: 'acl', name: '', access: 'write' });
