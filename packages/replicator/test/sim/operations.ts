@@ -36,10 +36,10 @@ const operations: Readonly<Record<string, (scene: Scene) => void>> = {
   deliver: ({ world, detail }) => world.deliverOne(detail, true),
   repeat: ({ world, detail }) => world.deliverOne(detail, false),
   stale: ({ world, detail }) => world.deliverToFormer(detail),
-  lose: ({ world, detail }) => world.lose(detail),
+  lose: ({ world, detail }) => void world.network.take(detail),
   commit: ({ world, at }) => world.commit(at),
-  cut: ({ world, at, other }) => world.cut(at, other),
-  heal: ({ world, at, other }) => world.heal(at, other),
+  cut: ({ world, at, other }) => world.network.cut(at.name, other.name),
+  heal: ({ world, at, other }) => world.network.heal(at.name, other.name),
   elect: ({ at, detail }) => {
     at.queue.length = detail % (at.queue.length + 1);
     at.elect(NAMES);

@@ -22,6 +22,7 @@ import {
 import { describeAction, describeMessage } from './describe.js';
 import { Judge, KEYS } from './judge.js';
 import { type Letter, readLetter, writeLetter } from './letters.js';
+import { describeContent, type Envelope, Network } from './network.js';
 
 export const NAMES: readonly string[] = ['dc1', 'dc2', 'dc3'];
 
@@ -42,34 +43,18 @@ export const soundParts: Parts = {
   withoutSecrets,
 };
 
-interface Envelope {
-  readonly from: string;
-  readonly to: string;
-  readonly content:
-    | ({ readonly type: 'request'; readonly callId: number } & Letter<RequestMessage>)
-    | ({
-        readonly type: 'response';
-        readonly callId: number;
-        readonly truth: Truth;
-      } & Letter<ResponseMessage>)
-    | { readonly type: 'write'; readonly action: RoleAction; readonly write: Proposal['write'] }
-    | { readonly type: 'join' }
-    | { readonly type: 'joined'; readonly action: RoleAction };
-}
-
 const ENVELOPES_MAX = 40;
 const ANSWER_BYTES: readonly number[] = [1, 80, 1_000_000];
 
 /** Three datacenters, the links between them, and clients. */
 export class World {
   readonly judge: Judge = new Judge();
+  readonly network: Network = new Network();
   readonly datacenters: readonly Datacenter[];
   readonly log: string[] | undefined;
   readonly rng: Rng;
   readonly #parts: Parts;
   #nowMs = 0;
-  #net: Envelope[] = [];
-  readonly #cut = new Set<string>();
   readonly #requests = new Map<string, { readonly to: string; readonly callId: number }>();
   #requestCount = 0;
   #lastWrite = 0;
@@ -117,7 +102,7 @@ export class World {
   settle(): void {
     this.log?.push('settle');
     this.#isSettling = true;
-    this.#cut.clear();
+    this.network.healAll();
     this.#changedAtMs = this.#nowMs;
     // Run until nothing has changed for 7 s. All timers are shorter, so nothing more can happen
     // after that.
@@ -134,9 +119,9 @@ export class World {
   calm(roundCount: number): void {
     for (let round = 0; round < roundCount; round += 1) {
       this.#commitAll();
-      const envelope = this.#net.shift();
+      const envelope = this.network.take(0);
       if (envelope === undefined) this.pass(50);
-      else if (!this.#cut.has(link(envelope.from, envelope.to))) this.#deliver(envelope);
+      else if (!this.network.isBlocked(envelope)) this.#deliver(envelope);
     }
     this.#commitAll();
   }
@@ -263,16 +248,15 @@ export class World {
 
   /** Delivers a request to a deposed Raft leader that does not know it yet. */
   deliverToFormer(detail: number): void {
-    const place = detail % Math.max(1, this.#net.length);
-    const envelope = this.#net[place];
+    const envelope = this.network.peek(detail);
     if (envelope?.content.type !== 'request') return;
     const { from, to, content } = envelope;
     const at = this.datacenters.find(({ name }) => name === to);
     const former = at?.former?.data.role;
     const message = former && this.#read(content, former);
     const answer = message && at?.askFormer(from, message, this.#nowMs);
-    if (answer === undefined || this.#cut.has(link(from, to))) return;
-    this.#net.splice(place, 1);
+    if (answer === undefined || this.network.isBlocked(envelope)) return;
+    this.network.take(detail);
     this.log?.push(`  ${from} -> former leader of ${to}: ${describeMessage(content.message)}`);
     const { truth } = answer;
     const letter = writeLetter(answer.message, { ...this.#parts, record: former?.record });
@@ -280,19 +264,18 @@ export class World {
   }
 
   deliverOne(detail: number, isTaken: boolean): void {
-    const place = detail % Math.max(1, this.#net.length);
-    const envelope = this.#net[place];
-    if (envelope === undefined || this.#cut.has(link(envelope.from, envelope.to))) return;
-    if (isTaken) this.#net.splice(place, 1);
+    const envelope = this.network.peek(detail);
+    if (envelope === undefined || this.network.isBlocked(envelope)) return;
+    if (isTaken) this.network.take(detail);
     this.#deliver(envelope);
   }
 
   send(from: string, to: string, content: Envelope['content']): void {
-    if (from === to || (this.#net.length >= ENVELOPES_MAX && !this.#isSettling)) return;
+    if (from === to || (this.network.size >= ENVELOPES_MAX && !this.#isSettling)) return;
     if ('message' in content && content.message !== undefined) {
       this.judge.onSent(to, content.message);
     }
-    this.#net.push({ from, to, content });
+    this.network.add({ from, to, content });
   }
 
   #read<Sent extends Message>(letter: Letter<Sent>, state: RoleState): Sent | undefined {
@@ -306,7 +289,7 @@ export class World {
   #deliver({ from, to, content }: Envelope): void {
     const at = this.datacenters.find(({ name }) => name === to);
     if (at === undefined) return;
-    const said = describe(content);
+    const said = describeContent(content);
     if (said !== undefined && !this.#isSettling) this.log?.push(`  ${from} -> ${to}: ${said}`);
     switch (content.type) {
       case 'request': {
@@ -373,33 +356,4 @@ export class World {
     const letter = writeLetter(message, { ...this.#parts, record: data.role.record });
     this.send(name, to, { type: 'response', callId, ...letter, truth: { from: name, data } });
   }
-
-  lose(detail: number): void {
-    this.#net.splice(detail % Math.max(1, this.#net.length), 1);
-  }
-
-  cut(one: Datacenter, other: Datacenter): void {
-    this.#cut.add(link(one.name, other.name));
-  }
-
-  heal(one: Datacenter, other: Datacenter): void {
-    this.#cut.delete(link(one.name, other.name));
-  }
-}
-
-function link(one: string, other: string): string {
-  return [one, other].sort().join();
-}
-
-/**
- * Describes a message for the log. Ordinary beats and empty answers are left out: there are many,
- * and the commits show their effects.
- */
-function describe(content: Envelope['content']): string | undefined {
-  if ('message' in content) {
-    const { message } = content;
-    const isPlain = message?.type === 'beat' && message.question === undefined;
-    return message === undefined || isPlain ? undefined : describeMessage(message);
-  }
-  return 'action' in content ? describeAction(content.action) : content.type;
 }
