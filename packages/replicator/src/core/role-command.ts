@@ -68,10 +68,7 @@ export type RoleAction =
   | { readonly type: 'admit'; readonly datacenter: string }
   /** This datacenter becomes a member of a federation. */
   | { readonly type: 'join'; readonly record: FederationRecord }
-  /**
-   * Gives a new version to items whose run is not in the state's history, or sets them aside; see
-   * `RoleContext.namedMax`.
-   */
+  /** Removes a datacenter from the federation. `secret` is the other members' new secret. */
   | {
       readonly type: 'remove';
       readonly datacenter: string;
