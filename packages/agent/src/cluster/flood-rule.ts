@@ -1,5 +1,5 @@
 import { formatEndpoint } from '@konsul/runtime';
-import { decodeServerTags } from './gossip/member-tags.js';
+import { decodeServerTags, segmentEndpoint } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
@@ -20,9 +20,7 @@ export function serversToFlood(
   poolMembers: readonly PoolMember[],
   into: { readonly datacenter: string; readonly port: FloodPort },
 ): string[] {
-  const known = new Set(
-    poolMembers.filter(({ status }) => status === 'alive').map(({ name }) => name),
-  );
+  const known = livingNames(poolMembers);
   return lanMembers.flatMap((member) => {
     if (member.status !== 'alive') return [];
     const tags = decodeServerTags(member.tags);
@@ -32,4 +30,27 @@ export function serversToFlood(
     if (port === undefined || known.has(name)) return [];
     return [`${name}/${formatEndpoint({ host: member.endpoint.host, port })}`];
   });
+}
+
+/**
+ * Returns the join addresses of the servers that connect a segment but are missing from its pool.
+ * Without these joins, the leader would not see a client that has joined only another server.
+ */
+export function serversForSegment(
+  lanMembers: readonly PoolMember[],
+  segmentMembers: readonly PoolMember[],
+  segment: string,
+): string[] {
+  const known = livingNames(segmentMembers);
+  return lanMembers.flatMap(({ name, status, tags }) => {
+    if (status !== 'alive' || known.has(name)) return [];
+    const endpoint = segmentEndpoint(tags, segment);
+    return endpoint !== undefined && endpoint.port > 0
+      ? [`${name}/${formatEndpoint(endpoint)}`]
+      : [];
+  });
+}
+
+function livingNames(members: readonly PoolMember[]): ReadonlySet<string> {
+  return new Set(members.filter(({ status }) => status === 'alive').map(({ name }) => name));
 }

@@ -11,7 +11,6 @@ import { LOG_FORMAT } from '../version.js';
 import { allDone } from './all-done.js';
 import { Consensus } from './consensus.js';
 import { createServerRole } from './create-role.js';
-import { serversToFlood } from './flood-rule.js';
 import {
   entryObjection,
   formatObjection,
@@ -287,7 +286,7 @@ export class Server {
   }
 
   #watchPools(): void {
-    const { clock, rng, logger, config } = this.#options.context;
+    const { clock, rng, logger } = this.#options.context;
     const founding = createRepeater({
       intervalMs: FOUND_INTERVAL_MS,
       clock,
@@ -302,17 +301,11 @@ export class Server {
       intervalMs: FLOOD_INTERVAL_MS,
       clock,
       rng,
-      task: async () => {
-        if (this.wan === undefined) return;
-        const { datacenter } = config;
-        const missing = serversToFlood(this.lan.members(), this.wan.members(), {
-          datacenter,
-          port: 'wan',
-        });
-        if (missing.length > 0) await this.wan.join(missing);
-      },
+      task: () => this.#pools.joinOtherServers(),
       onError: (error) =>
-        logger.debug('servers of this datacenter are not all in the WAN pool', { error }),
+        logger.debug('servers of this datacenter are not all in the WAN pool and the segments', {
+          error,
+        }),
     });
     this.#repeaters.push(founding, flood);
     const onLanChanged = (): void => {

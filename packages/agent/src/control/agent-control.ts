@@ -135,13 +135,14 @@ async function joinPool(
 }
 
 async function forceLeave(
-  { lan, wan, config }: AgentControlOptions,
+  { lan, wan, segments, config }: AgentControlOptions,
   request: ForceLeaveRequest,
   askedLeaves: AskedLeaves,
 ): Promise<void> {
   const { name, isPruned: prune, isWan } = request;
   const wanName = name.includes('.') ? name : `${name}.${config.datacenter}`;
-  const inLan = isWan ? undefined : lan.member(name);
+  const pool = [lan, ...segments.values()].find((one) => one.member(name) !== undefined) ?? lan;
+  const inLan = isWan ? undefined : pool.member(name);
   const inWan = wan?.member(wanName);
   if (inLan === undefined && inWan === undefined) {
     throw new RequestError('INTERNAL', `agent: No node found with name '${name}'`);
@@ -149,6 +150,6 @@ async function forceLeave(
   for (const member of [inLan, inWan]) {
     if (member?.status === 'alive') askedLeaves.note(member.name);
   }
-  if (inLan !== undefined) await lan.forceLeave(name, { prune });
+  if (inLan !== undefined) await pool.forceLeave(name, { prune });
   if (inWan !== undefined) await wan?.forceLeave(wanName, { prune });
 }

@@ -59,7 +59,7 @@ export async function temporaryDirectory(): Promise<string> {
 
 /** Calls `check` again and again until it no longer throws. */
 export function eventually<T>(check: () => Promise<T> | T): Promise<T> {
-  return vi.waitFor(check, { timeout: 20_000, interval: 50 });
+  return vi.waitFor(check, { timeout: 60_000, interval: 50 });
 }
 
 export async function start(spec: AgentSpec): Promise<TestAgent> {

@@ -2,7 +2,9 @@ import type { FederationRouter } from '@konsul/federation-router';
 import type { Serf } from '@konsul/serf';
 import { openListener } from '../../kit/open-listener.js';
 import { allDone } from '../all-done.js';
+import { serversForSegment, serversToFlood } from '../flood-rule.js';
 import { lanTags } from './agent-tags.js';
+import type { PoolMember } from './pool-member.js';
 import {
   createLanPool,
   createSegmentPool,
@@ -40,6 +42,7 @@ export class ServerPools {
     for (const pool of [this.lan, ...this.segments.values()]) {
       pool.on('member-reap', (members) => this.pruned.forgotten(members));
     }
+    this.lan.on('member-reap', (members) => this.#pruneInSegments(members));
   }
 
   get all(): readonly Serf[] {
@@ -79,6 +82,21 @@ export class ServerPools {
     }
   }
 
+  /** Joins the servers of this datacenter that are missing from the WAN pool or from a segment. */
+  async joinOtherServers(): Promise<void> {
+    const { wan, segments } = this;
+    const { datacenter } = this.#context.config;
+    const lan = this.lan.members();
+    const missing = new Map<Serf, readonly string[]>();
+    if (wan !== undefined) {
+      missing.set(wan, serversToFlood(lan, wan.members(), { datacenter, port: 'wan' }));
+    }
+    for (const [name, pool] of segments) {
+      missing.set(pool, serversForSegment(lan, pool.members(), name));
+    }
+    await allDone([...missing].flatMap(([pool, all]) => (all.length > 0 ? [pool.join(all)] : [])));
+  }
+
   /** Tells the other members of the datacenter to which cluster this server belongs. */
   async announceCluster(clusterId: string): Promise<void> {
     const context = this.#context;
@@ -88,6 +106,18 @@ export class ServerPools {
         pool.setTags(lanTags(context, undefined, clusterId)),
       ),
     ]);
+  }
+
+  /** A server is also a member of every segment, where it would stay as failed after its pruning. */
+  #pruneInSegments(forgotten: readonly PoolMember[]): void {
+    for (const { name } of forgotten.filter(({ status }) => status === 'left')) {
+      for (const pool of this.segments.values()) {
+        if (pool.member(name) === undefined) continue;
+        pool.forceLeave(name, { prune: true }).catch((error: unknown) => {
+          this.#context.logger.warn('a pruned server stays in a segment', { node: name, error });
+        });
+      }
+    }
   }
 }
 
