@@ -62,7 +62,7 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await hub.stop();
   expect(await expectCauses(dc1, 'dc3', 'refused b.hub', 'unknown dc3')).not.toContain('dc1, hub');
   await expectCauses(dc1, '', 'refused b.hub', 'primary-unreachable hub');
-}, 60_000);
+});
 
 test("explain suggests the gateway's port for an area's address without a port", async () => {
   const dc1 = await start({ host: '127.0.178.4' });
@@ -74,4 +74,16 @@ test("explain suggests the gateway's port for an area's address without a port",
     'refused 127.0.178.6:8300',
   );
   expect(evidence.match(/[\d.]+:8443/g)).toEqual(['127.0.178.5:8443']);
+});
+
+test('the gauge for the alert counts an area whose peer has never answered', async () => {
+  const dc1 = await start({
+    host: '127.0.178.7',
+    hcl: 'telemetry { prometheus_retention_time = "1h" }',
+  });
+  await link(dc1, { PeerDatacenter: 'dc2' });
+  await eventually(async () => {
+    const { text } = await dc1.ask('/v1/agent/metrics?format=prometheus');
+    expect(text).toMatch(/reach_hops\{[^}]*datacenter="dc2"[^}]*\} 0/);
+  });
 });

@@ -63,7 +63,9 @@ export class RelayInquiry {
         const options = { datacenter: neighbour, token: asker.token, signal };
         const { kinds, causes } = await gateway().serve(explainRelay, request, options);
         isConfirmed ||= kinds.includes('datacenter');
-        return { neighbour, state: 'answered', causes: causes.map(receivedCause) };
+        // A neighbour that relays is part of the caller's route. One that refuses stays hidden.
+        const shown = causes.filter(({ cause }) => isVisible || cause !== 'relay-denied');
+        return { neighbour, state: 'answered', causes: shown.map(receivedCause) };
       } catch (error) {
         if (isVisible) notes.push(`${neighbour} could not be asked: ${linkFailure(error).detail}`);
         return { neighbour, state: 'answered', causes: [] };

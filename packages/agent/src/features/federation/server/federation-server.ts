@@ -65,9 +65,8 @@ export function federationServer(server: ServerParts): FederationHalf {
 export function globalLogOf({ consensus, holder, use }: ServerParts): GlobalLog & {
   readonly holder: ServerParts['holder'];
 } {
-  return {
-    consensus,
-    holder,
-    writeGlobally: (operations) => use(federationServer).federation.writeOwn(operations),
-  };
+  // Create the federation's half before the caller's. Halves begin to lead in the order of their
+  // creation, and the caller may write as soon as it begins.
+  const { federation } = use(federationServer);
+  return { consensus, holder, writeGlobally: (operations) => federation.writeOwn(operations) };
 }

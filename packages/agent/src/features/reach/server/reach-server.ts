@@ -2,7 +2,9 @@ import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { tableKey } from '../../../store/byte-string.js';
+import { readValues } from '../../../store/read-table.js';
 import { treeOf } from '../../../store/state.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
 import { reachList } from '../endpoints.js';
@@ -59,7 +61,7 @@ export function reachServer({ context, router, connections, holder, use }: Serve
     const names = reached.map(({ datacenter }) => datacenter);
     return [...new Set([...router.datacentersByDistance(), ...names])];
   };
-  const hops = hopsReporter({ context, router }, reach);
+  const hops = hopsReporter({ context, router, holder }, reach);
   return {
     reach,
     datacenters,
@@ -86,7 +88,7 @@ export function reachServer({ context, router, connections, holder, use }: Serve
  * removing a link that is already broken changes no route.
  */
 function hopsReporter(
-  { context, router }: Pick<ServerParts, 'context' | 'router'>,
+  { context, router, holder }: Pick<ServerParts, 'context' | 'router' | 'holder'>,
   reach: Reach,
 ): Repeater {
   const { clock, rng, config, logger, metrics } = context;
@@ -96,7 +98,10 @@ function hopsReporter(
     clock,
     rng,
     async task() {
-      const linked = router.datacentersByDistance().filter((name) => name !== config.datacenter);
+      // Add the peers of areas: after a restart, the router knows only datacenters that answer.
+      const areas = readValues(holder.state, areaTable, ignoredWatches).value;
+      const names = [...router.datacentersByDistance(), ...areas.map((one) => one.peerDatacenter)];
+      const linked = [...new Set(names)].filter((name) => name !== config.datacenter);
       gauge.update(linked, reach.ways, clock.nowMs());
     },
     onError: (error) => logger.warn('the gauge reach.hops is not updated', { error }),
