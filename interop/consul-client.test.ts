@@ -16,7 +16,7 @@ const consul = new Consul({ host: agent.host, port: HTTP_PORT });
 beforeAll(async () => {
   await agent.start();
   await leaderKnownBy(agent);
-}, 60_000);
+});
 
 /** The fields of a service's health that the tests check. */
 interface ServiceHealth {

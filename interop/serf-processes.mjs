@@ -206,7 +206,7 @@ class Trial {
     this.#watched = viewers;
   }
 
-  /** Runs a step, and prints `what` with the step's result. */
+  /** Runs a step, and prints `what` with its duration, or with `FAILED`. */
   async check(what, action) {
     const startMs = Date.now();
     try {

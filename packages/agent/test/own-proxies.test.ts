@@ -70,4 +70,4 @@ test('an agent runs its proxies, follows reloads and registrations, and drains t
   expect(await open.ask('while the agent stops')).toBe('while the agent stops');
   open.socket.end();
   await stopped;
-}, 60_000);
+});

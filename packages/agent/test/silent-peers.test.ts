@@ -107,4 +107,4 @@ test('an agent stops normally while silent connections are open on every port', 
   await agent.stop();
   await Promise.all(closed);
   expect(lines).toEqual([]);
-}, 60_000);
+});

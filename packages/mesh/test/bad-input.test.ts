@@ -89,7 +89,7 @@ test('a proxy ends and counts broken and slow hellos, but counts no health check
   expect(await good.ask('2')).toBe('db:2');
   expect(db.callers).toHaveLength(1);
   // Node's own timeout for handshakes must not end these connections.
-}, 60_000);
+});
 
 test('silent connections push out the oldest silent one, and never a caller that was quick', () => {
   const refused: string[] = [];

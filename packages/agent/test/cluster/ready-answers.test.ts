@@ -30,7 +30,7 @@ const REPEATS = [1, 2, 3];
 beforeAll(async () => {
   await Promise.all([server.start(), client.start()]);
   await eventually(() => client.put('/v1/kv/ready', 'yes'));
-}, 90_000);
+});
 
 async function statusesOf(path: string, token: string): Promise<number[]> {
   const statuses: number[] = [];

@@ -128,4 +128,4 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
   await second.stop();
   expect(await causesOf(west, 'east')).toContain('behind-gateway: Server.12.east');
   expect(walls.intruderCount).toBe(0);
-}, 60_000);
+});

@@ -10,15 +10,11 @@ const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: seedCount }, (_, at) => firstSeed + at);
 
 describe('calls through other datacenters', () => {
-  test.each(seeds)(
-    'keep their promises while links fail: seed %i',
-    async (seed) => {
-      const { violations, relayedCount } = await runRelays(seed);
-      expect(violations).toEqual([]);
-      expect(relayedCount).toBeGreaterThan(0);
-    },
-    60_000,
-  );
+  test.each(seeds)('keep their promises while links fail: seed %i', async (seed) => {
+    const { violations, relayedCount } = await runRelays(seed);
+    expect(violations).toEqual([]);
+    expect(relayedCount).toBeGreaterThan(0);
+  });
 });
 
 describe('the simulation finds a planted mistake', () => {
@@ -37,12 +33,8 @@ describe('the simulation finds a planted mistake', () => {
     ],
     ['changes wait for the next beat', '2', { isPushOff: true }, 102],
     ['no way passes more than four datacenters', '2', { adverts: withoutFarAdverts }, 3],
-  ])(
-    '%s',
-    async (_name, promise, tampering, seed) => {
-      const { violations } = await runRelays(seed, { tampering });
-      expect(violations.filter((text) => text.startsWith(promise))).not.toEqual([]);
-    },
-    60_000,
-  );
+  ])('%s', async (_name, promise, tampering, seed) => {
+    const { violations } = await runRelays(seed, { tampering });
+    expect(violations.filter((text) => text.startsWith(promise))).not.toEqual([]);
+  });
 });

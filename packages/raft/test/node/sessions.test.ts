@@ -84,7 +84,7 @@ it('a repeated command takes effect once, despite lost answers, new leaders and 
   let answeredCount = 0;
   for (let seed = 1; seed <= SEEDS; seed += 1) answeredCount += await run(seed);
   expect(answeredCount).toBeGreaterThan(SEEDS * 30);
-}, 60_000);
+});
 
 it('without a session a repeated command takes effect twice', async () => {
   const cluster = new VirtualCluster();

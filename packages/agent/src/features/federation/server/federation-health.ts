@@ -40,7 +40,7 @@ const LAG_SECONDS_MAX = 60;
 /**
  * Computes the health check result of a datacenter that belongs to a federation. The output has no
  * constantly changing numbers, such as the lag. It therefore changes rarely, and every change can
- * be written to the catalogue at once.
+ * be written to the catalogue at once, so that the catalogue never shows an old state.
  */
 export function federationHealth(report: FederationReport): TtlReport {
   const { datacenter, primary, state, reason, lagSeconds, lastError, setAsideCount } = report;

@@ -67,7 +67,8 @@ export const tokenRead: CliCommand = {
     ...accessorFlags,
     ...booleanFlags({
       self: 'Show the token that the command itself uses.',
-      expanded: 'Also show the rules of all policies and roles that give the token its rights.',
+      expanded:
+        'Also show the rules of all policies, roles, identities and templates that give the token its rights.',
     }),
     ...outputFlags,
     ...serverFlags,
