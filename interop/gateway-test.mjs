@@ -1,4 +1,5 @@
-// Federates two datacenters that have only port 8443 open, and kills their parts under traffic:
+// Federates two datacenters that have only port 8443 open. Under traffic, it then kills a service
+// instance, a proxy, a gateway and a leader:
 //   npm run gateway-test
 // See "The gateway test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';

@@ -1,4 +1,5 @@
-// Tests completion in real shells, and the line of progress, on a pseudo-terminal made by `script`.
+// Tests tab completion in real shells, and the progress line that a command prints. Both run on a
+// pseudo-terminal made by `script`.
 // Run it after `npm run build`: node interop/terminal.mjs
 // Ends with 1 when a check fails, and prints SKIPPED for a shell that is not installed.
 import assert from 'node:assert/strict';

@@ -1,4 +1,4 @@
-// Five datacenters that reach each other through others, while links between them fail:
+// Tests calls between five datacenters, some of which relay calls for others, while links fail:
 //   npm run topology-test -- [--only hub] [--rounds 1] [--cut 8]
 // See "The topology test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';

@@ -30,7 +30,7 @@ export function publishedPackageNames(): string[] {
   return packageNames().filter((name) => readManifest(`packages/${name}`).private !== true);
 }
 
-/** The parts of a package.json that the house rules check. */
+/** The fields of a package.json that the scripts and tests in tools/ read. */
 export interface Manifest {
   readonly name: string;
   readonly version: string;

@@ -1,5 +1,5 @@
-// Records the logs and snapshots of a separate group of `@konsul/raft`, with sessions, and a
-// backup.
+// Runs a standalone `@konsul/raft` group that uses client sessions, and records its logs, its
+// snapshots and a backup as fixtures.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { filesOf, writeFixture } from './fixture-files.mjs';

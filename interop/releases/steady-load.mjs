@@ -1,4 +1,5 @@
-// The load while agents are replaced: counted writes, and constant checks of the catalogue.
+// Keeps a cluster busy while its agents are replaced. It writes keys and records which writes were
+// acknowledged, and it keeps checking that the catalogue lists every registered service.
 import { setTimeout as delay } from 'node:timers/promises';
 
 const PAUSE_MS = 25;

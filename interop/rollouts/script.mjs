@@ -1,4 +1,4 @@
-// The parts that both tests of rollouts share.
+// Helpers that ../rollout-test.mjs and ../rollout-upgrade-test.mjs share.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';

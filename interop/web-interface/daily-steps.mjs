@@ -1,4 +1,5 @@
-// Steps of daily work: keys, sessions, intentions and tokens.
+// Test steps for everyday tasks in the web interface, such as editing a key of the key-value store,
+// ending a session, allowing a connection with an intention, and creating an ACL token.
 import assert from 'node:assert/strict';
 import { ROOT } from './cluster.mjs';
 import { MARKUP } from './outage-steps.mjs';

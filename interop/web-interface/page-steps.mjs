@@ -1,4 +1,5 @@
-// Steps that check rules for all views: accessibility, width, size and the number of requests.
+// Test steps for the rules that apply to all views. A view must be accessible, fit the width of a
+// phone, keep its DOM small even for a long list, and send few requests to the agent.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';

@@ -1,4 +1,4 @@
-// The rows of the table: how each is measured, and why it can miss its target.
+// The rows of the table in docs/speed.md: how each is measured, and why it can miss its target.
 import { moduleVersion } from '../../harness/go-module.mjs';
 import { measureCommand, measureRestart } from '../start.mjs';
 import { measureDns, unboundVersion } from './dns.mjs';

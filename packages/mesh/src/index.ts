@@ -1,4 +1,5 @@
-// Sockets between services with mutual TLS and intentions, the sidecar proxy and the gateway.
+// Connects services over mutual TLS, and enforces intentions (the rules on which service may call
+// which). Also exports the sidecar proxy and the gateway between datacenters.
 export * from './core/index.js';
 export type { MeshErrorCode } from './errors.js';
 export { isMeshError, MeshError } from './errors.js';

@@ -54,7 +54,7 @@ export type { ResultCodec, SessionBounds } from './session/session-table.js';
 export { defaultSessionBounds } from './session/session-table.js';
 export type { SessionOptions, SessionResult } from './session/with-sessions.js';
 export { withSessions } from './session/with-sessions.js';
-// Stores.
+// Stores for the Raft log and for snapshots, on disk or in memory.
 export type { FileSnapshotStoreOptions } from './storage/file-snapshot-store.js';
 export { createFileSnapshotStore } from './storage/file-snapshot-store.js';
 export { createMemoryLogStore } from './storage/memory-log-store.js';

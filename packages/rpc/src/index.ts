@@ -1,4 +1,4 @@
-// Identities, messages and errors.
+// For both sides of a connection: the identities of peers, the frames on the wire, and errors.
 export type {
   Frame,
   Hello,
@@ -17,10 +17,10 @@ export {
 export type { RemoteFailure, RpcErrorCode, RpcErrorOptions } from './errors.js';
 export { isRpcError, RpcError } from './errors.js';
 export type { IdentityOptions } from './identity.js';
-// The accepting side.
+// For the side that accepts connections and answers calls.
 export type { CallContext, RpcHandler } from './node/call-context.js';
 export { type MethodErrorOptions, methodError } from './node/call-failure.js';
-// The dialling side.
+// For the side that opens connections and makes calls.
 export type { CallOptions, StreamingCallOptions } from './node/caller-connection.js';
 export type { ConnectionOptions, ConnectionPool } from './node/connection-pool.js';
 export { createConnectionPool } from './node/connection-pool.js';

@@ -1,5 +1,6 @@
-// The interfaces that packages get from their host, and tools for authors of protocol packages:
-// checks for options, the driver, the machine's own transports and disk.
+// The interfaces through which a host program gives packages a clock, a network, a disk, a logger
+// and metrics. Also tools for authors of protocol packages: validation of options, the driver that
+// runs a protocol's state machine, and implementations for real TCP, UDP and files.
 
 export type { OptionRule, OptionRules } from './check-options.js';
 export {

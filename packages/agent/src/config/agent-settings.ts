@@ -1,4 +1,4 @@
-/** Identity of the agent. */
+/** The settings that identify the agent, such as its datacenter, node name and role. */
 export const identityFields = {
   datacenter: [
     'text',

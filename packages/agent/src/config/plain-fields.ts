@@ -1,4 +1,4 @@
-/** The types of plain fields. */
+/** The kinds of value that a table of fields can declare, each with its TypeScript type. */
 export interface PlainValues {
   readonly text: string;
   readonly flag: boolean;

@@ -1,4 +1,4 @@
-/** Times of a breaker, in milliseconds. */
+/** The timeout and the delays of a circuit breaker's pings, in milliseconds. */
 export interface BreakerTimings {
   /** Time limit for a server to answer a ping. After it, the server gets no more calls. */
   readonly patienceMs: number;

@@ -1,5 +1,5 @@
-// The pure parts of the mesh: server names, identities, and the resolution of a service to its
-// targets.
+// The parts of the mesh that do no I/O. They build and parse TLS server names (SNI) and the
+// identities in certificates, and resolve a service to the sets of instances to try.
 export type { DefaultsEntry, GatewayMode } from './gateway-mode.js';
 export { defaultGatewayMode } from './gateway-mode.js';
 export type { Permission, RequestHead, RequestRules, Verdict } from './http-permissions.js';

@@ -1,4 +1,5 @@
-// The rules for every store and transport, as cases that any test runner can run.
+// Test cases that every log store, snapshot store or Raft transport must pass. Any test runner can
+// run them.
 export type { ContractCase, ContractOutcome, ContractRunOptions } from './contract.js';
 export { logStoreContract } from './log-store-contract.js';
 export type { LogStoreMedium } from './log-store-medium.js';

@@ -79,8 +79,8 @@ class FirstReleaseStream implements ByteStream {
     } else if (hello?.isSnapshot === true) {
       this.#canWrite = this.#stream.write(framed(body));
     } else if (readFirstHello(body) === undefined) {
-      // Silently drop an answer to a hello, since the first release sends none. Any other frame is
-      // an error here.
+      // The peer dialled this connection, and the first release sends nothing on it, so this frame
+      // is an error. Only an answer to the hello is tolerated: it skips this branch and is dropped.
       this.#refuse('said something on a connection of its peer');
     }
   }

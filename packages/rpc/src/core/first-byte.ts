@@ -1,4 +1,7 @@
-/** TLS follows. Inside the encrypted connection there is another first byte. */
+/**
+ * As the first byte of a connection, announces that TLS follows. The encrypted stream then begins
+ * with its own first byte, which selects the protocol.
+ */
 export const TLS_BYTE = 0x03;
 
 /** One of our own protocols follows, introduced by a hello. */

@@ -1,4 +1,5 @@
-// For authors of programs: flags as in Go, commands with their help, tables, signals, keys.
+// Helpers for command-line programs. They parse flags in Go's style, run commands and print their
+// help, format tables, listen to process signals, and generate random encryption keys.
 export type { Command, CommandCall, CommandNode, CommandTree } from './command.js';
 export type { FlagSpec } from './flag-spec.js';
 export { booleanFlags, listFlags, valueFlags } from './flag-spec.js';

@@ -1,9 +1,10 @@
-// For authors of contracts: tools to write and run the rules that every implementation must follow.
+// Helpers for writing contracts. A contract is a set of test cases that every implementation of an
+// interface must pass.
 export type { ContractCase, ContractSubject } from './contract.js';
 export { becomes, contractCase, happens, rejectsWith, settled } from './contract.js';
 // For tests with real sockets: a clock that only the test moves, and metrics to wait for.
 export { CountingMetrics } from './counting-metrics.js';
-// The contracts of transports.
+// The test cases that every datagram transport or stream transport must pass.
 export type { DatagramSubject } from './datagram-transport-contract.js';
 export {
   datagramExchangeContract,

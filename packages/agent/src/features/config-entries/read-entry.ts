@@ -30,7 +30,10 @@ export function readEntry(given: JsonObject): EntryDefinition | undefined {
   };
 }
 
-/** Converts an entry from an HCL file, where blocks are lists. */
+/**
+ * Converts a config entry that was parsed from HCL into the shape that it has in JSON. The HCL
+ * parser returns every block as a list; a block that can occur only once becomes an object.
+ */
 export function entryOfHcl(given: JsonObject): JsonObject {
   const { Kind: kind } = canonical(ofAll, given) as JsonObject;
   const fields = kindNamed(String(kind).toLowerCase())?.fields ?? FREE;
