@@ -160,12 +160,12 @@ function introduction() {
     `Written by \`npm run bench -- raft-failover\` on ${new Date().toISOString().slice(0, 10)}.`,
     raftVersions(),
     'Three servers run on loopback with their logs on disk and default settings. An election begins ' +
-      "after 250 to 500 ms without a leader on our side, and after 1 to 2 s on the peers' side. " +
+      "after 250 to 500 ms without a leader in Konsul, and after 1 to 2 s in hashicorp/raft and etcd. " +
       `${callers} callers in the leader's process write ${bytes} bytes and wait ${pause} ms after each ` +
       'write. The leader is killed with SIGKILL. One process watches all servers, and measures the time ' +
       'until it hears that another server has committed a write. Then the killed server is started ' +
       `again. The next kill follows ${settle} ms after the first commit with all three servers. Each ` +
-      `side has ${kills} kills, ${block} at a time before the next side's turn, each time with a new ` +
+      `implementation's leader is killed ${kills} times, in turns of ${block} kills, each turn with a new ` +
       'group.',
     '![Time without a committed write](raft-failover.svg)',
   ].join('\n\n');

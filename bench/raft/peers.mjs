@@ -76,7 +76,7 @@ export function raftVersions() {
     `${of(HASHICORP, 'github.com/hashicorp/raft-wal')}, ` +
     `${of(HASHICORP_OLD, RAFT)}, which Debian 12 packages, with ` +
     `${of(HASHICORP_OLD, 'github.com/hashicorp/raft-boltdb')}, and ` +
-    `${of('etcd', 'go.etcd.io/etcd/server/v3')} (a whole database behind its log), built with ` +
+    `${of('etcd', 'go.etcd.io/etcd/server/v3')} (a whole database, not only a Raft log), built with ` +
     `${goVersion()}.`
   );
 }

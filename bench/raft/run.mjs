@@ -107,7 +107,7 @@ function introduction() {
     `Three servers run as separate processes on one machine and talk over TCP. Entries have ${bytes} ` +
       "bytes, and count when a majority has them on disk. The callers are in the leader's process, and " +
       `each sends its next entry when the last one is committed. There are ${runs} runs of ${secs} s ` +
-      'for each number of callers, alternately for each side. The figures are medians, with the lowest ' +
+      'for each number of callers, alternately for each implementation. The figures are medians, with the lowest ' +
       'and highest value. CPU is the CPU time of all three processes. Right after the runs, this disk ' +
       `made ${machine.durableWritesPerSecond} durable writes of 512 bytes per second, and a plain loop ` +
       `reached ${machine.loopMops} Mop/s.`,

@@ -50,8 +50,8 @@ function section(op, ratioMin, { ours, peer }) {
     id: op,
     title: op === 'encode' ? 'Messages written' : 'Messages read',
     text:
-      'Millions of messages per second of CPU time, including garbage collection. Both sides produce ' +
-      'the same bytes. A compound contains nine alive messages. The ratio is the median of the ratios ' +
+      'Millions of messages per second of CPU time, including garbage collection. Konsul and memberlist produce ' +
+      'the same bytes. A compound message contains nine alive messages. The ratio is the median of the ratios ' +
       'of all pairs of runs.',
     rows: CASES.map((name) => ({
       measure: name,

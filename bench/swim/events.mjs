@@ -21,7 +21,7 @@ export async function measureEvents({ sides, settings }) {
   return {
     id: 'events',
     title: `A user event to ${settings.agents} agents of Serf`,
-    text: 'Each agent is a separate process. The time runs from the command until the agents report the event.',
+    text: 'Each agent is a separate process. The time runs from the command that sends the event until the agents report the event.',
     rows: [
       {
         measure: 'heard by half, ms',

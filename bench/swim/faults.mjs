@@ -55,7 +55,7 @@ export async function measureFaults({ sides, settings }) {
     title: `False suspicions, ${settings.faultMembers} members disturbed for ${settings.faultMs / 1_000} s`,
     text:
       'Every member announces the address of a proxy. The proxy drops, delays or holds back messages to ' +
-      'the member, with the same random sequence for both sides of a pair of runs. A connection whose ' +
+      'the member, with the same random sequence for Konsul and memberlist in each pair of runs. A connection whose ' +
       'first packet is lost opens a second later, as on a real system. No member is dead, so every ' +
       "suspicion that follows from a member's own probe counts as false.",
     rows,

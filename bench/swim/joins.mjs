@@ -38,9 +38,9 @@ export async function measureJoins({ sides, settings }) {
     id: 'joins',
     title: 'Joins, 16 at a time',
     text:
-      "All members of a side share one process. Our time depends on the CPU, and the peer's on its " +
+      "The time runs until all members know each other. Each cluster runs in one process. Our time depends on the CPU, and memberlist's on its " +
       'timers, so the ratio is larger on slower machines. In a new process Node compiles our code ' +
-      'during the joins. A warm process has already run such a cluster.',
+      'during the joins. A warm process has already formed one such cluster before the measurement.',
     rows,
   };
 }
@@ -64,8 +64,8 @@ export async function measureSlowJoins({ sides, settings }) {
     id: 'slow-joins',
     title: `${ours.length} joins of ${n} members`,
     text:
-      `Of our joins ${slow(ours)} of ${ours.length} took longer than 5 s, and of the peer's ${slow(peer)} ` +
-      `of ${peer.length}. The peer gives up a join after ${GIVEN_UP_MS / 1_000} s.`,
+      `Of our joins ${slow(ours)} of ${ours.length} took longer than 5 s, and of memberlist's ${slow(peer)} ` +
+      `of ${peer.length}. A join lasts until all members know each other; the bench stops waiting after ${GIVEN_UP_MS / 1_000} s.`,
     rows: [{ measure: 'join, ms', ours, peer, worstMax: 5_000 }],
   };
 }

@@ -22,14 +22,14 @@ export async function measureLife({ sides, n, settings }) {
     id: `life-${n}`,
     title: `A cluster of ${n} in one process`,
     text:
-      'Several members are killed at the same moment, and each death is a sample. Datagrams are those of ' +
+      'Several members are killed at the same moment, and the time to detect each death is one sample. Datagrams are those of ' +
       'all members from the start of a broadcast until no member passes it on, without the datagrams of ' +
       'probes. Memory beyond the first member is the memory of this process minus that of a process ' +
       'with one member, divided by the number of further members. This leaves out the fixed memory of ' +
-      'each runtime; an empty Node process needs more memory than the peer with all its members. ' +
+      'each runtime; an empty Node process needs more memory than memberlist with all its members. ' +
       'CPU time and memory are measured ' +
       'after the broadcasts, half a minute after the joins, when there is no news left to send. Our ' +
-      "side runs with `--max-semi-space-size=1 --optimize-for-size`, the peer with Go's defaults.",
+      "side runs with `--max-semi-space-size=1 --optimize-for-size`, memberlist with Go's defaults.",
     rows: lifeRows(samples, n),
   };
 }

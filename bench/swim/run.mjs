@@ -125,7 +125,7 @@ const judged = writeSpeedTable({
   name: 'swim',
   title: 'SWIM and Serf beside memberlist and serf',
   intro:
-    'Written by `npm run bench -- swim`. Both sides run alternately on one machine, over loopback, with ' +
+    'Written by `npm run bench -- swim`. The two sides, Konsul and its peer, run alternately on one machine, over loopback, with ' +
     "the profile `lan`. The peer is HashiCorp's memberlist, and for events the `serf` agent. The " +
     'figures are medians, with the lowest and highest value in brackets. The ratio is our median ' +
     "divided by the peer's, unless a section says otherwise.",

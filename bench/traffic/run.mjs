@@ -107,8 +107,8 @@ function introduction() {
       'certificate of the other end, and resume no session. Only ours checks identities and intentions.',
     `One Go program acts as both the caller and the service, on loopback. It moves messages of 1 MiB over ${connections} connections, or ` +
       `opens connections, ${CONNECTING_COUNT} at a time, that ask for one byte each. After a warm-up the ` +
-      `sides take turns ${runs} times for ${secs} s. A figure is the work done, divided by the CPU time of ` +
-      'all threads of the proxy. A ratio is the median of the ratios of these pairs; above 1, ours needs less CPU.',
+      `two proxies take turns ${runs} times for ${secs} s. A figure is the work done, divided by the CPU time of ` +
+      'all threads of the proxy. A ratio is our figure divided by that of HAProxy, as the median over the turns; above 1, ours needs less CPU.',
   ].join('\n\n');
 }
 

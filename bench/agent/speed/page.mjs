@@ -74,14 +74,14 @@ export function pageOf(results) {
   const parts = [
     '# Speed of the agent',
     wrapped(
-      '`npm run bench -- agent` measures the agent beside its peers, and writes this page. It takes about five minutes. The option `--rows` takes names of rows, such as `dns,watches`; the other rows keep their figures. [Reads and their consistency](guides/reads.md) explains how the agent answers.',
+      '`npm run bench -- agent` compares the agent with other programs, its peers, and writes this page. It takes about five minutes. The option `--rows` takes names of rows, such as `dns,watches`; the other rows keep their figures. [Reads and their consistency](guides/reads.md) explains how the agent answers.',
     ),
     figuresTable(results),
     '## Missed targets',
     missed.map(([name]) => item(name, ROWS[name].missedBecause)).join('\n') || 'None.',
     '## Method',
     wrapped(
-      `The data is ${number(KEY_COUNT)} keys of ${VALUE_BYTES} bytes, and ${SERVICE_COUNT} services with ${INSTANCE_COUNT} instances that have a check each. ${CALLER_COUNT} callers on the same machine choose among them at random, and each sends its next request when it has a response. The sides take turns after a warm-up, and each figure is the median of its rounds. Microseconds are CPU time per request, in user and system mode, of the serving processes. Other work on the machine changes these CPU times less than it changes rates and delays.`,
+      `The data is ${number(KEY_COUNT)} keys of ${VALUE_BYTES} bytes, and ${SERVICE_COUNT} services with ${INSTANCE_COUNT} instances that have a check each. ${CALLER_COUNT} callers on the same machine choose among these keys and services at random, and each sends its next request when it has a response. Konsul and the program that it is compared with take turns after a warm-up, and each figure is the median of these rounds. Microseconds are CPU time per request, in user and system mode, of the serving processes. Other work on the machine changes these CPU times less than it changes rates and delays.`,
     ),
     results.map(([name]) => item(name, ROWS[name].method)).join('\n'),
     wrapped(
@@ -89,7 +89,7 @@ export function pageOf(results) {
     ),
     '## Machine',
     wrapped(
-      '"Load" is the load average just before the command began. "Loop" is millions of steps per second of a simple loop, and "disk" is durable writes of 512 bytes per second. Do not compare runs in which these differ much.',
+      '"Load" is the load average just before the bench began. "Loop" is millions of steps per second of a simple loop, and "disk" is durable writes of 512 bytes per second. Do not compare runs in which these differ much.',
     ),
     machineTable(results),
   ];

@@ -21,33 +21,34 @@ export const ROWS = {
     method:
       'One server with a disk. The peer is a Node program that looks up the same headers and body in a map. With writes, every hundredth request changes a key or service that is being read, and the cost of these writes is included.',
     missedBecause:
-      "A cached answer costs about as much as the bare server's work, most of which is the kernel's. The rest comes from writes: each goes through Raft and the disk, and the next read must compute the changed answer again. A write and that read together cost as much as dozens of cached answers.",
+      "A cached answer costs about as much as an answer of the bare Node HTTP server, and most of that is kernel time. The agent's extra cost comes from writes: each goes through Raft and the disk, and the next read must compute the changed answer again. A write and that read together cost as much as dozens of cached answers.",
   },
   token: {
     title: 'read with a token',
     peer: () => 'bare `node:http`',
     measure: measureToken,
-    method: 'The same with access control that denies by default, and a token with one policy.',
+    method:
+      'Like a read at a server, but access control denies by default, and each request carries a token with one policy.',
     missedBecause:
-      'The profile has no single peak. Sending takes 30 % and the JavaScript of Node 27 %. The code of the agent takes a third: finding the cached answer, the writes, and computing changed answers again. No function that checks rights is among its largest parts.',
+      'No single function dominates the CPU profile. Sending responses takes 30 % and the JavaScript of Node 27 %. The code of the agent takes a third: finding the cached answer, the writes, and computing changed answers again. No function that checks ACL rights is among the most expensive ones.',
   },
   client: {
     title: 'read at a client agent',
     peer: () => 'default read at the leader',
     measure: measureClient,
     method:
-      'Three servers and a client agent. Both sides count the CPU time of all four agents. Writes go to the same agent as the reads.',
+      'Three servers and a client agent. Reads at the client agent are compared with reads at the leader; both figures count the CPU time of all four agents. Writes go to the same agent as the reads.',
     missedBecause:
-      'A client agent sends the same cached bytes as the leader, so at best it is as cheap as the leader. It also pays for the confirmations of default reads, and each write and each read of a changed answer passes through a second agent. The profile of the client agent has only one peak: sending takes a sixth of the time.',
+      'A client agent sends the same cached bytes as the leader, so at best it is as cheap as the leader. For default reads it must also ask the leader whether its cached answers are unchanged, and each write and each read of a changed answer passes through a second agent. In the CPU profile of the client agent only sending stands out: it takes a sixth of the time.',
   },
   etcd: {
     title: 'key-value store',
     peer: () => `etcd ${moduleVersion('etcd', 'go.etcd.io/etcd/server/v3')}`,
     measure: measureBesideEtcd,
     method:
-      'One server and one member of etcd, each with a disk. A Go program calls etcd over gRPC, with one connection for each caller. Each side reads with its default consistency. Rates also depend on the load generators, which share the CPUs with the servers.',
+      'One server and one member of etcd, each with a disk. A Go program calls etcd over gRPC, with one connection for each caller. Konsul and etcd each read with their default consistency. Rates also depend on the load generators, which share the CPUs with the servers.',
     missedBecause:
-      "A get costs little more than Node's own handling of HTTP, which is its lower bound, and the agent answers on one core while etcd uses all. The profile of puts has no single peak: after sending and the disk come garbage collection, the abort signal of each request, and many small steps from the route to Raft.",
+      "A get costs little more than Node's own handling of HTTP, which is its lower bound, and the agent answers on one core while etcd uses all. No single function dominates the CPU profile of puts: the largest costs are sending and the disk, then garbage collection, the abort signal of each request, and many small steps from the HTTP handler to Raft.",
   },
   dns: {
     title: 'DNS',
@@ -56,16 +57,16 @@ export const ROWS = {
     method:
       'One server, and unbound with one thread and the same names as local data. dnsperf keeps 64 UDP queries in flight. There are no writes, since unbound accepts none. Konsul sends three of the five instances, and for SRV their addresses; unbound sends all five, without addresses.',
     missedBecause:
-      'Node makes one system call and one call into JavaScript for each datagram, and that is about half of the profile. unbound needs less time for a whole answer than Node needs for these two calls alone. The rest is checks, metrics, and responses that are shuffled again.',
+      'Node makes one system call and one call into JavaScript for each datagram, and that is about half of the CPU time. unbound needs less time for a whole answer than Node needs for these two calls alone. The rest is checks, metrics, and shuffling the records of responses.',
   },
   watches: {
     title: 'blocking queries',
     peer: () => '',
     measure: measureWatches,
     method:
-      'One server. Each watch has a connection, and waits for the health of one service. 100 registrations per second change the services in turn. A delay counts from the moment at which its write was due, so it includes the durable write.',
+      'One server. Each watch has a connection, and waits for the health of one service. 100 registrations per second change the services in turn. The delay until a watch wakes counts from the moment at which the registration was due to be sent, so it includes the durable write.',
     missedBecause:
-      "The profile has no single peak: a quarter is the kernel's sending, and most of the rest is Node's handling of the next request of each watcher. The agent and the load generator need about one core together. If they get less, wake-ups queue up, and a watcher gets several changes in one response.",
+      "No single function dominates the CPU profile: a quarter is the kernel's sending, and most of the rest is Node's handling of the next request of each watcher. The agent and the load generator need about one core together. If they get less, wake-ups queue up, and a watcher gets several changes in one response.",
   },
   restart: {
     title: 'restart',
@@ -89,8 +90,9 @@ export const ROWS = {
       const { commandMs: ours, nodeMs: peer } = await measureCommand({ port });
       return [{ measure: '`konsul kv get`', unit: 'ms', ours, peer, ratioMax: 1.3 }];
     },
-    method: 'The median time from the start of a process to its end. The two programs take turns.',
+    method:
+      'The median time from the start of a process to its end. The Konsul command and an empty Node program take turns.',
     missedBecause:
-      'Node must load its modules for streams and HTTP before any request can be sent, which `node -e 0` does not. The rest is the command line itself.',
+      'Node must load its modules for streams and HTTP before any request can be sent, which `node -e 0` does not. The rest of the time is spent in the code of the Konsul command.',
   },
 };

@@ -68,12 +68,13 @@ export function besideMemberlist(ours: readonly IntervalRun[]): string {
   const [theirLoad, ourLoad] = sides.map((runs) => shown(loadPercent(runs)));
   return `## Compared with memberlist
 
-HashiCorp's memberlist was put to the same test in real time: 128 members in one process behind the same kind
-of gate, ${theirs.length / CONFIGURATIONS.length} settings of the quick grid once, with Lifeguard's parts off and on (\`node bench/run.mjs
-anomalies\`). That machine had ${MACHINES.bench.processorCount} cores, and it took ${MACHINES.bench.messageMs} ms of CPU time for each message. So
-members that were released read only a few of the waiting messages before they were blocked again. Our members get the
-same machine here, in simulation, and all runs use the same seed. Over all settings Lifeguard sends ${theirLoad} % of SWIM's messages
-with memberlist, and ${ourLoad} % here.
+HashiCorp's memberlist was put to the same test in real time: 128 members in one process, some of them blocked in the
+same way as ours, ${theirs.length / CONFIGURATIONS.length} settings of the quick grid once, with Lifeguard's parts off
+and on (\`node bench/run.mjs anomalies\`). That machine had ${MACHINES.bench.processorCount} cores, and it took
+${MACHINES.bench.messageMs} ms of CPU time for each message. So members that were unblocked read only a few of the
+waiting messages before they were blocked again. Our members get the same machine here, in simulation, and all runs use
+the same seed. Over all settings Lifeguard sends ${theirLoad} % of SWIM's messages with memberlist, and ${ourLoad} %
+here.
 
 Messages per member and second:
 

@@ -63,7 +63,7 @@ function falsePositiveTable(rows: readonly IntervalRow[]): string {
 function latencyTable(rows: readonly LatencyRow[]): string {
   const published = readTable(PUBLISHED.latency);
   const keys = ['first_detect', 'full_dissem'] as const;
-  return `## Latency, s (Table V)\n\nOurs, and the published figure in brackets.\n\n${table(
+  return `## Latency, s (Table V)\n\nThe time from the start of an anomaly until one member (*first*) or every healthy member (*full*) has declared the blocked member failed. The published figures are in brackets.\n\n${table(
     ['', 'members', 'first p50', 'p99', 'p99.9', 'full p50', 'p99', 'p99.9'],
     rows.map((row) => {
       const theirs = published.find(({ configuration }) => configuration === row.name);
@@ -82,7 +82,7 @@ function loadTable(rows: readonly IntervalRow[]): string {
   const [swim] = rows;
   const published = readTable(PUBLISHED.load);
   const memberSeconds = (row: IntervalRow): number => row.runCount * MEMBER_COUNT * 120;
-  return `## Load (Table VI)\n\nPer member and second over 120 s of each run, and as a share of SWIM's.\n\n${table(
+  return `## Load (Table VI)\n\nMessages and bytes sent per member and second over 120 s of each run, and as a share of SWIM's.\n\n${table(
     ['', 'messages', 'bytes', 'messages %', 'published', 'bytes %', 'published'],
     rows.map((row) => {
       const theirs = published.find(({ configuration }) => configuration === row.name);
@@ -109,16 +109,16 @@ export function healthyTable(rows: readonly IntervalRow[]): string {
   const { concurrentCounts } = HEALTHY_GRID;
   return `## Mistakes of healthy members (FP-)
 
-Gossip chooses its receivers at random, and sometimes misses a member. A member that hears of an accusation but not
-of the refutation is the only one that wrongly declares the accused member failed. If the accused member itself does not hear of the accusation, it refutes
-nothing, and all members make that mistake together. Both cases are equally likely for each member, so half of these
-mistakes should be shared by all members. The Buddy System prevents the shared ones: every ping to an accused member tells it
-of the accusation.
+Gossip chooses its receivers at random, and sometimes misses a member. A member that hears of an accusation but not of
+the refutation is the only one that wrongly declares the accused member failed. If the accused member itself does not
+hear of the accusation, it refutes nothing, and all members wrongly declare it failed: a *shared* mistake. Gossip is
+equally likely to miss any member, so half of all mistakes should be shared ones. The Buddy System prevents the shared
+ones: every ping to an accused member tells it of the accusation.
 
-In the paper's cluster this is rare: one mistake in ten runs of this grid. To get enough mistakes, news is sent half
-as often here, 6 times instead of 12, and ${concurrentCounts.join(', ')} members are in trouble for longer than a
-suspicion lasts. The figure after ± is the standard error of the percentage, which shows how much it varies between
-seeds.
+With the paper's settings, a healthy member rarely declares another healthy member failed: about once in ten runs. To
+get enough mistakes, news is sent half as often here, 6 times instead of 12, and ${concurrentCounts.join(', ')} members
+are blocked for longer than the suspicion timeout. The figure after ± is the standard error of the percentage, which
+shows how much it varies between seeds.
 
 ${table(
   ['', 'runs', 'FP-', 'FP- %', '±', 'published', 'shared'],
@@ -159,7 +159,7 @@ export function tuningTable(runs: readonly LifeguardRun[], grid: Grid): string {
     return [[`${alpha}, ${beta}`, `${chosen.length}`, ...cells]];
   });
   const head = ['α, β', 'runs', ...MEASURES.map(({ title }) => title)];
-  return `## Other α and β (Table VII)\n\nLifeguard as percent of SWIM with α = 5; published in brackets.\n\n${table(head, rows)}`;
+  return `## Other α and β (Table VII)\n\nα scales the shortest suspicion timeout, and the longest is β times the shortest. The table shows Lifeguard's figures as a percentage of those of SWIM with α = 5; the published ones are in brackets.\n\n${table(head, rows)}`;
 }
 
 const MEASURES = [

@@ -73,20 +73,21 @@ export async function reportSpread(options: Options): Promise<void> {
     'spread',
     [
       '# How news spreads',
-      `A member announces that it leaves, and the other members hear of it by gossip alone: probes and full exchanges are
-off. The real core of \`@konsul/swim\` is compared with the model of serf.io's convergence simulator. In this model
-the share of members that know the news after x rounds is 1 / (1 + (n + 1) e^(-1.5 (1 - loss) x)). Members gossip
-every 0.2 s, each time to three others. From seed
+      `A member announces that it leaves, and the other members hear of it by gossip alone: probes and exchanges of the
+full state are off. The real core of \`@konsul/swim\` is compared with the model of serf.io's convergence simulator. In
+this model the share of members that know the news after x rounds is 1 / (1 + (n + 1) e^(-1.5 (1 - loss) x)). Members
+gossip every 0.2 s, each time to three others. From seed
 ${options.firstSeed}, commit ${commit()}.`,
-      `*Rounds only* gossips as memberlist does. *Defaults* also sends new updates at once, as Konsul does.`,
+      `The rows *rounds only* gossip only at fixed intervals, as memberlist does. The rows *defaults* also send new
+updates at once, as Konsul does.`,
       `## Bounds: 99 % of the members know the news no later than in the model\n\n${checkTable(checks)}`,
       spreadTable(cells),
       show('spread', 'curves', `Share that knows, ${largest} members`),
-      `The model is pessimistic: it begins with one informed member among n + 2, and counts only half of the contacts. A
-member sends each update a limited number of times. So under heavy loss the last few members may not hear of an
-update until the next full exchange; *reached* is the share that hears of it by gossip alone. In measurements by
-others, ScaleCube (rounds of 300 ms to three members, 1 % loss) takes 3.0 to 3.6 s to reach all of 10 to 200
-members.`,
+      `The model of serf.io's simulator is pessimistic: it begins with one informed member among n + 2, and counts only
+half of the contacts. A member sends each update a limited number of times. So under heavy loss the last few members may
+not hear of an update until the next exchange of the full state; *reached* is the share that hears of it by gossip
+alone. In measurements by others, ScaleCube (rounds of 300 ms to three members, 1 % loss) takes 3.0 to 3.6 s to reach
+all of 10 to 200 members.`,
     ],
     [{ name: 'curves', svg: curvePlot(cells, largest) }],
   );

@@ -61,16 +61,18 @@ over the seeds from ${options.firstSeed} on, one run for each seed; commit ${com
       `## Bounds\n\n${checkTable(checks)}`,
       stabilityTable(results),
       ...SCENARIOS.map((scenario) => show('stability', scenario, TITLES[scenario])),
-      `The pictures show how many members a member sees, itself included: the line is the average, and the shade goes from
-the smallest view to the largest. Pictures and table include only the views of members that have no fault
-themselves.`,
+      `The pictures show how many members a member sees, itself included: the line is the average, and the shade goes
+from the smallest view to the largest. Pictures and table include only the views (member lists) of members that neither
+crash nor lose packets.`,
       `SWIM reports the failure of each member separately. So when ten members fail, the view of another member may change ten
 times. Programs that listen to \`members-changed\`, which has all changes of one turn of the event loop, see fewer
 changes.`,
-      `A member that receives nothing cannot refute that it is suspected, so it is declared failed. When it receives again,
-Konsul tells it at once that it was declared failed; it refutes that, and the others list it as alive again. Without Konsul's additions this may wait
-for the next full exchange, a minute or more later. Either way the views change with each interruption; Rapid avoids
-that because its members agree on each view. *Gone at the end* is counted in a phase in which the ten members can receive.`,
+      `A member that receives nothing cannot refute that it is suspected, so it is declared failed. When it receives
+again, Konsul tells it at once that it was declared failed; it refutes that, and the others list it as alive again.
+Without Konsul's additions this may wait for the next exchange of the full state, a minute or more later. Either way the
+views change with each interruption; Rapid avoids that because its members agree on each view. *Gone at the end* counts
+the faulty members that all healthy members have removed; the run ends in a phase in which the ten faulty members can
+receive.`,
     ],
     SCENARIOS.map((scenario) => sizePicture(scenario, results)),
   );

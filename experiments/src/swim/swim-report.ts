@@ -103,16 +103,16 @@ and Motivala, "SWIM" (DSN 2002), Sections 3.1 and 5, and with memberlist's timer
 From seed ${options.firstSeed}, commit ${commit()}.`,
       `## Bounds\n\n${checkTable(checks)}`,
       '## Probes of a live member that fail',
-      `A direct probe takes two packets, and a probe through a helper takes four. If q is the share of packets that arrive,
-a probe with k helpers fails with probability (1 - q²)(1 - q⁴)^k. The paper's rate of false detections is this
-probability times e/(e - 1).`,
+      `A direct probe takes two packets, and an indirect probe through another member (a helper) takes four. If q is the
+share of packets that arrive, a probe with k helpers fails with probability (1 - q²)(1 - q⁴)^k. The paper's rate of
+false detections is this probability times e/(e - 1).`,
       suspicionTable(cells),
       show('swim', 'failed-probes', 'Share of probes that fail, by packet loss'),
       '## Time until the failure of a member is noticed',
-      `The table shows the number of periods from the failure of a member until the next ping that it should have answered. The
-paper expects e/(e - 1) = 1.58, because it counts whole periods. The periods of our members are not aligned, so
-fractions count, and 1.0 is to be expected. Members ping the others in turn and not at random, which limits the
-longest time.`,
+      `The table shows the number of probe periods from the failure of a member until the next ping that it should have
+answered. The paper expects e/(e - 1) = 1.58, because it counts whole periods. The periods of our members are not
+aligned, so fractions of a period count, and a mean of 1.0 is to be expected. Members ping the others in turn and not at
+random, which limits the longest wait for that ping.`,
       table(
         ['members', 'ends', 'mean', 'median', 'p99'],
         periods.map(({ memberCount, values }) => [
@@ -124,7 +124,7 @@ longest time.`,
         ]),
       ),
       '## Load while nothing happens',
-      'The prototype of the paper sent 2.0 messages per member and period of 2 s at every size, in at most 135 bytes each.',
+      'The prototype in the SWIM paper sent 2.0 messages per member and period of 2 s at every size, in at most 135 bytes each.',
       table(
         ['members', 'messages / member / period', 'bytes / message'],
         idles.map(({ job, outcome }) => [

@@ -75,15 +75,16 @@ three matrices of measured round trips. In each cycle every node measures the ro
 All values are averages over the seeds ${firstSeed} to ${firstSeed + SEED_COUNT - 1}; commit ${commit()}.`,
       `## Bounds\n\n${checkTable(checks)}`,
       `## Median relative error, %\n\n${errorTable(results)}`,
-      `The figures in brackets are those of an independent implementation of the same formulas on the same matrix. The mean
-error would say nothing: pairs with a round trip below a millisecond raise it to hundreds of percent. The published errors for
-other sets of hosts are 11 % (2 dimensions and height, 1,740 hosts, SIGCOMM 2004) and 14 % (750 hosts, CCR 2004).`,
+      `The figures in brackets are those of an independent implementation of the same formulas on the same matrix of
+round trips. The table shows medians because the mean error would say nothing: pairs with a round trip below a
+millisecond raise it to hundreds of percent. The published errors for other sets of hosts are 11 % (2 dimensions and
+height, 1,740 hosts, SIGCOMM 2004) and 14 % (750 hosts, CCR 2004).`,
       show('vivaldi', 'convergence', 'Median relative error by cycle'),
       show('vivaldi', 'errors', 'Relative errors after the last cycle'),
       `## Choosing the nearest peer\n\n${choiceTable(results)}`,
-      `The nodes of the Seattle set are phones and laptops whose round trips differ by a third between the two directions.
-No position can predict both, so the error stays high. Choosing a peer by these coordinates is still better than
-choosing one at random.`,
+      `The nodes of the Seattle set are phones and laptops whose round trips differ by a third between the two
+directions. No coordinates can predict both directions, so the error stays high. Choosing a peer by these coordinates is
+still better than choosing one at random.`,
     ],
     [
       { name: 'convergence', svg: convergencePlot(results) },
