@@ -160,7 +160,7 @@ function introduction() {
     `Written by \`npm run bench -- raft-failover\` on ${new Date().toISOString().slice(0, 10)}.`,
     raftVersions(),
     'Three servers run on loopback with their logs on disk and default settings. An election begins ' +
-      "after 250 to 500 ms without a leader in Konsul, and after 1 to 2 s in hashicorp/raft and etcd. " +
+      'after 250 to 500 ms without a leader in Konsul, and after 1 to 2 s in hashicorp/raft and etcd. ' +
       `${callers} callers in the leader's process write ${bytes} bytes and wait ${pause} ms after each ` +
       'write. The leader is killed with SIGKILL. One process watches all servers, and measures the time ' +
       'until it hears that another server has committed a write. Then the killed server is started ' +

@@ -55,8 +55,10 @@ export class RelayInquiry {
       const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
       if (!reached.includes(neighbour)) {
         const verdict = isVisible ? await this.#probe(neighbour) : undefined;
-        const causes = verdict?.isWorking === false ? verdict.causes : [];
-        return { neighbour, state: 'down', causes };
+        // A new link carries calls before its first heartbeat is answered, so trust the probe.
+        if (verdict?.isWorking !== true) {
+          return { neighbour, state: 'down', causes: verdict?.causes ?? [] };
+        }
       }
       const signal = AbortSignal.timeout(NEIGHBOUR_TIMEOUT_MS);
       try {
