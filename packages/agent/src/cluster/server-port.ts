@@ -46,7 +46,7 @@ export interface CallTakers {
    * refuse the caller, or undefined to accept it.
    */
   readonly strangerObjection: (shown: readonly Uint8Array[]) => string | undefined;
-  /** Methods that do not belong to the request path. */
+  /** RPC methods that are served directly, without a request's checks, limits and forwarding. */
   readonly methods: readonly (readonly [name: string, handler: RpcHandler])[];
 }
 

@@ -4,8 +4,9 @@ import type { CumulativeSummary, SeriesSummary } from './metrics-sink.js';
 import { type Family, familiesText, line, metricName } from './prometheus-lines.js';
 
 /**
- * Matches the metrics about federation and calls between datacenters. Each is also exported under a
- * second name that is the same on every node, so that one dashboard can show all nodes.
+ * Matches the metrics about links, replication lag and calls between datacenters. Each is also
+ * exported under a second name that is the same on every node, so that one dashboard can show all
+ * nodes.
  */
 const COMMON = /(?:^|\.)((?:federation\.(?:connected|replication_lag|wan)|cross_dc\.).+)$/;
 

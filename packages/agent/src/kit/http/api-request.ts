@@ -215,7 +215,7 @@ export class ApiRequest {
     return { ...this.options, consistency, onFreshness };
   }
 
-  /** Headers that every answer to this request gets, whatever the route returns. */
+  /** Headers that are added to any answer that the route returns, but not if it throws. */
   get answerHeaders(): HttpHeaders {
     return {
       ...(this.#freshness === undefined ? {} : freshnessHeaders(this.#freshness)),

@@ -99,9 +99,8 @@ export function restore(change: RoleChange, action: Action<'restore'>): void {
   const record = action.record ?? change.state.record;
   const revision = Math.max(action.revision, change.state.revision) + 1;
   if (record === undefined || !record.members.includes(datacenter)) {
-    // The backup was restored into a datacenter with another name, for example in a test
-    // environment. Leave the federation, so that this copy does not act for the original
-    // datacenter.
+    // This datacenter had no federation, and the backup's federation does not list it: it may be a
+    // copy for tests. Stay outside, so that the copy does not act for the original datacenter.
     change.state = { ...beginAnew(change.state, undefined), revision };
     return;
   }

@@ -11,7 +11,7 @@ import { changesText, datacentersText } from './render.js';
 /** `rollout start`. */
 export const rolloutStart: CliCommand = {
   usage: '[options] [KEY=DATA | KEY=@FILE | KEY | SOURCE:DESTINATION[=allow|deny]]...',
-  help: 'Changes global keys, intentions, config entries, policies and roles in one wave of datacenters after the other. All changes are reverted if a check becomes critical or a service vanishes. A key or an intention without "=" is deleted.',
+  help: 'Changes global keys, intentions, config entries, policies and roles in waves: one group of datacenters at a time. All changes are reverted if a check becomes critical or a service vanishes. A key or an intention without "=" is deleted.',
   flags: [
     ...serverFlags,
     ...scheduleFlags,
