@@ -15,7 +15,7 @@ async function startServer(name: string, datacenter: string, peerDatacenter: str
   const { port } = await listener.listen();
   const pool = createConnectionPool({ identity });
 
-  // Gossip finds the servers; their tags hold the details that are needed to call them.
+  // Gossip finds the servers and their addresses; a tag names each server's datacenter.
   const area = { datacenter, peerDatacenter };
   const serf = createSerf({
     name: `${name}.${datacenter}`,

@@ -164,6 +164,6 @@ function ratioPicture({ title, rows }) {
 export function machineText({ cpus, cpuModel, node, busyShare, load, loopMops }) {
   return (
     `${cpus} CPUs (${cpuModel}), Node ${node}; average CPU use of the machine ${Math.round((busyShare ?? 0) * 100)} %, ` +
-    `load ${load} at the end; a plain loop got ${loopMops} Mop/s.`
+    `load ${load} at the end; a loop that measures CPU speed ran ${loopMops} million times a second.`
   );
 }

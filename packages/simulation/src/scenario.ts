@@ -102,7 +102,7 @@ export async function recordScenario(text: string, host: ScenarioHost): Promise<
 }
 
 /**
- * Runs a scenario file and compares the result with it, or rewrites the file.
+ * Runs a scenario file and compares the result with it. With `update`, rewrites the file instead.
  *
  * @throws SimulationError `SCENARIO_MISMATCH` with the first line that differs.
  */

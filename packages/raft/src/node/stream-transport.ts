@@ -46,7 +46,10 @@ export interface StreamRaftTransportOptions {
   readonly unansweredMs?: number;
   /** A snapshot that makes no progress for this long fails. Default 30 s. */
   readonly stallTimeoutMs?: number;
-  /** Bytes that may wait for one peer. Default 32 MiB. */
+  /**
+   * With this many bytes queued for a peer, appends that carry entries are dropped; at twice as
+   * many, all messages. Default 32 MiB.
+   */
   readonly queueBytesMax?: number;
   readonly clock?: Clock;
   readonly rng?: Rng;

@@ -116,7 +116,7 @@ function part(state: ReplayState): void {
   Object.assign(state, NO_TIMES);
 }
 
-/** @returns false for an unknown line. */
+/** @returns false for an unknown or malformed line, or for a member beyond the limit. */
 function replayLine(state: ReplayState, line: string, isRejoinAfterLeave: boolean): boolean {
   if (line.startsWith('coordinate: ')) return true;
   if (line === 'leave') {

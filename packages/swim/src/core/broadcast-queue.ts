@@ -184,7 +184,7 @@ export class BroadcastQueue {
     return taken.map((queued) => queued.bytes);
   }
 
-  /** Removes the updates that are longer than this. They do not count as finished. @returns their number. */
+  /** Removes updates longer than this, without calling their `onFinished`. @returns their number. */
   dropLongerThan(lengthBytesMax: number): number {
     let count = 0;
     for (const tier of this.#tiers) {

@@ -101,8 +101,8 @@ export class Gossiper {
   }
 
   /**
-   * Once an update has reached every member, allows it to be sent again if it has not been sent
-   * often enough.
+   * Once every member has an update (we sent it there, or received it from there), allows it to be
+   * sent again, up to its transmission limit.
    */
   #startOver(queue: BroadcastQueue): void {
     const { order } = this.#context.table;

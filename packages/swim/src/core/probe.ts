@@ -84,9 +84,9 @@ export class Prober {
   }
 
   /**
-   * While our health score is above 0, a probe attempt lasts several intervals. This pings again in
-   * each of them, so that we notice soon when we can receive again, and learn which accusations
-   * were spread about us. Extension.
+   * While we are unhealthy (health score above 0), a probe attempt lasts several intervals. This
+   * pings again in each of them, so that we notice soon when we can receive again. The acks also
+   * carry the accusations against us. SWIM and Lifeguard do not do this.
    */
   onAgain(seqNo: number): void {
     const look = this.#look;

@@ -28,7 +28,7 @@ export interface ScriptProcess {
 /** Only this many bytes at the end of the output are kept. Source: Serf's agent. */
 export const SCRIPT_OUTPUT_BYTES_MAX: number = 8 * 1024;
 
-/** Runs a script in the system's shell, in a process group of its own. */
+/** Runs a script in the system's shell, in a process group of its own except on Windows. */
 export function startScript(spawnProcess: typeof spawn, request: ScriptRequest): ScriptProcess {
   const { script, environment, input } = request;
   const isWindows = process.platform === 'win32';

@@ -17,7 +17,7 @@ import { withPortAdvice } from './connect/port-advice.js';
  */
 export const gateway: CliCommand = {
   usage: '[options]',
-  help: 'Runs a gateway: the single port through which outside traffic reaches the services of a datacenter, and its servers that have wan_gateway set. The gateway routes TLS connections by their server name (SNI) and has no key to decrypt them. It also reads the environment variables DATACENTER, WAN_ADDRESS and TLS_ENABLED.',
+  help: 'Runs a gateway: the single port through which outside traffic reaches the services of a datacenter, and its servers that have wan_gateway set. The gateway routes TLS connections by their server name (SNI) and has no key to decrypt them. The environment variable WAN_ADDRESS acts like -wan-address. If DATACENTER is set, it must name the datacenter of the agent; if TLS_ENABLED is set, it must be true.',
   flags: [
     ...clientFlags,
     ...meshFlags,

@@ -2,7 +2,7 @@ import { valueFlags } from '@konsul/runtime/command-line';
 import type { CliCommand } from '../../command.js';
 import { snapshotSave } from '../snapshot/save.js';
 
-/** `backup create`: the same as {@link snapshotSave}, but the file name is optional. */
+/** `backup create`: the same as {@link snapshotSave}, but `-file` may also name the file. */
 export const backupCreate: CliCommand = {
   ...snapshotSave,
   usage: '[options] [FILE]',
