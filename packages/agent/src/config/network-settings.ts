@@ -45,7 +45,10 @@ export interface SegmentSettings {
   readonly port: number;
   /** The address that is announced in the segment. Default: the agent's advertise address. */
   readonly advertiseAddress: string | undefined;
-  /** Also serve RPC on the segment's bind address. Default false. */
+  /**
+   * Asks to serve RPC on the segment's bind address, too. Accepted, but has no effect. Default
+   * false.
+   */
   readonly hasRpcListener: boolean;
 }
 

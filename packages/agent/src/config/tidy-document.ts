@@ -2,7 +2,10 @@ import type { Key, KeyList } from './schema/key-list.js';
 import { mergeValues } from './schema/section.js';
 import { isPlainObject } from './schema/values.js';
 
-/** A document with documented keys only, each of which sets a setting. */
+/**
+ * A document in which known keys have their documented spelling, and keys without effect are
+ * removed.
+ */
 export interface TidyDocument {
   readonly document: Readonly<Record<string, unknown>>;
   /** Warnings about keys without effect. Each begins with its key. */

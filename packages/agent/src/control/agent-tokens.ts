@@ -27,8 +27,8 @@ export interface KeptTokensOptions {
   readonly config: LiveConfig;
   readonly logger: Logger;
   /**
-   * The data directory, if the configuration allows storing tokens. Without it, tokens are lost
-   * when the process ends.
+   * The data directory, if the agent has one. Tokens are stored there if
+   * `acl.enable_token_persistence` is on; otherwise they are lost when the process ends.
    */
   readonly dataDirectory: { readonly path: string; readonly disk: Disk } | undefined;
 }

@@ -51,8 +51,8 @@ export function debugConfigOf(config: AgentConfig): Readonly<Record<string, unkn
     TranslateWANAddrs: config.translateWanAddresses,
     UIConfig: { Enabled: config.ui.isEnabled, ContentPath: config.ui.contentPath },
     Version: CONSUL_VERSION,
-    // The warnings about settings without an effect, as in the log and in `validate`. Consul has no
-    // such key.
+    // The warnings about the configuration, such as those about settings without an effect, as in
+    // the log and in `validate`. Consul has no such key.
     Warnings: config.warnings,
   };
 }

@@ -33,8 +33,8 @@ const OFF_MS = 30_000;
  */
 const PATIENCE_MS = 1000;
 /**
- * The maximum number of cached answers about tokens. The least recently used ones are dropped
- * first.
+ * The maximum number of cached answers about tokens. The answers that were refreshed longest ago
+ * are dropped first.
  */
 const TOKEN_COUNT_MAX = 4096;
 

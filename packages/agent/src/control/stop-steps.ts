@@ -29,7 +29,7 @@ interface StopContext {
  * Stops parts one after the other. If a part fails or takes too long, logs that and goes on to the
  * next one: an agent must stop whatever its peers, disks and programs do.
  *
- * @returns the names of the parts that may still be running.
+ * @returns the names of the parts that took too long, and may still be running.
  */
 export async function stopInSteps(
   steps: readonly StopStep[],

@@ -43,7 +43,7 @@ const grantFields = {
 
 /**
  * Fields that appear in responses and that clients may send back in a request. Their values are
- * ignored.
+ * ignored, but the namespace and the partition must be the default ones.
  */
 const answered = {
   Hash: ignored,

@@ -27,7 +27,10 @@ const NUMBER = 33;
 /** Policies and tokens that always exist. */
 export interface BuiltIns {
   readonly policies: readonly PolicyDefinition[];
-  /** The anonymous token, and the initial management token if the configuration names one. */
+  /**
+   * The anonymous token, and the initial management and agent tokens if the configuration names
+   * them.
+   */
   readonly tokens: readonly TokenDefinition[];
 }
 

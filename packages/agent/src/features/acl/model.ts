@@ -7,7 +7,10 @@ export interface AclLink {
   readonly name: string;
 }
 
-/** A service identity, which gives a token the usual rights to register and discover a service. */
+/**
+ * A service identity, which gives a token the usual rights to register one service and to discover
+ * all others.
+ */
 export interface ServiceIdentity {
   readonly serviceName: string;
   /** The datacenters in which these rights apply; empty: all. */
@@ -15,8 +18,8 @@ export interface ServiceIdentity {
 }
 
 /**
- * A node identity, which gives a token the usual rights to register and discover a node in one
- * datacenter.
+ * A node identity, which gives a token the usual rights to register one node and to discover
+ * services, in one datacenter.
  */
 export interface NodeIdentity {
   readonly nodeName: string;

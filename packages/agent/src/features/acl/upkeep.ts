@@ -58,7 +58,10 @@ export function missingBuiltIns(
   return missing.policies.length + missing.tokens.length === 0 ? undefined : missing;
 }
 
-/** Expired tokens, either local or global ones: the oldest first, at most `countMax`. */
+/**
+ * The accessor ids of expired tokens, either local or global ones: the earliest expiry first, at
+ * most `countMax`.
+ */
 export function expiredTokens(
   state: State,
   nowMs: number,

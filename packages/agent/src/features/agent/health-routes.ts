@@ -8,7 +8,7 @@ import type { RouteContext } from '../route-context.js';
 import type { LocalCheck } from './local-agent.js';
 import { onService } from './local-rights.js';
 
-/** The health of a local service: the worst status of all its checks. */
+/** The health of a local service: the worst status of its own checks and those of the node. */
 type AggregatedStatus = 'passing' | 'warning' | 'critical' | 'maintenance';
 
 /** The statuses from best to worst. */

@@ -146,8 +146,9 @@ async function monitor(context: RouteContext, request: ApiRequest): Promise<ApiR
 const RIGHTS_INTERVAL_MS = 30_000;
 
 /**
- * Calls back as soon as the caller may no longer read this agent. @returns a function that stops
- * the checks.
+ * Checks the caller's rights at intervals, and calls `onEnd` when the caller may no longer read
+ * this agent.
+ * @returns a function that stops the checks.
  */
 function whileAllowed(context: RouteContext, request: ApiRequest, onEnd: () => void): () => void {
   const { clock } = context;

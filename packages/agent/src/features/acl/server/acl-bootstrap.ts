@@ -27,7 +27,8 @@ export interface AclBootstrapOptions extends GlobalLog {
 
 /**
  * Makes the first management token. Another one needs a reset file that contains the log index of
- * the last bootstrap; every refusal names that index. Rejects with a RequestError.
+ * the last bootstrap; without the file, the result has that index and no token. Rejects with a
+ * RequestError if the file contains another index, or if this is a secondary datacenter.
  */
 export async function bootstrap(
   options: AclBootstrapOptions,
