@@ -57,7 +57,7 @@ export interface SerfErrorOptions extends ErrorOptions {
   readonly joinFailures?: readonly JoinFailure[];
 }
 
-/** Every error that this package throws or rejects with. Recognise it with {@link isSerfError}. */
+/** The error class of this package. Recognise it with {@link isSerfError}. */
 export class SerfError extends Error {
   override readonly name = 'SerfError';
   readonly code: SerfErrorCode;

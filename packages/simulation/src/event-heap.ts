@@ -11,9 +11,9 @@ export interface ScheduledEvent {
 const SWEEP_COUNT_MIN = 1024;
 
 /**
- * A binary heap of events, earliest first. Cancelling costs O(1): a cancelled event stays until it reaches
- * the top, or until more than half of the heap is cancelled and one sweep removes them all. So the heap is
- * never more than twice as large as its live events need.
+ * A binary heap of events, earliest first. Cancelling costs O(1): a cancelled event stays until it
+ * reaches the top, or until more than half of a large heap is cancelled and one sweep removes them
+ * all. So cancelled events do not pile up.
  */
 export class EventHeap {
   #events: ScheduledEvent[] = [];

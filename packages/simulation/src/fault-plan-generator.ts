@@ -179,8 +179,9 @@ function drawGroups(nodes: readonly string[], rng: Rng): string[][] {
 }
 
 /**
- * Either a bridge, where two halves are cut off from each other and only one node reaches both, or a ring,
- * where each node reaches only its neighbours.
+ * Draws the pairs to cut. They form either a bridge, where two halves are cut off from each other
+ * and only one node reaches both, or a ring, where each node reaches only the nearest quarter of
+ * the nodes on each side.
  */
 function drawPairs(nodes: readonly string[], rng: Rng): [string, string][] {
   const shuffled = shuffle(rng, nodes);

@@ -91,7 +91,7 @@ export type SerfEffect =
       readonly type: 'serf-reject';
       readonly reason: SerfRejectReason;
       /**
-       * The sender's address; undefined when the message came with a push-pull exchange or an ack.
+       * The sender's address; undefined when the code that rejected the message does not know it.
        */
       readonly peer?: Endpoint;
     }

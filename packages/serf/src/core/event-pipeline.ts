@@ -7,8 +7,8 @@ import type { SnapshotLog } from './snapshot-log.js';
 import { UserEventCoalescer } from './user-event-coalescer.js';
 
 /**
- * Carries events to the host: each first goes to the snapshot, and may then be coalesced with
- * others.
+ * Carries events to the host. Member events first go to the snapshot. Member and user events may be
+ * coalesced with others.
  */
 export class EventPipeline {
   readonly #context: SerfContext;

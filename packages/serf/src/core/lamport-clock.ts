@@ -1,6 +1,9 @@
 /** Lamport times up to this value are always accepted. No real pool counts that high. */
 const TIME_MAX = 2 ** 52;
-/** A time above `TIME_MAX` is accepted only if it is at most this far ahead of our clock. */
+/**
+ * A time is accepted only if it is at most this far beyond `TIME_MAX` or our clock, whichever is
+ * later.
+ */
 const LEAP_MAX = 2 ** 20;
 
 /**

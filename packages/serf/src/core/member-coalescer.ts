@@ -7,8 +7,9 @@ interface Latest {
 }
 
 /**
- * Combines a burst of member events into one event per type. Only the last event of each member counts, and
- * only if it differs from the last one that was delivered for this member.
+ * Combines a burst of member events into one event per type. Only the last event of each member
+ * counts. It is dropped if it has the same type as the last one that was delivered for this member,
+ * unless it is an update.
  *
  * Source: Serf's member coalescer.
  */

@@ -82,7 +82,7 @@ export class MemberTable {
   readonly #failed = new Set<MemberRecord>();
   readonly #left = new Set<MemberRecord>();
 
-  /** Number of members with any status; `n` in all formulas. */
+  /** Number of members with any status. */
   get size(): number {
     return this.#byName.size;
   }

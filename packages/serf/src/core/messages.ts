@@ -1,6 +1,9 @@
 import type { AddressBytes, VersionRange } from '@konsul/swim/core';
 
-/** The messages of Serf members, as plain values. Each is sent as the payload of a SWIM user message. */
+/**
+ * The messages of Serf members, as plain values. `push-pull` travels in SWIM's exchange of full
+ * state; the others are payloads of SWIM user messages.
+ */
 export type SerfMessage =
   | LeaveMessage
   | JoinMessage

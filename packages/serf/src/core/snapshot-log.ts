@@ -4,7 +4,7 @@ import type { MemberEvent } from './event.js';
 import type { SerfMember } from './member.js';
 import { NO_TIMES, type PoolTimes, type RecoveredState, TIME_WORDS } from './snapshot-replay.js';
 
-/** A smaller snapshot is never compacted. */
+/** Up to this size, the growth of a snapshot does not trigger a compaction. */
 const COMPACTION_BYTES_MIN = 128 * 1_024;
 /** Time between a failed write and the next attempt. Source: Serf, for the shortest time between attempts. */
 const RETRY_MS = 30_000;

@@ -1,7 +1,7 @@
 import type { UserEvent } from './event.js';
 
 /**
- * Keeps only the newest user event of each name in a burst, by Lamport time.
+ * Keeps only the newest user events of each name in a burst: those with the latest Lamport time.
  *
  * Source: Serf's user event coalescer.
  */

@@ -21,7 +21,10 @@ export type IpcOperation =
   | { readonly type: 'stats' | 'list-keys' | 'leave' | 'members' }
   | {
       readonly type: 'members-filtered';
-      /** Expressions (RE2) that must match the whole value; an empty one matches all values. */
+      /**
+       * Expressions (RE2) that must match the whole value. An empty `status` or `name` matches all
+       * members.
+       */
       readonly tags: Tags;
       readonly status: string;
       readonly name: string;

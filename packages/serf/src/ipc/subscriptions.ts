@@ -2,7 +2,10 @@ import type { AgentEvent } from './agent-event.js';
 import { type EventFilter, matchesFilter, parseEventFilters } from './event-filter.js';
 import { isShown, type LogLevel, type LogLine, parseLogLevel } from './log-level.js';
 
-/** The subscriptions of one client: any number of event streams, and at most one monitor of the log. */
+/**
+ * The subscriptions of one client: up to `streamCountMax` event streams, and at most one monitor of
+ * the log.
+ */
 export class Subscriptions {
   readonly #streamCountMax: number;
   readonly #streams = new Map<number, readonly EventFilter[]>();

@@ -32,9 +32,10 @@ const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
 
 /**
- * The file of a snapshot. Tasks run one at a time, in order; lines that arrive meanwhile are written
- * together. A failure is logged, counted and reported. The member continues, because a pool works without a
- * snapshot, but it appends nothing more, since lines may be missing in the file.
+ * The file of a snapshot. Tasks run one at a time, in order; lines that arrive meanwhile are
+ * written together. A failure is logged, counted and reported. The member continues, because a pool
+ * works without a snapshot. But lines may be missing in the file, so nothing is appended until
+ * `replace` has rewritten it.
  */
 export class SnapshotFile {
   readonly #options: SnapshotFileOptions;

@@ -80,7 +80,7 @@ export class Intents {
    * only if we know an intent of the member that is at least as new as the listed time, for example
    * when the member has failed since.
    *
-   * Extension; see Serf's issue 662.
+   * An extension of Serf; see its issue 662.
    */
   applyImpliedLeave(node: string, listedTime: number): void {
     const { members, memberClock, codec } = this.#context;
@@ -109,7 +109,7 @@ export class Intents {
    * stems from an outdated leave or from before our restart. The peer may then list us as leaving
    * without any other member knowing. We correct that with a newer join intent.
    *
-   * Extension; see Serf's issue 662.
+   * This correction is an extension of Serf; see its issue 662.
    */
   applyImpliedJoin(node: string, time: number): void {
     const isOfUs = this.#context.isLocal(node) && this.#context.state === 'running';

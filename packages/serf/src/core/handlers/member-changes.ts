@@ -60,8 +60,8 @@ export class MemberChanges {
 
   /**
    * Adds a new member. A join or leave intent about it may have arrived earlier. An early leave
-   * intent is sent to the member, which refutes it if it has come back since. Extension; see Serf's
-   * issue 662.
+   * intent is sent to the member, which refutes it if it has come back since. Sending it is an
+   * extension of Serf; see its issue 662.
    */
   #welcome(record: MemberRecord): void {
     const { members, intents, codec } = this.#context;
@@ -110,7 +110,7 @@ export class MemberChanges {
    *
    * @remarks HashiCorp's Serf counts a member as failed if SWIM's own leave message arrives before
    * the leave intent. Only the member itself can send that message, so here the member counts as
-   * left. Extension.
+   * left.
    */
   #onEnded(member: Member, how: 'left' | 'failed'): void {
     const { members, nowMs } = this.#context;
