@@ -38,8 +38,8 @@ export interface RootContent extends RootDefinition {
 }
 
 /**
- * The certificate and key that this datacenter signs with. The private key never leaves the servers
- * and is in no answer.
+ * The certificate and key that this datacenter signs with. The private key is part of the
+ * replicated state, but no endpoint of the certificate authority returns it.
  */
 export interface SignerDefinition {
   /** The id of the root that issued the certificate. */

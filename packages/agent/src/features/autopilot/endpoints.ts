@@ -101,7 +101,10 @@ export const autopilotSettings: ServerEndpoint<NoRequest, StoredSettings> = {
   isRepeatable: true,
 };
 
-/** Changes the settings of all servers. Answers false if they were changed since the caller read them. */
+/**
+ * Changes the settings of all servers. A conditional change answers false if the settings were
+ * changed since the caller read them.
+ */
 export const autopilotApply: WriteEndpoint<AutopilotCommand, boolean> = {
   name: 'Operator.AutopilotApply',
   kind: 'write',

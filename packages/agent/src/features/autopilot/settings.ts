@@ -52,7 +52,8 @@ export const autopilotTable: Table<StoredSettings> = defineTable({
 });
 
 /**
- * Replaces all settings at once. Answers false if the settings were changed after `expectedIndex`.
+ * Replaces all settings at once. A conditional change answers false unless the last change was at
+ * `expectedIndex`.
  */
 export const configureAutopilot: Command<'autopilot-configure', SettingsChange, boolean> =
   defineCommand({

@@ -58,8 +58,8 @@ export interface FailoverTarget {
 }
 
 /**
- * The settings of a proxy in the service mesh. Stored and shown; the agent configures no proxy from
- * them.
+ * The settings of a proxy in the service mesh. The catalogue stores and shows them, and the
+ * built-in proxy follows those that it supports.
  */
 export interface ServiceProxy {
   /** The service that the proxy serves. */
@@ -156,7 +156,9 @@ export const catalogCheckFields = {
 
 /** The fields of a check in a registration. */
 export interface CheckDefinition extends PlainPart<typeof catalogCheckFields> {
-  /** The name of the check's node. Empty in a registration, which names the node elsewhere. */
+  /**
+   * The name of the check's node. May be empty in a registration, which names the node elsewhere.
+   */
   readonly node: string;
   /** The id of the check, unique on its node. */
   readonly checkId: string;
@@ -167,7 +169,7 @@ export interface CheckDefinition extends PlainPart<typeof catalogCheckFields> {
 
 /** A check in the catalogue. */
 export interface HealthCheck extends CheckDefinition, Indexed {
-  /** The name and tags of the check's service, as they were when the check last changed. */
+  /** A copy of the name and tags of the check's service, updated when the service changes. */
   readonly serviceName: string;
   readonly serviceTags: readonly string[];
 }

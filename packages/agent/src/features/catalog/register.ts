@@ -33,9 +33,9 @@ export function applyRegister(
 }
 
 /**
- * Replaces the node's name in a registration by the one in the catalogue if they differ only in
- * letter case. The command would otherwise rename the node, which removes everything registered on
- * it.
+ * Replaces the node's name in a registration by the one in the catalogue if the ids are equal and
+ * the names differ only in letter case. The command would otherwise rename the node, which removes
+ * everything registered on it.
  */
 export function withKnownName<Command extends Registration>(
   command: Command,

@@ -8,8 +8,8 @@ const FRESH_MS = 600_000;
 /** How long old keys stay in use while their issuer does not answer. */
 const USABLE_MS = 3_600_000;
 /**
- * The minimum time between two requests to an issuer. Without it, every token with an invented key
- * could cause a request.
+ * The minimum time between two requests to an issuer whose keys are cached. Without it, every token
+ * with an invented key could cause a request.
  */
 const PAUSE_MS = 30_000;
 /** The most issuers whose keys are kept, far more than anyone needs. */

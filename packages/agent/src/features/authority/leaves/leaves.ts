@@ -64,8 +64,9 @@ export interface LeavesWorld extends RootsContext {
 export type IssueLeaf = (service: string, options: RequestOptions) => Promise<Leaf>;
 
 /**
- * Keeps the certificates that local services ask for. Each certificate is renewed after 60 to 90 %
- * of its life, or when another root signs. Requests that wait for a newer certificate get it then.
+ * Keeps the certificates that local services ask for. A certificate is due for renewal after 60 to
+ * 90 % of its life, or when another root signs. The next request renews it, as does a request that
+ * is waiting for a newer certificate.
  */
 export class Leaves {
   readonly #world: LeavesWorld;
@@ -119,7 +120,7 @@ export class Leaves {
 
   /**
    * The kept certificate, or a new one if renewal is due. If the renewal fails, the old one is used
-   * until it expires.
+   * until it expires, unless the servers denied the request.
    */
   async #current(kept: Kept, service: string, options: RequestOptions): Promise<Leaf> {
     const { clock, rng } = this.#world;

@@ -240,7 +240,10 @@ export class Authority {
     return {};
   }
 
-  /** Makes a new root if the request demands one, or if the settings name another type of key. */
+  /**
+   * Makes a new root if the request demands one, supplies a different one, or names another type or
+   * size of key.
+   */
   async #replaceRoot(change: AuthorityChange): Promise<void> {
     const state = this.#options.state();
     const { settings, isForced } = change;
