@@ -17,8 +17,8 @@ const options = readOptions({
 
 const value = Buffer.alloc(options.bytes, 'x');
 /**
- * The step from one key to the next. It is coprime to the number of keys, so that every key is
- * used.
+ * The step from one key to the next. It is coprime to the default number of keys, so that every key
+ * is used.
  */
 const KEY_STEP = 7;
 let keyNumber = 0;

@@ -11,7 +11,7 @@ import { requestJson } from './http-connection.mjs';
 const HOST = '127.0.0.1';
 const INSTANCES_PER_NODE = 10;
 const SERVICE_COUNT = 2000;
-/** Three nodes with their services and checks. A transaction may have 64 operations. */
+/** Three nodes with their services and checks are 63 operations, which fit into one transaction. */
 const NODES_PER_TRANSACTION = 3;
 const WRITER_COUNT = 4;
 const POLL_INTERVAL_MS = 20;

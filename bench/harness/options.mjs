@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 
 /**
  * Reads the options of a bench, written as `--name value`. The type of a default determines the
- * type of the option: a number, a list separated by commas, or a flag.
+ * type of the option: a number, a text, a list separated by commas, or a flag.
  */
 export function readOptions(defaults) {
   const all = { ...defaults, peer: '' };

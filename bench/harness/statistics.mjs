@@ -4,7 +4,7 @@ export function sorted(values) {
 }
 
 /**
- * The smallest value that is not exceeded by `share` of the ordered values; NaN when there are
+ * The value at the fraction `share` of the ordered values, such as 0.99 for p99; NaN when there are
  * none.
  */
 export function quantile(ordered, share) {

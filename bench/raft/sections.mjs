@@ -81,7 +81,7 @@ function rowsOf({ callers, own, other }, limits) {
 
 /**
  * Draws rate, latency and CPU by number of callers, with all sides in each picture. Lines for the
- * store in memory are dashed.
+ * store in memory and for p99 are dashed.
  */
 export function writeRaftPictures(stores) {
   mkdirSync(REPORTS, { recursive: true });

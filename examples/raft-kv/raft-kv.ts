@@ -136,7 +136,7 @@ console.log(`${id}: at ${address}, waiting for the others`);
 if (flags.group !== undefined) {
   const servers = flags.group.split(',').map((server) => server.split('='));
   const voters = servers.map(([name = '', at = '']) => ({ id: name, address: at }));
-  // A group is founded once. At later starts the log contains its members.
+  // A group is bootstrapped only once. At later starts the log contains its members.
   await raft.bootstrap({ voters }).catch((error) => {
     if (!isRaftError(error, 'ALREADY_BOOTSTRAPPED')) throw error;
   });

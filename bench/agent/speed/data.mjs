@@ -7,7 +7,7 @@ export const KEY_COUNT = 1000;
 export const VALUE_BYTES = 256;
 export const SERVICE_COUNT = 200;
 export const INSTANCE_COUNT = 5;
-/** A transaction may have 64 operations. */
+/** Konsul accepts 128 operations in a transaction, older releases of Consul only 64. */
 const OPERATIONS_PER_TRANSACTION = 64;
 
 export const range = (length) => Array.from({ length }, (_, number) => number);

@@ -8,7 +8,7 @@ import { measureWatches } from './watches.mjs';
 
 /**
  * The rows of the speed table, by the names that `--rows` accepts. A row's `measure` resolves with
- * its lines. Each line has a target, either for the ratio to the peer (`ratioMax`, `ratioMin`) or
+ * its lines. A line may have a target, either for the ratio to the peer (`ratioMax`, `ratioMin`) or
  * for our own figure (`max`, `min`). If a line misses its target, the page shows the row's
  * `missedBecause` as the explanation. These explanations are based on CPU profiles, so profile
  * again when you change the code that a row measures.

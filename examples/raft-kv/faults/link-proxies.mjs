@@ -8,8 +8,8 @@ import { connect, createServer } from 'node:net';
 const NAMES_OFFSET = 8 + 4 + 1 + 1 + 4;
 
 /**
- * The name of the dialling server, from the first frame of a connection; undefined until the frame
- * is complete.
+ * The name of the dialling server, from the first frame of a connection; undefined until the whole
+ * name has arrived.
  */
 function diallerOf(bytes) {
   const clusterEnd = textEnd(bytes, NAMES_OFFSET);

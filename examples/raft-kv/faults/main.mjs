@@ -60,7 +60,8 @@ const { replace: replaces, 'unsafe-reads': unsafeReads } = values;
 // that is down.
 const host = values.host ?? (process.platform === 'linux' ? '127.0.7.1' : '127.0.0.1');
 
-// End all started processes and remove their data, however this process ends.
+// End all started processes and remove their data when this process exits, also after a signal or
+// the end of its parent.
 process.once('exit', endAll);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(130));
 const parentId = process.ppid;

@@ -19,7 +19,10 @@ export interface GatedDatagramOptions {
   readonly counter: SendCounter;
 }
 
-/** Datagrams that pass a gate in both directions. They are counted when they leave the member. */
+/**
+ * Datagrams that pass a gate in both directions. They are counted when the member sends them, even
+ * if the gate holds them back.
+ */
 export function gatedDatagrams(
   inner: DatagramTransport,
   { gate, backlog, counter }: GatedDatagramOptions,

@@ -13,7 +13,7 @@ export interface Picture {
 /**
  * Writes `<name>.md` and its pictures.
  *
- * @returns a text that says where they are.
+ * @returns the path of the report in the repository.
  */
 export function writeReport(
   name: string,

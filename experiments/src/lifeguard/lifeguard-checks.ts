@@ -3,8 +3,8 @@ import type { ConfigurationName } from './settings.js';
 import type { IntervalRow, LatencyRow } from './tables.js';
 
 /**
- * The table rows that the checks read. All lists cover the same configurations, but come from runs
- * with different anomalies.
+ * The table rows that the checks read. Each list has one row for each configuration, and comes from
+ * runs with its own anomalies.
  */
 export interface LifeguardRows {
   readonly intervals: readonly IntervalRow[];

@@ -16,13 +16,13 @@ export interface LifeguardOutcome {
    */
   readonly sharedFalsePositiveCount: number;
   /**
-   * For each member with an anomaly, the time from the start of the first anomaly to the first
-   * failure event at another member.
+   * For each member with an anomaly that was declared failed, the time from the start of the first
+   * anomaly to the first failure event at another member.
    */
   readonly firstDetectionMs: readonly number[];
   /**
-   * For each member with an anomaly, the time from the start of the first anomaly until all healthy
-   * members had declared it failed.
+   * For each member with an anomaly that all healthy members declared failed, the time from the
+   * start of the first anomaly until the last of them did so.
    */
   readonly fullDisseminationMs: readonly number[];
   readonly messageCount: number;

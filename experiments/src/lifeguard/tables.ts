@@ -130,7 +130,10 @@ export function latencyRow(
   };
 }
 
-/** The average of a value over the runs of one configuration, by duration and interval. */
+/**
+ * The average number of false positives per run of one configuration, by duration (rows) and
+ * interval (columns).
+ */
 export function meanGrid(
   runs: readonly LifeguardRun[],
   rows: readonly number[],

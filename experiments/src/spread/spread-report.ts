@@ -27,7 +27,8 @@ interface Cell {
   readonly spreads: readonly Spread[];
   /**
    * The milliseconds until half (`halfMs`), 99 % (`mostMs`) and all (`allMs`) of the members have
-   * received a piece of news, as medians over all pieces. NaN means never.
+   * received a piece of news, as medians over all pieces. A huge value, near `Number.MAX_VALUE`,
+   * means never.
    */
   readonly halfMs: number;
   readonly mostMs: number;
