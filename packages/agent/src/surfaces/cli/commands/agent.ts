@@ -120,7 +120,10 @@ interface Running {
   readonly agent: RunningAgent;
   readonly config: AgentConfig;
   readonly load: () => Promise<AgentConfig>;
-  /** Whether the files differ from the current configuration. */
+  /**
+   * Whether the files have changed and have then stayed the same since the previous call. Each
+   * change is reported once.
+   */
   readonly hasChanged: () => boolean;
   /** Whether a SIGHUP has arrived since the command began. */
   readonly wasReloadAsked: () => boolean;

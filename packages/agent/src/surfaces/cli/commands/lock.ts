@@ -16,7 +16,7 @@ import { LockSession, type LockWorld } from './lock/lock-session.js';
 import { createMutex } from './lock/mutex.js';
 import { createSemaphore } from './lock/semaphore.js';
 
-/** The time that the program has to exit after a signal, before it is killed. */
+/** The time that the program has to exit after SIGTERM, before it is killed. */
 const KILL_AFTER_MS = 5000;
 const CHILD_FAILED = 2;
 
@@ -135,7 +135,10 @@ interface HeldLock {
   release(): Promise<void>;
 }
 
-/** Takes the lock. @returns undefined if it was not free in time. */
+/**
+ * Takes the lock.
+ * @returns undefined if the time limit, a signal or the end of the session came first.
+ */
 async function acquire(
   { flags, say, complain, host }: CommandContext,
   { key, name, limit, retryCountMax, timeoutMs }: Wish,

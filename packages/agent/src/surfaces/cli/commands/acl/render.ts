@@ -143,7 +143,7 @@ function policyHead(view: JsonView, hasMeta: boolean, isListed: boolean): string
 export const renderPolicy: Render = (view, hasMeta) =>
   `${policyHead(view, hasMeta, false)}Rules:\n${view.field('Rules').text()}`;
 
-/** Renders the names of policies. */
+/** Renders a list of policies, without their rules. */
 export const renderPolicies: Render = (view, hasMeta) =>
   listed(view, 'Name', (policy) => policyHead(policy, hasMeta, true));
 
@@ -160,7 +160,7 @@ function roleHead(view: JsonView, hasMeta: boolean, isListed: boolean): string {
 /** Renders a role. */
 export const renderRole: Render = (view, hasMeta) => roleHead(view, hasMeta, false);
 
-/** Renders the names of roles. */
+/** Renders a list of roles, each under its name. */
 export const renderRoles: Render = (view, hasMeta) =>
   listed(view, 'Name', (role) => roleHead(role, hasMeta, true));
 
@@ -178,7 +178,7 @@ export const renderMethod: Render = (view, hasMeta) => {
   return `${head}Config:\n${JSON.stringify(view.field('Config').raw(), undefined, 2)}`;
 };
 
-/** Renders the names of auth methods. */
+/** Renders a list of auth methods, without their configurations. */
 export const renderMethods: Render = (view, hasMeta) =>
   listed(view, 'Name', (method) =>
     rows(WIDTH, [
@@ -203,7 +203,7 @@ function ruleRows(view: JsonView, hasMeta: boolean): readonly Row[] {
 export const renderRule: Render = (view, hasMeta) =>
   rows(WIDTH, [['ID', view.field('ID').text()], ...ruleRows(view, hasMeta)]);
 
-/** Renders the ids of binding rules. */
+/** Renders a list of binding rules, each under its id. */
 export const renderRules: Render = (view, hasMeta) =>
   listed(view, 'ID', (rule) => rows(WIDTH, ruleRows(rule, hasMeta)));
 

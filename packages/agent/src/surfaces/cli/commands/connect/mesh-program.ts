@@ -67,7 +67,10 @@ function addressOf(flags: FlagValues, env: CommandContext['host']['env']): strin
   );
 }
 
-/** Runs until a signal comes, then lets open connections end. A second signal ends them at once. */
+/**
+ * Runs until a signal to stop comes, then gives open connections the time of `-drain-time` to end.
+ * A second signal ends them at once.
+ */
 export async function runUntilSignal(
   { flags, host, say }: CommandContext,
   { metrics, logger }: ReturnType<typeof meshWorldOf>,

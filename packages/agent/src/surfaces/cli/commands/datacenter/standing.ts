@@ -162,7 +162,7 @@ export function requireMember(standing: JsonView, name: string): void {
   throw new AgentError('INVALID_USAGE', detail);
 }
 
-/** The single datacenter that a command needs, from its arguments or flags. */
+/** The single datacenter that a command's arguments must name, in lower case. */
 export function namedDatacenter(positionals: readonly string[], what: string): string {
   const [name, ...more] = positionals;
   if (name === undefined || more.length > 0) {

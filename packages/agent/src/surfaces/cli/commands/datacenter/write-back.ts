@@ -15,7 +15,9 @@ export interface Fates {
   readonly changed: readonly string[];
 }
 
-/** Keeps only the newest set-aside item of each key. */
+/**
+ * Keeps only the newest set-aside item of each key. The items of a key must be sorted oldest first.
+ */
 export function newestOf(items: readonly JsonView[]): readonly JsonView[] {
   return [...new Map(items.map((item) => [item.field('Key').text(), item])).values()];
 }

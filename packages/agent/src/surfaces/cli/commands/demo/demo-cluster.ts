@@ -74,9 +74,9 @@ export class DemoCluster {
   }
 
   /**
-   * Waits until every agent answers, knows a leader and sees all members of its datacenter.
+   * Waits until every agent answers, knows a leader and sees all members of its gossip pool.
    *
-   * After two minutes, rejects with the state of the slowest agent.
+   * Rejects if an agent has ended, or is not ready after two minutes.
    */
   async untilReady(board: ProgressBoard, signal: AbortSignal): Promise<void> {
     await Promise.all(this.children.map((child) => this.#untilReady(child, board, signal)));
@@ -132,7 +132,7 @@ async function stateOf(
 async function getJson(place: DemoPlace, path: string): Promise<JsonView> {
   const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
   const response = await fetch(`${httpAddressOf(place)}${path}`, { signal });
-  // Use the answer even if its status is an error. A server without a leader answers with such a
-  // status.
+  // Treat an error status as an empty answer, not as a failure. A server without a leader answers
+  // with such a status.
   return new JsonView(response.ok ? await response.json() : await response.text().then(() => ''));
 }

@@ -36,7 +36,10 @@ export class Screen {
     this.#write(`${up}${lines.map((line) => `\u001b[2K${line}\n`).join('')}`);
   }
 
-  /** Suppresses all further output. Used if the demo ends while a step is still running. */
+  /**
+   * Suppresses all output until `unmute` is called. Used if the demo ends while a step is still
+   * running.
+   */
   mute(): void {
     this.#isMuted = true;
   }

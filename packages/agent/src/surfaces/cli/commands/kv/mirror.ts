@@ -85,7 +85,7 @@ function sourceOf({ client, flags, host }: CommandContext, from: string): Source
     return { name: datacenter, client, datacenter };
   }
   // Build a separate client for the source, which must not get the target's address or token. Only
-  // the TLS files are shared.
+  // TLS settings are shared.
   const given = new Map([['http-addr', [from]]]);
   const token = flags.text('from-token');
   if (token !== undefined) given.set('token', [token]);

@@ -52,7 +52,7 @@ export class LockKeys {
     return { pairs: pairs.map(readPair), index: String(response.headers['x-consul-index'] ?? '') };
   }
 
-  /** Writes keys under conditions. @returns whether the conditions were met. */
+  /** Writes a key under the conditions in `query`. @returns whether the conditions were met. */
   async write(
     key: string,
     query: Readonly<Record<string, string>>,

@@ -14,7 +14,9 @@ export interface MutexOptions {
   readonly keys: LockKeys;
   readonly session: LockSession;
   readonly world: LockWorld;
-  /** After this many failures in a row, the lock counts as lost. */
+  /**
+   * The number of reads that may fail in a row. After one more failure, the lock counts as lost.
+   */
   readonly retryCountMax: number;
 }
 

@@ -24,7 +24,7 @@ export class StatusKeeper {
   readonly #writer: KeyWriter;
   readonly #path: string;
 
-  /** @param path - the mirror's status key. Its other keys are below it. */
+  /** @param path - the prefix below which this mirror stores its status and hashes. */
   constructor(client: ApiClient, path: string) {
     this.#client = client;
     this.#writer = new KeyWriter(client);

@@ -63,7 +63,10 @@ export class Mirror {
     this.#writer = new KeyWriter(options.target);
   }
 
-  /** Copies the source's changes. All rounds but the first wait for a change. */
+  /**
+   * Copies the source's changes. Waits for a change, except in the first round and after an answer
+   * that was not trusted.
+   */
   async round(): Promise<MirrorRound> {
     const { target, toPrefix, status, sourceName } = this.#options;
     this.#status ??= await status.load();

@@ -17,7 +17,8 @@ export function areaPath(id: string, rest = ''): string {
 /**
  * The area's id, from `-id` or `-peer-datacenter`.
  *
- * @throws AgentError `INVALID_USAGE` if neither or both are given, or if no area matches.
+ * @throws AgentError `INVALID_USAGE` if neither or both are given, or `UNEXPECTED_RESPONSE` if no
+ * area has that peer datacenter.
  */
 export async function areaId({ client, flags }: CommandContext): Promise<string> {
   const id = flags.text('id');
