@@ -64,7 +64,8 @@ async function operate(
       return await gateway.serve(keyringOperate, question, { ...options, datacenter });
     } catch (error) {
       if (datacenter === config.datacenter) throw error;
-      // Report a datacenter that cannot be reached, and still show the others.
+      // Record an unreachable datacenter as a failed pool, so that the final error can list it
+      // together with the other failures.
       return [unreached(datacenter, error)];
     }
   };

@@ -10,7 +10,7 @@ import { kvTable } from './table.js';
 
 /**
  * Converts a KV command into the writes to send to the primary. Returns undefined if the command
- * changes only local keys.
+ * changes only local keys, or takes or releases a lock.
  *
  * A check-and-set names an index of the client's own datacenter. That index means nothing in other
  * datacenters, so the writes carry the key's global version instead. Returns `conflict` if the key

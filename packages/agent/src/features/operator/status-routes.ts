@@ -3,7 +3,9 @@ import type { Route } from '../../kit/http/route.js';
 import type { RouteContext } from '../route-context.js';
 import { statusLeader, statusPeers } from './endpoints.js';
 
-/** Routes that name the leader and the voters. Neither answer carries an index. */
+/**
+ * Routes that name the leader and the servers of the Raft group. Neither answer carries an index.
+ */
 export function statusRoutes({ gateway }: RouteContext): readonly Route[] {
   return [
     {

@@ -15,7 +15,10 @@ import type { QueryService } from './table.js';
 /** The request for the instances that match a query. */
 export interface InstancesRequest {
   readonly service: QueryService;
-  /** Sort by distance from this node; empty: in random order. */
+  /**
+   * Sort by distance from this node. If `near` and `nearAddress` are both empty, the order is
+   * random.
+   */
   readonly near: string;
   /** Sort by distance from the node with this address. */
   readonly nearAddress: string;

@@ -90,7 +90,7 @@ export interface QueryOutcome {
   readonly dnsTtl: string;
   /** The datacenter of the instances. */
   readonly datacenter: string;
-  /** The number of other datacenters that were tried before instances were found. */
+  /** The number of other datacenters that were tried, including the one that had the instances. */
   readonly failoverCount: number;
   readonly lastContactMs: number;
   readonly isLeaderKnown: boolean;

@@ -21,7 +21,8 @@ export interface QueryFailover {
   /** The datacenters to try after the nearest ones, in this order. */
   readonly datacenters: readonly string[];
   /**
-   * The datacenters in the newer notation of Consul. If present, the other two fields are ignored.
+   * The datacenters in the newer notation of Consul. A query that also sets `nearestCount` or
+   * `datacenters` is refused.
    */
   readonly targets: readonly string[];
 }

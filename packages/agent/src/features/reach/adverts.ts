@@ -28,7 +28,8 @@ const plainCodec: Codec<readonly Advert[]> = listCodec(
 );
 
 /**
- * Codec of route advertisements. Decoding refuses anything that a correct server would not send.
+ * Codec of route advertisements. Decoding refuses a message that is too large or has an invalid
+ * path or cost.
  */
 export const advertsCodec: Codec<readonly Advert[]> = {
   encode: (adverts) => plainCodec.encode(adverts.slice(0, ADVERT_COUNT_MAX)),

@@ -308,7 +308,8 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   }
 
   /**
-   * Sends changed adverts to the neighbouring datacenters. Every server of a neighbour gets them.
+   * Sends changed adverts to the neighbouring datacenters. Every server of a neighbour gets them,
+   * unless it has stopped answering.
    */
   #tellNews(nowMs: number): readonly ReachEffect[] {
     if (nowMs < (this.#news.dueAtMs ?? Number.POSITIVE_INFINITY)) return [];

@@ -49,7 +49,10 @@ export class WayBook {
     return (this.#ways.get(datacenter) ?? []).filter((way) => avoids(way, passed));
   }
 
-  /** When a datacenter lost its last route; undefined: it has one, or was never reached. */
+  /**
+   * When a datacenter lost its last route; undefined: it has one, was never reached, or was lost so
+   * long ago that `renew` has forgotten it.
+   */
   lostAtMs(datacenter: string): number | undefined {
     return this.#lostAtMs.get(datacenter);
   }

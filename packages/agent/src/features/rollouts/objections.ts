@@ -15,8 +15,9 @@ import { PREFIX_KEYS, prefixTable, rolloutKey, rolloutTable } from './table.js';
  * Returns why the primary must refuse a write because of rollouts, or undefined if the write is
  * allowed.
  *
- * All writes to the items of an active rollout are refused. Otherwise a client in the first wave
- * could read the new value and write it back, which would publish it in all datacenters at once.
+ * Writes to the items of an active rollout are refused, except the write that finishes it.
+ * Otherwise a client in the first wave could read the new value and write it back, which would
+ * publish it in all datacenters at once.
  */
 export function objectionToWrite(
   transaction: StateTransaction,

@@ -74,8 +74,8 @@ function setRecord(record: RolloutRecord, expected: Expectation): WriteOperation
 }
 
 /**
- * Returns a rollout's record, marked as reverted. Large values are dropped, so that the record
- * replicates quickly.
+ * Returns a rollout's record, marked as halted, aborted or reverted. Large values are dropped, so
+ * that the record replicates quickly.
  */
 export function takenBack(
   record: RolloutRecord,

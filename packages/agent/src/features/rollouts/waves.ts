@@ -31,7 +31,7 @@ export function hasReached(rollout: RolloutRecord, datacenter: string): boolean 
 
 /**
  * The waves of a new rollout. A last wave for all other datacenters is added if it is missing, so
- * that every datacenter is watched before the values become final.
+ * that every datacenter belongs to a wave.
  */
 export function wavesOf({ waves }: Pick<Schedule, 'waves'>): readonly Wave[] {
   const all = waves.at(-1)?.includes('*') === true ? waves : [...waves, ['*']];

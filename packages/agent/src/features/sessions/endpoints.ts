@@ -81,7 +81,8 @@ export const sessionApply: WriteEndpoint<SessionCommand, boolean> = {
 };
 
 /**
- * Restarts a session's TTL. Answers with the session, or with an empty list if it does not exist.
+ * Restarts a session's TTL. Answers with the session, or with an empty list if it does not exist or
+ * is about to end.
  */
 export const sessionRenew: ServerEndpoint<NameRequest, readonly Session[]> = {
   name: 'Session.Renew',

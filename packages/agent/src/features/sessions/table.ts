@@ -39,7 +39,10 @@ export interface SessionDefinition extends PlainPart<typeof sessionFields> {
   readonly serviceChecks: readonly ServiceCheck[];
   /** The same as `nodeChecks`, from clients that only know the older field `Checks`. */
   readonly olderChecks: readonly string[];
-  /** How long the session's keys cannot be locked again after the session has ended. */
+  /**
+   * How long the session's keys cannot be locked again after the session has ended. A value above
+   * 60 s counts as 60 s.
+   */
   readonly lockDelayNs: number;
   /**
    * Whether the end of the session deletes the keys that it has locked. Otherwise they are

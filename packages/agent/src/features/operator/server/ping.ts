@@ -31,7 +31,7 @@ function ping(
 
 /**
  * How far a server's clock is ahead of this machine's; undefined if the server does not send its
- * time. Rejects if the server does not answer.
+ * time or answers too slowly. Rejects if the server does not answer.
  */
 export async function askAheadMs(
   connections: ConnectionPool,

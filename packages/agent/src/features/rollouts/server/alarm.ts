@@ -1,11 +1,14 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 
 /**
- * Minimum time between two calls of the alarm's function, so that constant catalogue changes cannot
- * keep the leader busy.
+ * Minimum time from one call of the alarm's function to a call that `soon` requests, so that
+ * constant catalogue changes cannot keep the leader busy.
  */
 const GAP_MS = 10;
-/** After a slow call, the time from its start to the next call is this multiple of its duration. */
+/**
+ * After a slow call, the minimum time is this multiple of the call's duration instead, counted from
+ * its start.
+ */
 const GAP_FACTOR = 10;
 
 /** Calls a function at a deadline, or soon after a change. */

@@ -107,7 +107,8 @@ export class Starter implements WriteGate {
 
   /**
    * Collects the reports of all datacenters.
-   * @throws RequestError that names the datacenters whose servers run an older release.
+   * @throws RequestError that names the datacenters whose servers run an older release. With
+   * `allowsOlder`, it throws only if the primary is one of them.
    */
   async #survey({ allowsOlder }: { allowsOlder: boolean }): Promise<readonly DatacenterReport[]> {
     const reports = await this.#surveyor.survey();

@@ -47,7 +47,8 @@ export class Surveyor {
 
   /**
    * Returns the members' reports as the primary sees them, since the primary decides about the
-   * waves. If the primary returns none, this datacenter asks the members directly. Never rejects.
+   * waves. If the call to the primary fails, this datacenter asks the members directly. Never
+   * rejects.
    */
   async survey(): Promise<readonly DatacenterReport[]> {
     const { context, holder } = this.#parts;
