@@ -61,7 +61,7 @@ function safeJson(value: unknown): string {
   }
 }
 
-/** Escapes line ends, so that text from a peer or user cannot forge a second line. */
+/** Replaces line ends by spaces, so that text from a peer or user cannot forge a second line. */
 function oneLine(text: string): string {
   return text.replace(/[\r\n]+/g, ' ');
 }

@@ -266,7 +266,10 @@ const serviceTraffic: readonly MetricDescription[] = [
   ]),
 ];
 
-/** Every metric that an agent emits. A test compares this list with the sources. */
+/**
+ * Every metric that an agent, a proxy or a gateway emits. A test compares this list with the
+ * sources.
+ */
 export const metricList: readonly MetricDescription[] = [
   ...requests,
   ...machine,

@@ -52,7 +52,7 @@ export type HttpTransport = (request: HttpRequest) => Promise<HttpResponse>;
  * Creates a transport that opens a new connection for each request, because an idle one would
  * prevent the process from ending.
  *
- * @param warn - called with the path of a file of authorities that cannot be read.
+ * @param warn - called with a warning if a file of certificate authorities cannot be read.
  */
 export function createHttpTransport(
   env: Readonly<Record<string, string | undefined>>,
@@ -213,11 +213,12 @@ function reasonOf({ url, tls }: HttpRequest, cause: Error, proxy?: string): stri
   const { code } = cause as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return `dial tcp ${url.host}: connect: connection refused`;
   if (isPlaintextAnswer(cause)) return `${url.host} does not speak TLS; try http://${url.host}`;
-  // This error means that the server expects TLS: it closes the connection after plain HTTP.
+  // This error may mean that the server expects TLS: such a server closes the connection after
+  // plain HTTP.
   if (url.protocol === 'http:' && cause.message === 'socket hang up') {
     return `${url.host} ended the connection; if it speaks TLS, try https://${url.host}`;
   }
-  // This error means that the server has `verify_incoming` and refuses the certificate.
+  // This error may mean that the server has `verify_incoming` and refuses the certificate.
   if (url.protocol === 'https:' && tls.certFile !== undefined && code === 'ECONNRESET') {
     return `${url.host} ended the connection; it accepts no certificate that has expired or is of an authority unknown to it, as ${tls.certFile} may be`;
   }

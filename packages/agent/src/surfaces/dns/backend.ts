@@ -79,7 +79,7 @@ export interface DnsBackend {
     readonly datacenter: string | undefined;
     readonly family?: AddressFamily;
   }): Promise<DnsOutcome<DnsNode>>;
-  /** Returns all instances, including critical ones. An unknown service has none. */
+  /** Returns the instances, which may include critical ones. An unknown service has none. */
   serviceInstances(request: ServiceLookup): Promise<DnsOutcome<readonly DnsInstance[]>>;
   /** Runs a prepared query, by name or id. Its instances keep their order. */
   preparedQuery(request: {

@@ -33,7 +33,7 @@ export type DecodedQuery =
       readonly query: DnsQuery;
       readonly rcode: 'format' | 'unsupported' | 'refused';
     }
-  /** Send no answer: the message is a response itself, or too short to contain a query. */
+  /** Send no answer: the message is a response itself, or too short or too long for a query. */
   | { readonly type: 'drop'; readonly reason: 'short' | 'response' | 'too-long' };
 
 /** Maximum length of a query. Names have at most 255 bytes, and there are few options. */

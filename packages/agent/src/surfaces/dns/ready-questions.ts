@@ -91,8 +91,8 @@ export class ReadyQuestions {
   }
 
   /**
-   * Returns a cached response to a UDP message, or undefined if the caller must build one. Never
-   * throws.
+   * Returns a cached response to a UDP message, `rate-limited` if the rate limit refuses the read,
+   * or undefined if the caller must build a response. Never throws.
    */
   find(question: Uint8Array, nowMs: number): Uint8Array | 'rate-limited' | undefined {
     const key = keyOf(question);

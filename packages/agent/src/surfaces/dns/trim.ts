@@ -43,8 +43,8 @@ export function encodeTrimmed(response: DnsResponse, settings: TrimSettings): Ui
     const isCut = candidate.answers.length < response.answers.length;
     return encodeResponse(candidate, { isCompressed, isTruncated: isCut && isTruncationShown });
   };
-  // The response must also fit without name compression, since an intermediate resolver may undo
-  // the compression.
+  // A UDP response without EDNS0 must also fit without name compression, since an intermediate
+  // resolver may undo the compression.
   const fits = ({ bytes, plainBytes }: EncodedResponse): boolean =>
     (isPlainUdp ? plainBytes : bytes.length) <= bytesMax;
   const counted = withAnswers(response, countLimit(response, settings));

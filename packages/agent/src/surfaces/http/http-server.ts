@@ -35,7 +35,8 @@ export interface HttpServer {
   /** Uses another certificate for new connections. Has no effect on plain HTTP. */
   useCertificate(tls: NonNullable<HttpServerOptions['tls']>): void;
   /**
-   * Refuses new requests and lets running ones finish. Resolves when all connections are closed.
+   * Stops accepting connections, cancels GET requests, and gives other running requests
+   * `stopTimeoutMs` to finish. Resolves when all connections are closed.
    */
   stop(): Promise<void>;
 }
@@ -44,8 +45,8 @@ export interface HttpServer {
 const TIME_LIMIT_GRANULARITY_MS = 1000;
 
 /**
- * Time between two TCP keep-alive probes. They detect clients that are gone, since answers may take
- * minutes.
+ * How long a connection is idle before TCP keep-alive probes begin. They detect clients that are
+ * gone, since answers may take minutes.
  */
 const KEEP_ALIVE_PROBE_MS = 30_000;
 
@@ -139,7 +140,7 @@ class NodeHttpServer implements HttpServer {
     this.#isStopping = true;
     const { clock } = this.#options;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    // Cancel reads that wait for a change. A running write may finish.
+    // Cancel all reads, since they may be waiting for a change. A running write may finish.
     for (const exchange of this.#exchanges)
       if (exchange.message.method === 'GET') exchange.cancel();
     // Wait for one turn of the event loop, so that requests which have already arrived are read and

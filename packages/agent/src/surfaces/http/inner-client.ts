@@ -16,7 +16,7 @@ export interface InnerRequest {
   readonly body?: string;
   /** The path and query: `/v1/...`. */
   readonly target: string;
-  /** The token's secret; empty: the agent's own token. */
+  /** The token's secret; empty: the agent's default token. */
   readonly token: string;
   readonly signal: AbortSignal;
 }

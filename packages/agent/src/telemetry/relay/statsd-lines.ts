@@ -2,7 +2,9 @@ import type { MetricLabels } from '@konsul/runtime';
 
 /** One measured value with the full name of its metric. */
 export interface Measurement {
-  /** A counter, a gauge, or an observation. Durations are in milliseconds. */
+  /**
+   * A counter, a gauge, or an observation. An observation has the type `ms`, whatever its unit is.
+   */
   readonly type: 'c' | 'g' | 'ms';
   readonly name: string;
   readonly value: number;

@@ -30,7 +30,7 @@ export interface ContainerPlan {
    * as root.
    */
   readonly user: ContainerUser | undefined;
-  /** The data directory, which `user` must own. Undefined if the command writes to no directory. */
+  /** The data directory, which `user` must own. Undefined for every command except `agent`. */
   readonly dataDirectory: string | undefined;
   readonly warnings: readonly string[];
 }

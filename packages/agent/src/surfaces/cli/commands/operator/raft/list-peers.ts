@@ -5,7 +5,9 @@ import type { CliCommand } from '../../../command.js';
 import type { JsonView } from '../../../json-view.js';
 
 const HEAD = ['Node', 'ID', 'Address', 'State', 'Voter', 'RaftProtocol'];
-/** Printed instead of a server's state when that is unknown because there is no leader. */
+/**
+ * Printed instead of a server's index or lag when that is unknown, for example without a leader.
+ */
 const UNKNOWN = '(unknown)';
 
 /** `operator raft list-peers`. Source: Consul's command of that name. */
