@@ -105,10 +105,7 @@ async function refusesGlobalWrites(agent) {
   log(`a global write is refused after ${Math.round(tookMs)} ms: ${text.trim()}`);
 }
 
-/**
- * Makes every kind of change at the primary while dc2 cannot reach it, and waits until the
- * tombstones expire.
- */
+/** Updates, deletes and creates global keys at the primary while dc2 cannot reach it. */
 async function changeAtPrimary({ primary }, round) {
   const from = 1 + round * 200;
   for (let at = from; at < from + 100; at += 1)

@@ -49,7 +49,7 @@ const peer = values.peer === 'memberlist' ? goPeer('memberlist-member') : values
 if (peer !== undefined) sides.peer = peer;
 const log = (line) => process.stderr.write(`${line}\n`);
 
-// End all started processes, however this one ends.
+// End all started processes when this one exits, also after a signal.
 process.once('exit', endAll);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(130));
 setTimeout(

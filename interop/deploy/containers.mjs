@@ -45,7 +45,7 @@ export async function createNetwork() {
 
 const quoted = (word) => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** The last lines that each container has printed since the previous call. */
+/** The last lines of output of each container that was started since the previous call. */
 export function lastOutputs() {
   const shown = containers.splice(0).map(({ name, output }) => {
     return `-- ${name}\n${output.split('\n').slice(-12).join('\n')}`;

@@ -6,7 +6,7 @@ import { ownCheckout } from '../releases/agent-process.mjs';
 const PROGRAM = join(ownCheckout, 'packages/agent/bin/konsul.mjs');
 const ANSWER_MS_MAX = 10_000;
 
-/** @returns the first cause and everything else that the command printed, with the time it took. */
+/** @returns the causes that the command named, its whole output, and the time it took. */
 function explain(words) {
   return new Promise((resolve) => {
     const startedAtMs = performance.now();

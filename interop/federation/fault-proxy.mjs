@@ -24,8 +24,8 @@ class Link {
   }
 
   /**
-   * Drops all traffic without notifying either side. When the link is restored, everything arrives
-   * late.
+   * Holds back all traffic without notifying either side. When the link is restored, everything
+   * arrives late.
    */
   blackHole() {
     this.#state = 'hole';

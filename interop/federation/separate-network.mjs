@@ -34,7 +34,8 @@ export function ip(words, entry = []) {
 /**
  * Creates an empty network, which lasts as long as a process in it.
  *
- * @returns the name of the network, and the command that runs a program in it.
+ * @returns the id of that process, by which `ip` finds the network, and the command that runs a
+ * program in it.
  */
 export async function emptyNetwork() {
   const holder = spawn('unshare', ['--net', 'sleep', 'infinity'], { stdio: 'ignore' });

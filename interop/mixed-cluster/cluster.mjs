@@ -175,7 +175,10 @@ function textOf(found) {
   return found.map(({ viewer, amiss }) => `${viewer.name}:\n${amiss}`).join('\n');
 }
 
-/** The missing and the additional lines; both lists are sorted. */
+/**
+ * The missing and the additional lines, as text; undefined if there are none. Both lists must be
+ * sorted.
+ */
 function differences(lines, wanted) {
   if (lines.join('\n') === wanted.join('\n')) return undefined;
   const rest = [...wanted];

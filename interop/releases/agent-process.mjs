@@ -19,7 +19,7 @@ const STOP_MS_MAX = 15_000;
 const LOG_LINES_SHOWN = 12;
 const running = new Set();
 
-// End all started processes, however this one ends.
+// End all started processes when this one exits, also after a signal.
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });

@@ -100,7 +100,7 @@ export const services = [
   { Name: 'socket', SocketPath: '/run/socket.sock' },
 ];
 
-/** Checks that are registered separately: one of every kind, for the node or for a service. */
+/** Checks of several kinds that are registered separately, for the node or for a service. */
 export const checks = [
   { ID: 'disk', Name: 'Disk', Args: ['/bin/true', 'a b'], Interval: DAY, Status: 'passing' },
   { ID: 'udp', Name: 'UDP', UDP: '10.1.0.5:53', Interval: DAY, ServiceID: 'db', Status: 'warning' },

@@ -7,10 +7,7 @@ const SERVER_HOSTS = ['127.0.9.1', '127.0.9.2', '127.0.9.3'];
 const CLIENT_HOSTS = ['127.0.9.4', '127.0.9.5'];
 const FAR_HOSTS = ['127.0.9.11', '127.0.9.12', '127.0.9.13'];
 
-/**
- * The services of each client agent: one with a check that runs, one with a heartbeat; and a check
- * of the node.
- */
+/** The services of a client agent: one with an HTTP check, and one with a TTL check. */
 function servicesOf({ name, address }) {
   const isAlive = `http://${address}/v1/agent/self`;
   return [

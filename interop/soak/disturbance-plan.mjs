@@ -4,7 +4,9 @@ import { pick, randomBetween, seededRng, shuffle } from '@konsul/runtime/core';
 const UNTOUCHED_SHARE = 1 / 3;
 /** The share of the other processes that may be disturbed at one time. */
 const DISTURBED_SHARE = 1 / 3;
-/** The range of the mean time between two disturbances of one process. */
+/**
+ * The range of the time from one planned disturbance to the next, which may hit another process.
+ */
 const PAUSE_BETWEEN_S = [1, 5];
 const STOPPED_S = [0.5, 25];
 const KILLED_S = [0.5, 45];

@@ -4,7 +4,7 @@ import type { ClusterChange } from '../cluster/cluster.js';
 
 /** Statistics of the members' views over a run. */
 export interface ViewLog {
-  /** The number of different view sizes that occurred at any member. */
+  /** The number of different view sizes that occurred at any watched member. */
   readonly distinctSizeCount: number;
   /** The number of different views of a member, on average and at most. */
   readonly viewsPerMemberMean: number;
