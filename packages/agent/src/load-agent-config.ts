@@ -4,9 +4,8 @@ import { checkFirstEntries } from './features/config-entries/server/first-entry-
 import { checkDefinitions } from './machine/check-definitions.js';
 
 /**
- * Reads files and flags into one validated configuration, including services, checks and config
- * entries. The validation is complete: a configuration that passes it cannot make the agent's start
- * fail.
+ * Reads files and flags into one validated configuration. It also validates services, checks and
+ * config entries, so that mistakes in them are found before the agent starts.
  *
  * @throws AgentError `INVALID_CONFIG` with one line for each mistake, which names the file or flag,
  * the key and the bound.

@@ -22,7 +22,7 @@ export interface CatalogSenderOptions {
   readonly node: () => NodeDefinition;
   /** The secret of the agent's own token; empty: it has none. */
   readonly agentToken: () => string;
-  /** The secret for services and checks without a token of their own; empty: none. */
+  /** The secret for services and their checks if they have no token of their own; empty: none. */
   readonly defaultToken: () => string;
   readonly logger: Logger;
   /** Aborts when the agent stops. */

@@ -234,7 +234,7 @@ export class LocalState implements LocalCatalog {
 
   /**
    * Clears the out-of-sync flags of the records in an operation. Called when the catalogue has
-   * accepted the operation or permanently refused it.
+   * accepted the operation or denied it for lack of rights.
    */
   settle(operation: SyncOperation): void {
     switch (operation.type) {

@@ -129,8 +129,8 @@ function checkSession(found: KvPair | undefined, given: KvPair): readonly KvPair
 }
 
 /**
- * Strips the value from the result of a write. The client already knows the value; only read
- * operations return values.
+ * Strips the value from the result of a write or a check. Only `get`, `get-or-empty` and `get-tree`
+ * return values.
  */
 function withoutValue(pair: KvPair | undefined): readonly KvPair[] {
   return pair === undefined ? [] : [{ ...pair, value: NO_VALUE }];

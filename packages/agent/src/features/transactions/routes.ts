@@ -106,6 +106,7 @@ export function txnResultView({ kv, node, service, check }: TxnItem): View {
   if (service !== undefined) return { Service: nodeServiceView(service, AS_REGISTERED) };
   if (check === undefined) return {};
   const { serviceTags } = check;
-  // Consul answers null for an empty list here, and nowhere else.
+  // Consul writes empty `ServiceTags` as null in a transaction's answer, unlike in its other
+  // answers about checks.
   return { Check: { ...checkView(check), ServiceTags: orNull(serviceTags) } };
 }

@@ -10,7 +10,10 @@ import { outputOf } from './short-instances.js';
 
 /** The maximum number of names that one cause lists. */
 const NAME_COUNT_MAX = 8;
-/** The most causes that are listed. Those that affect the most instances come first. */
+/**
+ * The maximum number of causes that are listed. Critical ones come before warnings, and in each
+ * group those that affect the most instances come first.
+ */
 const CAUSE_COUNT_MAX = 100;
 
 /** Causes with the same service and check name, which are shown as one cause. */

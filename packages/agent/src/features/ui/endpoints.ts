@@ -51,7 +51,7 @@ export const uiInstances: ReadEndpoint<
   read: (state, { name }, watch) => shortInstances(state, name, watch),
 };
 
-/** The reasons why checks are critical. */
+/** The reasons why checks are critical or have a warning. */
 export const uiCauses: ReadEndpoint<NoRequest, Causes> = {
   name: 'Ui.Causes',
   kind: 'read',

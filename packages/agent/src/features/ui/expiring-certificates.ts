@@ -18,7 +18,10 @@ export interface ExpiringCertificate {
   readonly nodes: readonly string[];
 }
 
-/** The lines of the check's output about certificates that expire soon. */
+/**
+ * The lines of the check's output about certificates that have expired or expire soon. Returns the
+ * whole output if it has no such line.
+ */
 export function lateLinesOf(output: string): string {
   return output.match(LATE_LINE)?.join('\n') ?? output;
 }

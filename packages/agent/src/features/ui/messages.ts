@@ -36,7 +36,10 @@ export interface CriticalCause {
   readonly nodes: readonly string[];
   /** The services with instances on the node, up to a limit; empty unless a node is the cause. */
   readonly services: readonly string[];
-  /** The number of instances that service discovery no longer returns because of this cause. */
+  /**
+   * The number of instances that this cause affects. For a warning of a node check, it is the
+   * number of nodes instead.
+   */
   readonly instanceCount: number;
 }
 

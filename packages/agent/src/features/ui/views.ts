@@ -129,7 +129,10 @@ export function suspectView(changes: readonly Change[], failedAtMs: number): Vie
   return suspect === undefined ? null : changeView(suspect);
 }
 
-/** JSON of a reason why checks are critical. Its start time is looked up in the recent changes. */
+/**
+ * JSON of a reason why checks are critical or have a warning. Its start time is looked up in the
+ * recent changes.
+ */
 export function causeView(cause: CriticalCause, changes: readonly Change[]): View {
   const sinceMs = sinceOf(changes, cause);
   // Suggest a recent data change as the likely cause only for service failures, since a data change

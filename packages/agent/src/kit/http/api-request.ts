@@ -106,7 +106,10 @@ export class ApiRequest {
     return Array.isArray(value) ? (value[0] ?? '') : (value ?? '');
   }
 
-  /** The address of the client. Behind proxies, it is the first address in `X-Forwarded-For`. */
+  /**
+   * The address of the client: the first address in `X-Forwarded-For`, or else the address that the
+   * connection comes from.
+   */
   get clientAddress(): string {
     const forwarded = this.header('x-forwarded-for').split(',')[0]?.trim() ?? '';
     return isIP(forwarded) === 0 ? this.#parts.callerAddress : forwarded;

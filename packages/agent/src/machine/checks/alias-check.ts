@@ -127,7 +127,11 @@ export class RemoteAliasCheck implements CheckRunner {
     }
   }
 
-  /** Waits until the node's checks have changed since `minIndex`. @returns their new index. */
+  /**
+   * Waits until the node's checks have changed since `minIndex` or `WAIT_MS` has passed, then
+   * reports the status.
+   * @returns the index of the checks.
+   */
   async #look(minIndex: number): Promise<number> {
     const { node, serviceId, token, gateway, report } = this.#options;
     const options = {

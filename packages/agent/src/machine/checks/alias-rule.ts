@@ -5,13 +5,14 @@ import type { ProbeResult } from './probe.js';
 /** The service or node whose health an alias check copies. An empty service stands for the node. */
 export interface AliasSubject {
   readonly serviceId: string;
-  /** Whether the service is registered; true if no service is given. */
+  /** Whether the service is registered. Ignored if no service is given. */
   readonly isServiceKnown: boolean;
   readonly node: string;
 }
 
 /**
- * The worst status among the checks of a service or node.
+ * The worst status among the node's own checks and, if a service is given, the checks of that
+ * service.
  *
  * @param checks - all checks of the node, except the alias check itself.
  */

@@ -114,7 +114,11 @@ export class StatusThreshold {
     this.#failureCount = thresholds.failuresBeforeCritical;
   }
 
-  /** Adds a result. @returns the new status, or undefined if the status does not change. */
+  /**
+   * Adds a result.
+   * @returns the status to report, which may be the same as before; undefined if the results in a
+   * row have not reached their threshold yet.
+   */
   take(status: CheckStatus): CheckStatus | undefined {
     const { successBeforePassing, failuresBeforeWarning, failuresBeforeCritical } =
       this.#thresholds;

@@ -41,7 +41,10 @@ interface Incoming {
   bytes: number;
 }
 
-/** Makes images of a leader's replicated state, and replaces the state by restored images. */
+/**
+ * Makes images of a server's replicated state. On the leader, it also replaces the state by
+ * restored images.
+ */
 export class StateImages {
   readonly #options: StateImagesOptions;
   /**
