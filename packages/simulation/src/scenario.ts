@@ -21,7 +21,7 @@ export interface ScenarioCommand {
 export interface ScenarioHost {
   /** The function of each command. Its errors are reported with the line. */
   readonly commands: Readonly<Record<string, (command: ScenarioCommand) => void | Promise<void>>>;
-  /** The effects since the last call, one per line. No line may be empty. */
+  /** The effects since the last call, one per line. An empty line is recorded as `.`. */
   takeLines(): readonly string[];
 }
 

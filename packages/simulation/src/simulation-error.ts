@@ -33,7 +33,7 @@ export type SimulationErrorCode =
   | 'SCENARIO_COMMAND'
   | 'SCENARIO_MISMATCH';
 
-/** Every error that this package throws. Recognise it by `code`. */
+/** The error class of this package. Recognise it by `code`. */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError';
   readonly code: SimulationErrorCode;

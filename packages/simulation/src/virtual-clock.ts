@@ -23,8 +23,9 @@ const DEFAULT_EVENTS_PER_INSTANT_MAX = 1_000_000;
 /**
  * A clock whose time moves only by calls of its methods.
  *
- * At each instant, scheduled callbacks run first and deferred ones after them, both in order. This is how an
- * event loop handles everything that is ready before it ends a turn.
+ * At each instant, scheduled callbacks run first and deferred ones after them, both in order,
+ * unless `tieRng` shuffles the scheduled ones. This is how an event loop handles everything that is
+ * ready before it ends a turn.
  */
 export class VirtualClock implements Clock {
   readonly #heap = new EventHeap();

@@ -112,7 +112,8 @@ export class WorldNode {
     if (this.#view === undefined || !this.#isPaused) return;
     this.#options.trace('resume');
     this.#isPaused = false;
-    // Release the network first, so that waiting messages are handled before the timers that became due.
+    // Release the network first, so that waiting messages are handled before the node's deferred
+    // callbacks. The timers that became due run before both.
     this.#options.network.release(this.address);
     this.#view.release();
   }

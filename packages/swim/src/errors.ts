@@ -40,7 +40,7 @@ export interface SwimErrorOptions extends ErrorOptions {
   readonly joinFailures?: readonly JoinFailure[];
 }
 
-/** Every error that this package throws or rejects with. Recognise it with {@link isSwimError}. */
+/** The error class of this package. Recognise it with {@link isSwimError}. */
 export class SwimError extends Error {
   override readonly name = 'SwimError';
   readonly code: SwimErrorCode;

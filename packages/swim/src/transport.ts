@@ -5,7 +5,7 @@ import type { DatagramTransport, StreamTransport } from '@konsul/runtime';
  * the same host and port, because a member announces only one address.
  *
  * Datagrams need not use UDP: anything that preserves message boundaries works, for example pooled
- * connections. Each stream carries one message in each direction and is then closed.
+ * connections. Each stream carries at most one message in each direction and is then closed.
  */
 export interface SwimTransport {
   readonly datagrams: DatagramTransport;

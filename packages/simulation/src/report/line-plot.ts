@@ -128,7 +128,8 @@ function path(run: readonly Point[], isStepped: boolean): string {
   for (const [x, y] of run) {
     const atX = coordinate(x);
     const atY = coordinate(y);
-    // Skip points that fall on the same pixel: they would only make the file larger.
+    // Skip a point whose rounded coordinates equal those of the previous one: it would only make
+    // the file larger.
     if (d !== '' && atX === drawnX && atY === drawnY) continue;
     if (d === '') d = `M${atX} ${atY}`;
     else d += isStepped ? `H${atX}V${atY}` : `L${atX} ${atY}`;

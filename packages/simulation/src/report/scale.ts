@@ -116,7 +116,10 @@ function logTicks(min: number, max: number): Tick[] {
   return ticks;
 }
 
-/** A number for people: 3 significant digits, with k for thousands and M for millions. */
+/**
+ * A number for people: 3 significant digits, with k from 10,000 on and M for millions. Very large
+ * and very small numbers get an exponent.
+ */
 export function formatNumber(value: number): string {
   if (!Number.isFinite(value)) return '–';
   const size = Math.abs(value);

@@ -12,8 +12,8 @@ export interface LatencyMatrix {
 
 export interface MatrixOptions {
   /**
-   * Whether the numbers are round-trip times or one-way latencies. Default `rtt`. Round-trip times
-   * are halved to get one-way latencies.
+   * Whether the numbers are round-trip times or one-way latencies. Round-trip times are halved to
+   * get one-way latencies.
    */
   readonly kind: 'rtt' | 'one-way';
   readonly unit: 'ms' | 's';

@@ -16,7 +16,10 @@ export function isNumber(cell: string): boolean {
   return cell !== '' && !Number.isNaN(Number(cell));
 }
 
-/** Reads the cells of a table with any separator. Empty lines and lines that begin with `#` are ignored. */
+/**
+ * Reads the cells of a table, separated by semicolons, tabs, commas or spaces. Empty lines and
+ * lines that begin with `#` are ignored.
+ */
 export function readTable(text: string): readonly Row[] {
   const lines = text
     .split(/\r\n?|\n/)

@@ -30,7 +30,7 @@ export interface SimulationResult {
 
 export interface RunOptions {
   readonly protocol: SimulatedProtocol;
-  /** Called about once per virtual second. */
+  /** Called after a sample of the views, at most once per virtual second. */
   readonly progress?: (atMs: number, sample: ViewSample) => void;
 }
 

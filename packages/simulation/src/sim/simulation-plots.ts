@@ -138,7 +138,7 @@ export function loadPlot(result: SimulationResult, key: 'messageCount' | 'byteCo
   });
 }
 
-/** The common time axis of all pictures, with marks for the events of the run. */
+/** The common axis of the pictures over time, with marks for the events of the run. */
 function timeAxis({ description }: SimulationResult): {
   x: { title: string; min: number; max: number };
   spans: readonly Span[];

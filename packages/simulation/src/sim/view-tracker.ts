@@ -64,7 +64,10 @@ export class ViewTracker {
   /** The right view: all members that are running and have not left. */
   readonly #truth: Digest & { readonly seen: Set<number> } = { low: 0, high: 0, seen: new Set() };
 
-  /** A member's process starts, with only itself in its view. */
+  /**
+   * A member's process starts. Its view is empty until it reports members as joined, itself
+   * included.
+   */
   start(name: string, atMs: number): void {
     const id = this.#id(name);
     const view: View = { low: 0, high: 0, seen: new Set(), startedAtMs: atMs, isRunning: true };

@@ -27,7 +27,7 @@ export function accusationOf(
  * may have missed the accusation in gossip, and once it counts as dead, nobody contacts it any
  * more.
  *
- * Source: extension; Lifeguard's Buddy System (IV-C) in the other direction.
+ * Source: not in SWIM or memberlist; it is Lifeguard's Buddy System (IV-C) in the other direction.
  */
 export function answerProbe(
   context: SwimContext,

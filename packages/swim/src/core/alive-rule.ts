@@ -270,7 +270,7 @@ function accept(
 }
 
 /**
- * Answers a member that announces a lower incarnation than that of an accusation against it. After
+ * Answers a member whose announced incarnation is too low to refute an accusation against it. After
  * a restart it may not know that others consider it dead. We send it the accusation so that it can
  * refute it; otherwise it would stay dead. This is an extension: memberlist does not answer
  * (memberlist#311).

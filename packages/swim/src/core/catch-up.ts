@@ -30,7 +30,7 @@ const EXCHANGE_BURST_COUNT = 4;
  * declared dead. Gossip sometimes misses a member, which would otherwise learn of a change only in
  * the next regular exchange.
  *
- * Source: extension. To peers it looks like an ordinary exchange that comes early.
+ * Source: not in SWIM or memberlist. To peers it looks like an ordinary exchange that comes early.
  */
 export class CatchUp {
   readonly #context: SwimContext;

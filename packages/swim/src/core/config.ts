@@ -41,19 +41,19 @@ export interface SwimConfig {
    * Number of probes of a member that must fail in a row before the member is suspected. One failed
    * probe is enough if the member's machine refuses a connection, or if other members suspect it
    * too. The suspicion's timeout counts from the end of the first failed probe. Default 2; the SWIM
-   * and Lifeguard papers use 1. Extension.
+   * and Lifeguard papers and memberlist use 1.
    */
   readonly probeAttemptCount: number;
   /** Also ping over a stream when a direct ack is late. Default true. */
   readonly isStreamPingEnabled: boolean;
   /**
    * In clusters of up to 17 members, probe at the shorter gossip interval until each member has
-   * been probed once. Default true. Extension.
+   * been probed once. Default true. Not in SWIM or memberlist.
    */
   readonly isFirstProbeEager: boolean;
   /**
-   * Suspect a member at once if it refuses a stream ping, which shows that no process
-   * listens. Default true. Extension.
+   * Suspect a member at once if it refuses a stream ping, which shows that no process listens.
+   * Default true. Not in SWIM or memberlist.
    */
   readonly isRefusalTrusted: boolean;
 
@@ -121,12 +121,13 @@ export interface SwimConfig {
   readonly retransmitMultiplier: number;
   /**
    * Remember which members already have an update, and send it to all others before any member gets
-   * it again. Default true; with false, each packet goes to randomly chosen members. Extension.
+   * it again. Default true; with false, each packet goes to randomly chosen members. Not in SWIM or
+   * memberlist.
    */
   readonly isAudienceKept: boolean;
   /**
-   * Send new updates at once instead of in the next round, and shorten the rounds while the updates fill many
-   * packets. Default true. Extension.
+   * Send new updates at once instead of in the next round, and shorten the rounds while the updates
+   * fill many packets. Default true. Not in SWIM or memberlist.
    */
   readonly isEagerGossipEnabled: boolean;
   /** How long an extra round waits for further updates. Default 2 (WAN 10). */
@@ -145,12 +146,12 @@ export interface SwimConfig {
   /**
    * After our join, and after much of the cluster has changed, one extra push-pull exchange follows
    * after a random delay of one to two times this value. Default 500 (WAN 1,250). 0 turns it off.
-   * Extension.
+   * Not in SWIM or memberlist.
    */
   readonly catchUpDelayMs: number;
   /**
-   * With each exchange, also try a member that is dead but not forgotten, so that the two sides of a healed
-   * partition find each other again. Default true. Extension.
+   * With each exchange, also try a member that is dead but not forgotten, so that the two sides of
+   * a healed partition find each other again. Default true. Not in SWIM or memberlist.
    */
   readonly isReconnectEnabled: boolean;
   /**
@@ -166,7 +167,7 @@ export interface SwimConfig {
   /**
    * Maximum bytes of incomplete messages that all accepted streams may hold together. Above this,
    * the stream that holds the most is closed. The allocated buffers may take twice this much
-   * memory. Default 64 MiB. Extension.
+   * memory. Default 64 MiB. Not in SWIM or memberlist.
    */
   readonly acceptedStreamBytesMax: number;
 
@@ -202,7 +203,7 @@ export interface SwimConfig {
    * ms by which drivers may delay timers to batch them. After a stall, no member is suspected or
    * declared dead for this long, so that the messages that arrived meanwhile are read first. Also,
    * if we are late in asking other members for indirect pings, they still get their full time.
-   * Default 100 (WAN 500). 0 turns both behaviours off. Extension.
+   * Default 100 (WAN 500). 0 turns both behaviours off. Not in SWIM or memberlist.
    */
   readonly stallThresholdMs: number;
   /** Time between samples of the broadcast queue's length. Default 30,000. 0 turns them off. */

@@ -165,7 +165,7 @@ export class SwimContext {
     this.emit({ type: 'complete', commandId, outcome });
   }
 
-  /** Counts one occurrence. All counts of one call become one effect. */
+  /** Counts one occurrence. The counts of one call into the core become one effect per name. */
   count(name: string): void {
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
   }

@@ -32,7 +32,7 @@ export interface SwimDelegate {
   vetoMerge?(members: readonly Member[]): string | undefined;
   /** @returns a reason to reject this member's announcement, or undefined to accept it. */
   vetoAlive?(member: Member): string | undefined;
-  /** The payload of every ack to a ping. */
+  /** The payload of our ack to a ping that came in a datagram. */
   ackPayload?(): Uint8Array;
   /** A direct ping was answered in time. */
   onPingComplete?(member: Member, rttMs: number, payload: Uint8Array): void;

@@ -102,7 +102,8 @@ export type SwimCommand =
   /** The delegate has queued a new update. */
   | { readonly type: 'broadcasts-queued' }
   /**
-   * Exchange full state with one member now, without waiting for the timer. Default: a random live member.
+   * Exchange full state with one member now, without waiting for the timer. Default: a random
+   * member in the state `alive`.
    */
   | { readonly type: 'push-pull'; readonly to?: Endpoint };
 

@@ -208,7 +208,7 @@ export class MembershipTable {
   }
 
   /**
-   * Makes room for a new member by forgetting the member that has been dead or left the longest.
+   * Adds a member in place of the one that has been dead or left the longest, which is forgotten.
    * Members for which `isKept` returns true are skipped.
    *
    * @returns false when no member can be forgotten; the table is then unchanged.

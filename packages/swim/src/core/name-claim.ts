@@ -17,7 +17,7 @@ const EXCHANGE_COUNT_MAX = 15;
  * learn that the name is free only in the next regular push-pull exchange. So we exchange state
  * every few probe intervals, until a member lists our name at our current address.
  *
- * Source: extension. Peers only see more exchanges.
+ * Source: not in SWIM or memberlist. Peers only see more exchanges.
  */
 export class NameClaim {
   readonly #context: SwimContext;

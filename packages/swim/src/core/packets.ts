@@ -27,7 +27,7 @@ export function broadcastBytesMax(context: SwimContext): number {
 /**
  * Drops updates that do not fit into a packet, because they would stay queued for ever. That can
  * happen if encryption was turned on after they were queued, or if the protocol on top of SWIM
- * relays another member's message. Extension; memberlist keeps them.
+ * relays another member's message. memberlist keeps such updates.
  */
 export function dropUnsendable(context: SwimContext): void {
   const payloadBytesMax = broadcastBytesMax(context);
@@ -42,7 +42,7 @@ export function dropUnsendable(context: SwimContext): void {
  *
  * @remarks Non-members get no updates. A ping names the address for the answer, so an attacker
  * could otherwise direct large packets at any victim, and use up the transmissions of updates that
- * members need. Extension.
+ * members need. Not in SWIM or memberlist.
  */
 export function sendWithPiggyback(
   context: SwimContext,
@@ -64,7 +64,10 @@ export interface PacketParts {
   readonly protocolMax: number;
 }
 
-/** Sends encoded messages in one packet, or in several if they are too many. */
+/**
+ * Sends encoded messages in one packet, or in several if there are more than
+ * `COMPOUND_PART_COUNT_MAX`.
+ */
 export function sendParts(context: SwimContext, to: Endpoint, packet: PacketParts): void {
   if (context.config.isNodeNameRequired && (to.name === undefined || to.name === '')) {
     context.reject(to, 'name-required');

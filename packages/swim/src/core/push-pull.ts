@@ -73,7 +73,7 @@ export class PushPull {
     if (this.#context.config.isReconnectEnabled) this.#exchangeWithAny('dead');
   }
 
-  /** Exchanges state with a random live member, if there is one. */
+  /** Exchanges state with a random member in the state `alive`, if there is one. */
   exchangeWithAny(): void {
     this.#exchangeWithAny('alive');
   }
@@ -158,8 +158,8 @@ export class PushPull {
   /**
    * Decides how often to gossip the updates that we learn from a peer's push-pull answer. Usually 0
    * times, because the peer's cluster spreads them itself. But if we know live members that the
-   * peer does not know, those members may hear the updates only from us, so we gossip them.
-   * Extension.
+   * peer does not know, those members may hear the updates only from us, so we gossip them. Not in
+   * SWIM or memberlist.
    */
   #worthOfAnswer({ nodes }: PushPullMessage): number | undefined {
     const { config, table, local } = this.#context;

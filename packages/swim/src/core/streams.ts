@@ -180,7 +180,7 @@ export class Streams {
 
   /**
    * Whether one more stream may be accepted. At the limit, the oldest stream without a complete
-   * message is closed, so that silent peers cannot lock out others. Extension.
+   * message is closed, so that silent peers cannot lock out others. Not in SWIM or memberlist.
    */
   #hasPlace(): boolean {
     if (this.#acceptedCount < this.#context.config.acceptedStreamCountMax) return true;
@@ -194,8 +194,9 @@ export class Streams {
   }
 
   /**
-   * Counts received bytes of an incomplete message. Above the limit, the stream that holds most is closed, so
-   * that large incomplete messages do not keep out short ones. Extension.
+   * Counts received bytes of an incomplete message. Above the limit, the stream that holds most is
+   * closed, so that large incomplete messages do not keep out short ones. Not in SWIM or
+   * memberlist.
    *
    * @returns whether this stream is still open.
    */

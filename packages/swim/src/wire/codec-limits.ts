@@ -18,9 +18,15 @@ export interface CodecLimits {
    * single datagram should not take more memory; at most 40 MiB, as in memberlist.
    */
   readonly packetExpandedBytesMax: number;
-  /** Messages in one packet, including those in nested compounds. Default 1024. Extension. */
+  /**
+   * Messages in one packet, including those in nested compounds. Default 1024. Not in SWIM or
+   * memberlist.
+   */
   readonly packetMessageCountMax: number;
-  /** Depth of nested compound and compress envelopes in one packet. Default 4. Extension. */
+  /**
+   * Depth of nested compound and compress envelopes in one packet. Default 4. Not in SWIM or
+   * memberlist.
+   */
   readonly packetDepthMax: number;
   /** Member records in one exchange. Default 1,048,576. */
   readonly pushPullNodeCountMax: number;
