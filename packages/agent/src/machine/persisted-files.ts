@@ -7,7 +7,10 @@ import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.j
 import { isSame } from '../store/structural-equality.js';
 import type { RegistrationOrigin } from './records.js';
 
-/** The version of the file format. The agent never modifies a file that has a newer version. */
+/**
+ * The version of the file format. The agent does not load a file with a newer version, and keeps it
+ * until its service or check is registered again or removed.
+ */
 const FORMAT_VERSION = 1;
 
 /** The content of a service's file. */

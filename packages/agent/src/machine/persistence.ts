@@ -76,8 +76,8 @@ export function createDiskStore(
 ): DefinitionStore {
   const directories = { service: `${path}/services`, check: `${path}/checks` };
   const writer = new FileWriter(disk);
-  // Ids of the registrations whose file is unreadable. The id is still known, because the file's
-  // name is derived from it.
+  // The paths of the unreadable files. A registration can still be looked up here, because its
+  // file's name is derived from its id.
   const unread = new Set<string>();
   const pathOf = (kind: DefinitionKind, id: string): string =>
     `${directories[kind]}/${fileName(id)}`;

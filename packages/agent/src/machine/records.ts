@@ -10,7 +10,7 @@ import {
 
 /**
  * The source of a definition: the API or a configuration file. Only definitions from the API are
- * stored on disk.
+ * restored from the data directory after a restart.
  */
 export type RegistrationOrigin = 'api' | 'file';
 
@@ -18,7 +18,7 @@ export type RegistrationOrigin = 'api' | 'file';
 export interface ServiceRecord {
   readonly service: ServiceDefinition;
   /**
-   * The secret of the token that registers the service in the catalogue; empty: the agent's own
+   * The secret of the token that registers the service in the catalogue; empty: the agent's default
    * token.
    */
   readonly token: string;
@@ -28,7 +28,8 @@ export interface ServiceRecord {
 /** A check of this machine with its present status. Records are never changed, only replaced. */
 export interface CheckRecord {
   /**
-   * The check's definition. For a maintenance check it only contains an id, a service and notes.
+   * The check's definition. For a maintenance check it only contains an id, a name, a service and
+   * notes.
    */
   readonly registration: CheckRegistration;
   readonly check: CheckDefinition;

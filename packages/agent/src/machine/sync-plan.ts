@@ -51,7 +51,10 @@ export interface Comparison extends OutOfSync {
   readonly adoptedTags: ReadonlyMap<string, readonly string[]>;
 }
 
-/** One request to the catalogue. An empty token stands for the agent's own token. */
+/**
+ * One request to the catalogue. If its token is empty, `CatalogSender` chooses the agent's own
+ * token or the default token.
+ */
 export type SyncOperation =
   | { readonly type: 'deregister-service'; readonly id: string; readonly token: string }
   | { readonly type: 'deregister-check'; readonly id: string; readonly token: string }

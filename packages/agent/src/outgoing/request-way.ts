@@ -29,7 +29,10 @@ export type OutgoingCallOptions = Pick<
 
 /** How to reach a URL, for one request over a connection of its own. */
 export interface RequestWay {
-  /** Host and port of the proxy that the request is sent to; undefined: the request goes to the host itself. */
+  /**
+   * Host and port of the proxy that the request is sent to; undefined: the request goes to the host
+   * itself, directly or through a proxy's tunnel.
+   */
   readonly proxy: string | undefined;
   begin(options: OutgoingCallOptions): ClientRequest;
 }

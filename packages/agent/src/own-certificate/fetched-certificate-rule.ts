@@ -7,7 +7,10 @@ import type { AgentConfig } from '../config/agent-config.js';
 /** The settings of a client agent that its certificate must match. */
 export type CertifiedClient = Pick<AgentConfig, 'datacenter' | 'nodeName' | 'autoEncrypt'>;
 
-/** Whether servers issued this certificate to this agent, and it is still valid. */
+/**
+ * Whether a certificate names this agent and its datacenter, as one from the servers does, and has
+ * not expired. Its signature is not checked.
+ */
 export function isCertificateUsable(
   current: string | undefined,
   { datacenter, nodeName }: Pick<CertifiedClient, 'datacenter' | 'nodeName'>,

@@ -33,8 +33,8 @@ const BURST_FACTOR = 10;
 const EXEMPT = /^(Status|Operator)\./;
 
 /**
- * Limits the rate of all requests that reach this server, including those that other servers
- * forward.
+ * Limits the rate of the requests that reach this server, including those that other servers
+ * forward, except for the endpoints in `EXEMPT`.
  *
  * @returns a function that counts one request against the limit. Above the limit, it throws
  * RequestError `RATE_LIMITED` in the mode `enforcing`; in the mode `permissive` it only increments

@@ -65,6 +65,7 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter.
  * 3. A stale read, on a server that has heard from a leader at least once: answered here.
+ *    So are the requests that any server can answer, such as a ping.
  * 4. Everything else: answered by the leader, which may be this server.
  * 5. A few questions about the servers themselves: answered here if there is no leader.
  *

@@ -16,7 +16,7 @@ export interface Found {
   readonly value: unknown;
   /**
    * Produces the value a second time, because a list may be an iterator that can only be read once.
-   * Absent if access control never removes anything from the value.
+   * If absent, the header that reports hidden items covers only the first part of a long list.
    */
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
@@ -25,7 +25,7 @@ export interface Found {
 /**
  * Builds the answer, with only those items that the caller may see. A list that is too large for
  * one turn of the event loop is sent in parts. The header that reports hidden items precedes the
- * first part, so the whole list is searched for hidden items beforehand.
+ * first part, so the whole list is searched for hidden items beforehand if `again` is given.
  */
 export async function showAnswer(
   call: Call,

@@ -24,7 +24,10 @@ export interface Field<Value> {
    * adds that part to the value. The first field's `write` writes both fields.
    */
   readonly second?: Field<Value>;
-  /** Writes the field with its tag. Writes nothing if the value is the default (`absent`). */
+  /**
+   * Writes the field with its tag. Most kinds of fields write nothing if the value is the default
+   * (`absent`).
+   */
   write(writer: Writer, value: Value): void;
   /** Reads the field. @param before The value so far, for fields that occur more than once. */
   read(reader: Reader, before: Value): Value;

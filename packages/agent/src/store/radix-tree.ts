@@ -255,8 +255,9 @@ export class RadixTransaction<Value> {
   }
 
   /**
-   * Makes all nodes from the root to the end of `prefix` changeable by this transaction. `prefix`
-   * must end exactly at a node.
+   * Makes all nodes from the root to the end of `prefix` changeable by this transaction. Some key
+   * must begin with `prefix`. If `prefix` ends inside an edge, the path ends at the node below that
+   * edge.
    */
   #ownPath(prefix: ByteString): RadixNode<Value>[] {
     let node = this.#ownRoot();

@@ -64,9 +64,9 @@ export class StateTransaction implements OpenTrees {
   }
 
   /**
-   * Defers long-running work until just before the commit. Nothing else in this transaction may
-   * depend on its results. It runs in steps, so that other work can run in between: see {@link
-   * rest}.
+   * Defers long-running work until just before the commit. Code that depends on its results must
+   * call {@link settle} first. The work runs in steps, so that other work can run in between: see
+   * {@link rest}.
    *
    * @param work an iterable that executes one step each time that it is advanced.
    */

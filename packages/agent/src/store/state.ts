@@ -17,7 +17,10 @@ export interface State {
 
 /** The answer to a query. */
 export interface QueryAnswer<Value> {
-  /** The log index of the newest change that affects the value; at least 1. */
+  /**
+   * The log index of the newest change that affects the value, or a later index, such as that of
+   * the whole table; at least 1.
+   */
   readonly index: number;
   readonly value: Value;
 }
