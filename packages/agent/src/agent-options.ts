@@ -54,18 +54,18 @@ export interface Agent {
   /** Sends requests to the servers. Undefined while the agent starts. */
   readonly gateway: RequestGateway | undefined;
   /**
-   * Tells the other members that the agent leaves, answers requests for a moment longer, then
-   * stops.
+   * Tells the other members that the agent leaves, then stops. A server first answers requests for
+   * a moment longer.
    */
   leave(): Promise<void>;
   /** Stops without announcing a leave, so the other members treat it as a crash. */
   stop(): Promise<void>;
   /**
-   * Applies the settings that may change at run time: services and checks, node metadata, limits, the
-   * log's level and certificates. Settings that need a restart are logged.
+   * Applies the settings that may change at run time, such as services and checks, node metadata,
+   * limits, the log's level and certificates. Settings that need a restart are logged.
    *
-   * Rejects with an AgentError `INVALID_CONFIG` when a setting cannot be used; all settings then stay
-   * as they were.
+   * Rejects with an AgentError `INVALID_CONFIG` when a setting cannot be used; all settings then
+   * stay as they were.
    */
   reload(config: AgentConfig, options?: ReloadOptions): Promise<void>;
   /**

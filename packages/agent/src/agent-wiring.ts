@@ -287,8 +287,9 @@ export interface HealthParts {
 }
 
 /**
- * Reports the state of the certificates as a health check of this node. On a server, it also runs
- * the backups, and reports the state of the backups and of the federation as checks.
+ * Reports the state of the certificates as a health check of this node. On a server, it also
+ * updates the leadership gauges, runs the backups, and reports the state of the backups and of the
+ * federation as checks.
  *
  * @returns functions that stop these activities.
  */

@@ -163,7 +163,7 @@ function extensionsOf({
   ];
 }
 
-/** A positive random number of the maximum length in RFC 5280, without a leading zero. */
+/** A positive random number of 16 bytes, without a leading zero. RFC 5280 allows up to 20 bytes. */
 function randomSerial(): string {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

@@ -76,8 +76,9 @@ export class Consensus {
   }
 
   /**
-   * Calls `listener` when another server has become the leader, or when this server is ready to
-   * lead. @returns a function that stops the calls.
+   * Calls `listener` when a leader becomes known, and when this server is ready to lead. It may
+   * also be called although the leader is the same.
+   * @returns a function that stops the calls.
    */
   onLeaderChanged(listener: () => void): () => void {
     this.#leaderListeners.add(listener);
@@ -142,8 +143,8 @@ export class Consensus {
   }
 
   /**
-   * Stops the leader's duties, and transfers the leadership to another server. If there is no other
-   * server, waits before the next attempt.
+   * Stops the leader's duties, and transfers the leadership to another server. If the transfer
+   * fails, waits before the next attempt.
    */
   async #stepBack(): Promise<void> {
     const wasReady = this.#isReady;

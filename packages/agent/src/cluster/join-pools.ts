@@ -16,8 +16,8 @@ export interface PoolJoins {
 }
 
 /**
- * Joins the pools for which the configuration contains addresses. @returns a function that stops
- * the attempts.
+ * Joins the pools for which the configuration contains addresses.
+ * @returns functions that stop the attempts.
  */
 export function joinPools(
   { config, clock, rng, logger }: PoolContext,

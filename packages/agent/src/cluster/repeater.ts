@@ -27,8 +27,8 @@ export interface RepeaterOptions {
 
 /**
  * Creates a repeater. The task first runs on request, or after the interval. If it fails, it runs
- * again after 1 s, then 2 s, 4 s and so on up to the interval. Each pause is shortened at random by
- * up to half.
+ * again after 1 s, then 2 s, 4 s and so on up to the interval. Each pause after a failure is
+ * shortened at random by up to half.
  */
 export function createRepeater(options: RepeaterOptions): Repeater {
   const { intervalMs, clock, rng, task, onError } = options;

@@ -89,7 +89,10 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
     return this.#stepOn(steps) ?? this.#stepThrough(steps);
   }
 
-  /** Returns the state itself as the snapshot: it is immutable. */
+  /**
+   * Takes a snapshot without copying the state, which is immutable. The state is encoded later,
+   * while the snapshot is read.
+   */
   snapshot(): StateMachineSnapshot {
     this.replayMs = 0;
     return { data: this.#image(this.holder.state) };

@@ -102,8 +102,8 @@ export class ServerProofs {
 }
 
 /**
- * Makes a function that says whether a member is a trusted server. `onProven` is called each time
- * that a member has proven to be one.
+ * Makes a function that says whether a member's claim to be a server is trusted; it returns true
+ * for a client. `onProven` is called each time that a member has proven to be a server.
  */
 export function askingServers(
   context: Omit<ServerProofsOptions, 'connections' | 'onProven'>,

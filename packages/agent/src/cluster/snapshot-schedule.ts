@@ -2,7 +2,8 @@ import { isRaftError, type Raft } from '@konsul/raft';
 import type { Clock, Logger } from '@konsul/runtime';
 
 /**
- * A running server takes no snapshot as long as replaying its log would take less than this time.
+ * While the server runs, this schedule takes no snapshot as long as replaying the log would take
+ * less than this time.
  */
 const REPLAY_MS_MIN = 500;
 

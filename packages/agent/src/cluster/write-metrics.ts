@@ -1,7 +1,8 @@
 import type { Metrics } from '@konsul/runtime';
 
 /**
- * Counts a write by the leader and measures its time, in the metrics that Consul's dashboards use.
+ * Records the duration of a write to keys, sessions or the catalogue, or of a transaction, in the
+ * metrics that Consul's dashboards use.
  */
 export function measureWrite(metrics: Metrics, endpoint: string, durationMs: number): void {
   switch (endpoint) {

@@ -153,8 +153,8 @@ function sorted(input: readonly HostAddress[], by: string): readonly HostAddress
   return [...input].sort((one, other) => {
     for (const order of orders) {
       const name = order.replace(/^[+-]/, '');
-      // Ignore these sort orders: the addresses already begin with the interface that has the
-      // default route.
+      // Accept these sort orders, but ignore them. `GetPrivateInterfaces` and `GetPublicInterfaces`
+      // already begin with the interface that has the default route.
       if (name === 'default' || name === 'size' || name === 'private') continue;
       const [left, right] = [attribute(one, name), attribute(other, name)];
       const difference = left.localeCompare(right, 'en', { numeric: true });

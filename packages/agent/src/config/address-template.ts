@@ -22,9 +22,9 @@ interface Stage {
 }
 
 /**
- * Fills in an address written as a template, for example `{{ GetPrivateIP }}` or `{{ GetAllInterfaces
- * include "network" "10.0.0.0/8"
- * attr "address" }}`. Any other text is returned unchanged.
+ * Fills in an address written as a template, for example `{{ GetPrivateIP }}` or
+ * `{{ GetAllInterfaces | include "network" "10.0.0.0/8" | attr "address" }}`. Any other text is
+ * returned unchanged.
  *
  * Source: github.com/hashicorp/go-sockaddr/template, without variables and conditions.
  */

@@ -24,8 +24,9 @@ type Worked =
   | 'skipLeaveOnInterrupt';
 
 /**
- * The whole configuration of an agent: complete, checked and never changed. All other code may rely on
- * it without further checks.
+ * The whole configuration of an agent, complete and checked: other code may rely on it without
+ * further checks. The parts of a running agent get a live view of it, in which a reload changes
+ * some settings.
  */
 export interface AgentConfig extends Readonly<Omit<AgentSettings, Worked>> {
   /** The datacenter that owns global data. In a primary or single datacenter it equals `datacenter`. */

@@ -29,7 +29,7 @@ interface Identity {
 /** The data that an agent keeps on disk, locked against a second agent. */
 export interface DataDirectory {
   readonly path: string;
-  /** The node's random id, which is kept with the directory. */
+  /** The node's id, random unless it was configured. It is kept with the directory. */
   readonly nodeId: string;
   /** The cluster that the data belongs to; undefined while there is none. */
   readonly clusterId: string | undefined;

@@ -30,7 +30,10 @@ export function readFragment(
   return { fragment: {}, problems: [...refused, ...problems], warnings };
 }
 
-/** Merges fragments into settings. Later ones win. */
+/**
+ * Merges fragments into settings. Lists are joined and objects merged; for other values, the later
+ * fragment wins.
+ */
 export function mergeFragments(
   settings: AgentSettings,
   fragments: readonly Fragment<AgentSettings>[],

@@ -1,6 +1,6 @@
 import { type Endpoint, parseEndpoint } from '@konsul/runtime/core';
 
-/** The port of `konsul gateway`. */
+/** The default port of `konsul gateway`. */
 export const GATEWAY_PORT = 8443;
 const HOST = /^[\w.:-]+$/;
 

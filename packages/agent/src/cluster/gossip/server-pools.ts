@@ -16,7 +16,10 @@ import {
 } from './pools.js';
 import { PrunedMembers } from './pruned-members.js';
 
-/** The gossip pools in which a server is always a member: LAN, WAN and segments. */
+/**
+ * The gossip pools that a server keeps from its start to its stop: LAN, segments, and WAN unless
+ * that is switched off.
+ */
 export class ServerPools {
   readonly lan: Serf;
   readonly wan: Serf | undefined;
@@ -108,7 +111,10 @@ export class ServerPools {
     ]);
   }
 
-  /** A server is also a member of every segment, where it would stay as failed after its pruning. */
+  /**
+   * Prunes servers from the segments after they were pruned from the LAN pool. A server is also a
+   * member of the segments, where it would otherwise stay as failed.
+   */
   #pruneInSegments(forgotten: readonly PoolMember[]): void {
     for (const { name } of forgotten.filter(({ status }) => status === 'left')) {
       for (const pool of this.segments.values()) {
