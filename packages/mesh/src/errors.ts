@@ -1,7 +1,7 @@
 /**
  * - `INVALID_CONFIG`: an option is wrong. Nothing was started.
  * - `NO_INSTANCE`: no healthy instance of the service could be reached. The message names the last reason.
- * - `NOT_READY`: the agent has given no certificate for this service yet.
+ * - `NOT_READY`: the agent does not answer, refuses a request, or has given no certificate yet.
  */
 export type MeshErrorCode = 'INVALID_CONFIG' | 'NO_INSTANCE' | 'NOT_READY';
 

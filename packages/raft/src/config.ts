@@ -5,9 +5,9 @@ import { refuseOption } from './errors.js';
 /** Every setting of a Raft node. Durations are in milliseconds. */
 export interface RaftConfig extends RaftCoreConfig {
   /**
-   * Multiplies the default of every protocol duration that is not set explicitly. 1 suits a LAN of
-   * healthy machines, 2 to 5 slow or overloaded machines, 5 and more a WAN. Default 1; 0.01 to
-   * 1,000.
+   * Multiplies the defaults of the heartbeat interval and of the timeouts for elections, quorum,
+   * storage, transfers and reads. 1 suits a LAN of healthy machines, 2 to 5 slow or overloaded
+   * machines, 5 and more a WAN. Default 1; 0.01 to 1,000.
    */
   readonly timeMultiplier: number;
   /**

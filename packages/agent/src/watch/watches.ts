@@ -7,8 +7,8 @@ import { type WatchAnswer, WatchPlan, type WatchRequest } from './watch-plan.js'
 
 export interface WatchesOptions {
   /**
-   * Sends a request to this agent with the given token, or with the agent's own token if that is
-   * empty. Rejects if there is no usable answer.
+   * Sends a request to this agent with the given token, or with the agent's default token if that
+   * is empty. Rejects if there is no usable answer.
    */
   readonly ask: (
     request: WatchRequest,

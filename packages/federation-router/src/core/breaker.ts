@@ -19,9 +19,9 @@ export interface BreakerTimings {
  *                     \--no answer--> open --answer to a later ping--> closed
  * ```
  *
- * The breaker opens only when a ping fails or stays unanswered. A failed call or a report of the gossip pool
- * only causes a ping. An open breaker keeps all calls from the server; one ping at a time, at growing
- * intervals, detects its return.
+ * The breaker opens when a ping fails or stays unanswered, or the host reports the server as
+ * silent. A failed call or a report of the gossip pool only causes a ping. An open breaker keeps
+ * all calls from the server; one ping at a time, at growing intervals, detects its return.
  */
 export class Breaker {
   readonly #timings: BreakerTimings;
@@ -75,7 +75,10 @@ export class Breaker {
     this.#probeDelayMs = this.#timings.probeDelayMsMin;
   }
 
-  /** Call this when a ping has failed. The server gets no calls, and is pinged again later. */
+  /**
+   * Call this when a ping has failed, or the host reports the server as silent. The server gets no
+   * calls, and is pinged again later.
+   */
   onDead(nowMs: number): void {
     this.#isOpen = true;
     this.#askedAtMs = undefined;

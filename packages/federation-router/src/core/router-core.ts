@@ -76,9 +76,10 @@ const PROBE_DELAY_MS_MIN = 1000;
 /**
  * Decides which server, in which area, gets a call for a datacenter.
  *
- * Gossip is only a hint: a server that gossip reports as failed moves to the end of its list and is
- * pinged. A failed call has the same effect. A server is only excluded from calls if it does not
- * answer a ping, and only until it answers or joins again.
+ * Gossip is only a hint: a server that gossip reports as failed is pinged, and moves to the end of
+ * its list if it was the first. A failed call has the same effect. A server is only excluded from
+ * calls if it does not answer a ping or the host's heartbeats, and only until it answers or joins
+ * again.
  */
 export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
   readonly #options: RouterCoreOptions;
@@ -176,7 +177,10 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
     return lists.length === 0 ? { type: 'unknown' } : { type: 'unreachable' };
   }
 
-  /** The servers of a datacenter in one area. The first one gets the next call. */
+  /**
+   * The servers of a datacenter in one area, in the order in which calls try them. Includes those
+   * whose breaker is open.
+   */
   servers(areaId: string, datacenter: string): readonly RouterServer[] {
     return this.#table.list(areaId, datacenter)?.servers ?? [];
   }

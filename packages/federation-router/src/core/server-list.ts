@@ -18,11 +18,12 @@ export interface ListedServer {
 }
 
 /**
- * The servers of one datacenter, as seen through one area. The first one gets the next call.
+ * The servers of one datacenter, as seen through one area. The first one whose breaker is closed
+ * gets the next call.
  *
- * Source: Consul's soft-fail behaviour. Gossip can move a server to the end but never remove it. A
- * server is only excluded from calls if it does not answer a ping, and only until it answers or
- * joins again.
+ * Source: Consul's soft-fail behaviour. Gossip can move a failed server to the end but never remove
+ * it. A server is only excluded from calls if it does not answer a ping or the host's heartbeats,
+ * and only until it answers or joins again.
  */
 export class ServerList {
   readonly #timings: BreakerTimings;

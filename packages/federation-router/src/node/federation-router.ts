@@ -89,7 +89,10 @@ export interface FederationRouter extends EventSource<RouterEvents>, RouteFinder
     body: Uint8Array,
     options?: DatacenterCallOptions,
   ): Promise<Uint8Array>;
-  /** Known servers of a datacenter in one area. The first one gets the next call. */
+  /**
+   * Known servers of a datacenter in one area, in the order in which calls try them. Includes those
+   * that get no calls at present.
+   */
   servers(areaId: string, datacenter: string): readonly RouterServer[];
   /** All known pairs of area and datacenter, with their servers. */
   datacenters(): readonly {

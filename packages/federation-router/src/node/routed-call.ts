@@ -4,7 +4,10 @@ import type { Route, RouteFinder } from './route.js';
 
 /** Tells what a failed attempt means for the call. */
 export type AttemptVerdict =
-  /** The server answered with an error. This error is the outcome of the call. */
+  /**
+   * The error is the outcome of the call: the server answered with it, or another server would not
+   * help.
+   */
   | 'answered'
   /** The attempt has certainly not run, so the call goes to another server. */
   | 'not-run'

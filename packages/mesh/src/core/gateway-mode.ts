@@ -21,8 +21,8 @@ export interface DefaultsEntry extends WithGatewayMode {
 const MODES: readonly GatewayMode[] = ['', 'none', 'local', 'remote'];
 
 /**
- * Returns the first gateway mode that one of these parts sets. Returns undefined if that value is
- * not a valid mode.
+ * Returns the first gateway mode that one of these parts sets, or an empty text if none does.
+ * Returns undefined if that value is not a valid mode.
  */
 export function firstGatewayMode(
   ...parts: readonly (WithGatewayMode | null | undefined)[]

@@ -38,7 +38,8 @@ const REPEAT_MS = 1000;
 
 /**
  * Accepts connections for a service. The caller must have a certificate of the mesh and be allowed
- * by an intention. When intentions change, connections that are not allowed any more are closed.
+ * by an intention or by the default policy. When intentions change, connections that are not
+ * allowed any more are closed.
  */
 export class ServiceListener {
   readonly #options: ServiceListenerOptions;

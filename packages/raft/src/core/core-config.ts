@@ -1,7 +1,7 @@
 /**
  * The settings of a core. All durations are in milliseconds of the clock that `nowMs` comes from.
- * Protocol durations that are not set get their default multiplied by `timeMultiplier`.
- * `resolveConfig` checks all settings; ranges include both ends.
+ * Most durations that are not set get their default multiplied by `timeMultiplier`. `resolveConfig`
+ * checks all settings; ranges include both ends.
  */
 export interface RaftCoreConfig {
   /** How often a leader sends heartbeats. Default 50; 1 to 3,600,000. */
@@ -106,8 +106,9 @@ export interface RaftCoreConfig {
    */
   readonly laggingEntriesMax: number;
   /**
-   * A learner becomes a voter only when it is at most this many entries behind.
-   * Default 1,024; 0 to 1,000,000,000.
+   * A request to make a learner a voter at once is refused if the learner is more than this many
+   * entries behind. Automatic promotion uses catch-up rounds instead. Default 1,024; 0 to
+   * 1,000,000,000.
    */
   readonly catchUpLagEntriesMax: number;
   /**

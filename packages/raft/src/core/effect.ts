@@ -101,8 +101,8 @@ export interface InstallSnapshotEffect {
 }
 
 /**
- * Allows the store to drop the entries up to `throughIndex`: a durable snapshot covers them and no
- * follower needs them. No answer.
+ * Allows the store to drop the entries up to `throughIndex`, which a durable snapshot covers. A
+ * follower that still lacks them gets the snapshot. No answer.
  */
 export interface CompactEffect {
   readonly type: 'compact';
@@ -223,8 +223,8 @@ export interface TransferOutcomeEffect {
   readonly type: 'transfer-outcome';
   readonly id: number;
   /**
-   * `stepped-down` means that another server has started a higher term. The `leader-changed`
-   * notification names the new leader.
+   * `stepped-down` means that this server stopped leading after it had told the target to campaign.
+   * The `leader-changed` notification names the new leader.
    */
   readonly outcome:
     | { readonly type: 'stepped-down' }

@@ -65,7 +65,10 @@ export interface SnapshotMetadata {
  */
 export const entryOverheadBytes = 24;
 
-/** The bytes an entry counts for against every byte limit. */
+/**
+ * The bytes that an entry counts for against byte limits. Only `commandBytesMax` counts the data
+ * alone.
+ */
 export function entryBytes(entry: Entry): number {
   return entry.data.length + entryOverheadBytes;
 }

@@ -25,7 +25,7 @@ const LEADER_SAYS: ReadonlySet<RaftMessage['type']> = new Set<RaftMessage['type'
  *
  * @returns the reason for refusing the message; undefined when the message is acceptable.
  *
- * Source: Extension.
+ * Source: Extension (not in the Raft dissertation).
  */
 export function findForeignLeader(
   state: RaftState,

@@ -16,7 +16,7 @@ export function isServerText(text: string): boolean {
  *
  * @returns the reason why it cannot be used; undefined when it can.
  *
- * Source: Extension.
+ * Source: Extension (not in the Raft dissertation).
  */
 export function foundingDefect(configuration: Configuration): string | undefined {
   const { voters, votersOutgoing, learners } = configuration;

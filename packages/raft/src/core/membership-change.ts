@@ -8,7 +8,7 @@
  * - `demote`: makes a voter a learner.
  * - `remove`: ends a server's membership.
  * - `set-address`: gives a member a new address.
- * - `set-voters`: replaces the whole set of voters; servers not named leave the group.
+ * - `set-voters`: replaces the whole set of voters; voters not named leave, learners stay.
  */
 export type MembershipChange =
   | { readonly type: 'add-learner'; readonly id: string; readonly address: string }

@@ -5,7 +5,7 @@ import { InflightWindow } from './inflight-window.js';
  *
  * - `probe`: the leader does not know up to where the logs agree, and sends one append at a time.
  * - `replicate`: it knows, and sends appends ahead of their answers, within a window.
- * - `snapshot`: the follower needs a snapshot first; no appends are sent.
+ * - `snapshot`: the follower needs a snapshot first; no entries are sent.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
@@ -114,7 +114,7 @@ export class Progress {
     this.snapshotDeadlineMs = undefined;
   }
 
-  /** True while nothing further may be sent to the follower. */
+  /** True while no further entries may be sent to the follower. */
   isPaused(limits: { inflightMessagesMax: number; inflightBytesMax: number }): boolean {
     if (this.loadId !== undefined || this.state === 'snapshot') return true;
     if (this.state === 'probe') return this.isProbeSent;

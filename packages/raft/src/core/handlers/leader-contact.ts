@@ -45,7 +45,7 @@ function drop(state: RaftState, from: string, reason: MessageRejection): undefin
  * follower accepted this leader at some time after the round began, so the start of the round
  * counts as the time of contact.
  *
- * @returns false when the round is unknown.
+ * @returns false if the leader has not begun that round yet.
  */
 export function noteContact(state: RaftState, contact: Contact, round: number): boolean {
   const { leader, progress } = contact;

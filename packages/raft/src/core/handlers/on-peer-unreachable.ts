@@ -4,7 +4,7 @@ import { notifyState } from '../snapshot-offers.js';
 
 /**
  * The transport lost messages to a peer, so its pipelined appends are probably lost. Probes again
- * from the last acknowledged entry. Source: Extension.
+ * from the last acknowledged entry. Source: Extension (not in the Raft dissertation).
  */
 export function onPeerUnreachable(state: RaftState, input: PeerUnreachableInput): void {
   if (state.role.type !== 'leader') return;
