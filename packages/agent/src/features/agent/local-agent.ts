@@ -22,7 +22,7 @@ export interface ServiceRegistration {
   readonly checks: readonly CheckRegistration[];
   /**
    * The token secret with which the service is registered in the catalogue. If it is empty, the
-   * agent's own token is used.
+   * agent's default token is used.
    */
   readonly token: string;
   /** Whether to remove the checks of an earlier registration that are missing in this one. */

@@ -141,8 +141,8 @@ async function registerService({ local }: RouteContext, request: ApiRequest): Pr
   const registration: ServiceRegistration = {
     service: body.service,
     checks: body.checks,
-    // If the request has no token, store none: the agent's own token is used then, and may change
-    // later.
+    // If the request has no token, store none: the agent's default token is used then, and may
+    // change later.
     token: body.token || request.ownToken,
     replaceExistingChecks: request.isOn('replace-existing-checks'),
     ...(body.sidecar === undefined ? {} : { sidecar: body.sidecar }),

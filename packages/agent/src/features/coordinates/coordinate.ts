@@ -1,4 +1,7 @@
-/** A position in a space where distance estimates the round-trip time. All values are in seconds. */
+/**
+ * A position in a space where distance estimates the round-trip time. All values are in seconds,
+ * except `error`, which is a relative error estimate.
+ */
 export interface NetworkPosition {
   readonly vector: readonly number[];
   readonly error: number;

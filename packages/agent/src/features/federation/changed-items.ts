@@ -30,8 +30,8 @@ export function changedItems(touched: readonly TouchedKeys[]): readonly string[]
 }
 
 /**
- * Returns the keys of the global items that a commit removed by deleting a whole prefix. The keys
- * are collected lazily, as the caller iterates.
+ * Returns the keys of the global items that a commit removed by deleting a whole prefix, or
+ * undefined if it removed none in that way. The keys are collected lazily, as the caller iterates.
  */
 export function droppedItems(touched: readonly TouchedKeys[]): Iterable<string> | undefined {
   const parts = touched.flatMap(({ table, dropped = [] }) => {

@@ -128,8 +128,8 @@ export const federationAct: ServerEndpoint<FederationWish, FederationReport> = {
   request: federationWishCodec,
   response: federationReportCodec,
   isLeaderOnly: true,
-  // Repeating the request is harmless: it names the federation's epoch, which its first execution
-  // changes.
+  // Repeating the request is harmless: `remove`, `switch` and `promote` name the federation's
+  // epoch, which their first execution changes.
   isRepeatable: true,
 };
 

@@ -51,8 +51,8 @@ export interface FederationWish {
   /** The other datacenter, for `join`, `remove` and `switch`. */
   readonly datacenter: string;
   /**
-   * The federation's epoch that the operator saw. If the epoch has changed meanwhile, nothing
-   * happens.
+   * For `remove`, `switch` and `promote`: the federation's epoch that the operator saw. If the
+   * epoch has changed meanwhile, nothing happens.
    */
   readonly epoch: number;
   /**

@@ -128,7 +128,10 @@ async function act(
   return json(federationView(await context.gateway.serve(federationAct, wish, request.options)));
 }
 
-/** A dry run of {@link act}: gives the same answer, but changes nothing. */
+/**
+ * A dry run of {@link act}: answers with the reason why the action would be refused, or with an
+ * empty text. Changes nothing.
+ */
 async function tryOut(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const text = request.text('action');
   const action = ACTIONS.find((one) => one === text);

@@ -11,8 +11,8 @@ const ONLY = '';
 const INDEX_DIGITS = 16;
 
 /**
- * This datacenter's role in its federation. The table is empty while the datacenter belongs to no
- * federation.
+ * This datacenter's role in its federation. Outside a federation, the table is empty or its row has
+ * no `record`.
  */
 export const federationRoleTable: Table<RoleState> = defineTable({
   name: 'federation',

@@ -63,8 +63,8 @@ const sourceRead = (name: string): AclDemand => ({
 });
 
 /**
- * Selects the intentions whose source or destination has one of these names. If `by` is empty,
- * selects all intentions.
+ * Selects the intentions whose source or destination has one of these names. {@link intentionList}
+ * ignores the request and lists all intentions.
  */
 export interface MatchRequest {
   /** Which side of an intention the names are compared with: `source` or `destination`. */

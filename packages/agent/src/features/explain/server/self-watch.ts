@@ -10,8 +10,8 @@ export const DISK_IS_FULL = 'full';
 
 /**
  * Checks this server at short intervals. Announces by gossip when its disk is full, since a server
- * that cannot write its log stops and cannot be asked any more. Also measures the fraction of the
- * other datacenters' servers that gossip lists as alive.
+ * that cannot write its log stops and cannot be asked any more. Also measures the fraction of
+ * servers that are alive in the pools shared with other datacenters.
  *
  * @returns a function that stops the checks.
  */

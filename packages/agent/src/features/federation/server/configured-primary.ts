@@ -17,7 +17,10 @@ export interface ConfiguredPrimaryOptions {
   readonly holder: StateHolder;
   /** The replicator of global data; undefined if this server is not the leader. */
   readonly replicator: () => Replicator | undefined;
-  /** All datacenters that this server has ever seen. */
+  /**
+   * All datacenters that this server has seen in gossip since it started, or that it currently
+   * reaches.
+   */
   readonly seen: () => readonly string[];
 }
 

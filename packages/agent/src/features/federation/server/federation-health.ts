@@ -87,8 +87,8 @@ export interface FederationHealthOptions {
 }
 
 /**
- * Registers a service and its check in the catalogue while this server leads a datacenter that has
- * global data.
+ * Registers a service and its check in the catalogue while this server leads a datacenter that
+ * belongs to a federation.
  *
  * @returns a function that stops this.
  */

@@ -13,7 +13,10 @@ export interface FederationFacts {
    * has no record of belonging to any federation.
    */
   readonly listedBy: string | undefined;
-  /** All datacenters that this server has ever seen. */
+  /**
+   * All datacenters that this server has seen in gossip since it started, or that it currently
+   * reaches.
+   */
   readonly seen: readonly string[];
   /** The number of global items that would be set aside if this datacenter joined a federation. */
   readonly ownItemCount: number;

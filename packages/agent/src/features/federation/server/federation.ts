@@ -85,8 +85,8 @@ export class Federation {
    */
   #runBegun: Promise<void> = Promise.resolve();
   /**
-   * All datacenters ever seen in a gossip pool. Those that have left are kept, because they may
-   * hold the only copy of some data.
+   * All datacenters seen in a gossip pool since this server started. Those that have left are kept,
+   * because they may hold the only copy of some data.
    */
   readonly #datacenters: Set<string> = new Set();
 
@@ -319,8 +319,8 @@ export class Federation {
   }
 
   /**
-   * Sends a write to the primary and waits until this datacenter holds the written data. If the
-   * primary is another datacenter, the primary uses the token to check the caller's rights.
+   * Sends a write to the primary, and waits briefly until this datacenter holds the written data.
+   * If the primary is another datacenter, the primary uses the token to check the caller's rights.
    */
   async write(
     operations: readonly WriteOperation[],

@@ -47,7 +47,10 @@ export interface GlobalWriterOptions {
   readonly whenHeld: (version: Version, timeoutMs: number) => Promise<boolean>;
 }
 
-/** Sends global writes to the primary, and waits until this datacenter holds the written data. */
+/**
+ * Sends global writes to the primary, and waits for a limited time until this datacenter holds the
+ * written data.
+ */
 export class GlobalWriter {
   readonly #options: GlobalWriterOptions;
 

@@ -1,9 +1,9 @@
 import type { FederationReport } from '../messages.js';
 
 /**
- * Returns a warning with advice if writes to this primary may be lost later, or undefined if they
- * are safe. A primary that has lost contact with most of its federation cannot know whether the
- * others have promoted another datacenter.
+ * Returns a warning with advice if this datacenter is the primary and has lost contact with at
+ * least half of its federation; otherwise undefined. Such a primary cannot know whether the others
+ * have promoted another datacenter, so its writes may be lost later.
  */
 export function isolationOf({
   datacenter,

@@ -13,7 +13,7 @@ export interface WriteBackHost {
 
 /**
  * Restores set-aside items by writing them again. Skips items that somebody has written since they
- * were set aside.
+ * were set aside, unless `isForced` is set.
  *
  * @returns the outcome for each item.
  */
