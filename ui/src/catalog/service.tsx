@@ -110,7 +110,10 @@ interface Reason {
 const REASON_COUNT_MAX = 5;
 const NODE_COUNT_MAX = 5;
 
-/** The different failures among the instances, the most frequent first. */
+/**
+ * The most frequent kinds of failure among the instances, at most `REASON_COUNT_MAX`, the most
+ * frequent first.
+ */
 export function reasonsOf(instances: readonly Instance[]): readonly Readonly<Reason>[] {
   const reasons = new Map<string, Reason>();
   for (const instance of instances) {

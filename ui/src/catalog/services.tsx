@@ -67,7 +67,10 @@ function Health({ service }: { readonly service: CountedService }): JSX.Element 
   );
 }
 
-/** Sorts the services with most critical instances first, then by name. */
+/**
+ * Sorts the services with most critical instances first, then those with most warnings, then by
+ * name.
+ */
 export function troubledFirst(left: CountedService, right: CountedService): number {
   return (
     right.InstancesCritical - left.InstancesCritical ||

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { ApiError, type AskOptions, ask, isDenied, storedToken } from './api';
 
-/** The shortest time between two answers, however much happens in the cluster. */
+/** The shortest time between the starts of two requests, however much happens in the cluster. */
 const PACE_MS = 1000;
 const RETRY_MS = 2000;
 /** Retry a denied request rarely: permissions seldom change. */

@@ -9,7 +9,7 @@ const UNITS = [
   [60_000, 'minute'],
 ] as const;
 
-/** A length of time in its largest unit: `3 days`, `12 seconds`. */
+/** A length of time in the largest unit that fits into it twice: `3 days`, `90 seconds`. */
 export function spanOf(ms: number): string {
   const [unitMs, noun] = UNITS.find(([size]) => ms >= 2 * size) ?? [1000, 'second'];
   return countOf(Math.max(0, Math.round(ms / unitMs)), noun);

@@ -25,8 +25,8 @@ export function pathOfKey(name: string): string {
 }
 
 /**
- * Restores the original's line endings in an edited text, since a text field turns all of them into
- * `\n`.
+ * If all lines of the original end with `\r\n`, restores these endings in the edited text: a text
+ * field turns them into `\n`.
  */
 export function withLineEndsOf(original: string, text: string): string {
   const hasWindowsEnds = original.includes('\r\n') && !/(^|[^\r])\n/.test(original);

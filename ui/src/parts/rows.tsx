@@ -24,7 +24,7 @@ interface RowsProps<T> {
   readonly keyOf: (item: T) => string;
 }
 
-/** The items to render at the current scroll position. */
+/** The index range of the items to render at the current scroll position; `to` is exclusive. */
 export function rowsInSight(
   count: number,
   { top, height }: { readonly top: number; readonly height: number },

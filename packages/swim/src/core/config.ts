@@ -79,7 +79,8 @@ export interface SwimConfig {
    */
   readonly isBuddySystemEnabled: boolean;
   /**
-   * Speeds up the recovery of a member that could not receive for a while. Default true. Extension.
+   * Speeds up the recovery of a member that could not receive for a while. Default true.
+   * Not in SWIM or memberlist.
    *
    * - An ack to a member that we consider suspect or dead carries this accusation.
    * - While our health score is above 0, a ping is repeated every `probeIntervalMs`.

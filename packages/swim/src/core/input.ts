@@ -51,7 +51,7 @@ export type SwimWorldInput =
    * - Answers to peers are still sent into the queue.
    * - Suspicions continue, and so do exchanges, which use streams and have their own time limits.
    *
-   * Extension.
+   * Not in SWIM or memberlist.
    */
   | { readonly type: 'datagrams-blocked' }
   /**

@@ -49,7 +49,8 @@ export interface Look {
  * Starts a probe attempt. It lasts one probe interval, or several while our health score is above
  * 0. Repeated attempts for the same member get that extra time only once: together they last as
  * long as one attempt at our current score, plus one interval for each further attempt. This keeps
- * the whole probe short even if we can receive nothing. Extension.
+ * the whole probe short even if we can receive nothing. Repeated attempts are not in SWIM or
+ * memberlist.
  */
 export function newLook(
   context: SwimContext,

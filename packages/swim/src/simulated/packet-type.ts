@@ -9,8 +9,9 @@ const NAMES: ReadonlyMap<number, string> = new Map(
 );
 
 /**
- * The type of a packet, from its first bytes: the type of its only or first message. For an
- * encrypted or compressed packet, it is the name of that envelope.
+ * The type of a packet, from its first bytes: the type of its only or first message, or `compress`
+ * for a compressed packet. Labelled and encrypted packets are not looked into, so their result says
+ * nothing about their messages.
  */
 export function packetType(bytes: Uint8Array): string {
   let offset = 0;

@@ -4,9 +4,9 @@ import { refuseOption, SwimError } from '../errors.js';
 const MEBIBYTE = 1024 * 1024;
 
 /**
- * Limits on the memory that a peer can make this node use. The defaults are memberlist's own
- * limits. Each value is an integer from 1 to its default; only `packetExpandedBytesMax` may be set
- * higher.
+ * Limits on the memory that a peer can make this node use. The defaults for streams are
+ * memberlist's own limits. Each value is an integer from 1 to its default; only
+ * `packetExpandedBytesMax` may be set higher.
  */
 export interface CodecLimits {
   /** Bytes of one encrypted stream message, as received. Default 20 MiB. */
@@ -39,7 +39,7 @@ export interface CodecLimits {
   readonly userMessageBytesMax: number;
 }
 
-/** The limits that apply unless lower ones are given. */
+/** The limits that apply unless others are given. */
 export const DEFAULT_CODEC_LIMITS: CodecLimits = {
   sealedStreamBytesMax: 20 * MEBIBYTE,
   streamBytesMax: 40 * MEBIBYTE,

@@ -154,7 +154,8 @@ export function createRandomNonce(): () => Uint8Array {
 }
 
 /**
- * Returns nonces that a seed reproduces. Only for simulation: with the seed, all messages can be decrypted.
+ * Returns nonces that a seed reproduces. Only for simulation: the same seed repeats the nonces, and
+ * GCM is insecure if a nonce is used twice with one key.
  */
 export function createSeededNonce(rng: Rng): () => Uint8Array {
   return () => new Uint8Array(Uint32Array.of(rng.uint32(), rng.uint32(), rng.uint32()).buffer);

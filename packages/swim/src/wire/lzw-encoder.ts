@@ -11,8 +11,9 @@ const KEPT_BYTES_MAX = 64 * 1024;
  * Compresses like Go's compress/lzw with least significant bits first and literals of 8 bits. The
  * output is the same, byte for byte.
  *
- * @remarks The hash table is never cleared: starting a new generation makes all old slots invalid.
- * So the time for a small packet depends only on its size. One encoder takes about 50 KB.
+ * @remarks The hash table is cleared only when the generation counter wraps around: starting a new
+ * generation makes all old slots invalid. So the time for a small packet depends only on its size.
+ * One encoder takes about 50 KB.
  *
  * Source: Welch, "A Technique for High-Performance Data Compression", 1984; widths and the clear
  * code as in GIF89a, appendix F.

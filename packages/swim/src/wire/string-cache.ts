@@ -5,11 +5,11 @@ const CACHED_BYTES_MAX = 48;
 const SLOT_COUNT = 512;
 
 /**
- * Turns UTF-8 bytes into strings, and returns the same string for the same bytes. Names of members and keys
- * repeat in nearly every message: a hit allocates nothing and calls no native code.
+ * Turns UTF-8 bytes into strings, and returns the same string for the same bytes. Names of members
+ * and keys repeat in nearly every message: a hit allocates nothing and calls no native code.
  *
- * @remarks Direct-mapped, with 512 slots of at most 48 ASCII bytes; other texts are decoded each time. A peer
- * that provokes collisions only slows down the decoding of its own messages. The bytes are kept beside the
+ * @remarks Direct-mapped, with 512 slots of at most 48 ASCII bytes; other texts are decoded each
+ * time. A peer that provokes collisions only causes cache misses. The bytes are kept beside the
  * strings, about 25 KB in all, because comparing bytes with bytes is faster.
  */
 export class StringCache {
