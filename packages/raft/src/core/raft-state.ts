@@ -83,7 +83,7 @@ export class RaftState {
   /**
    * This server grants no vote before this time. Before it restarted, it may have answered a
    * leader's heartbeat, and that leader's lease is only safe if this server does not vote for a
-   * while. Source: Extension.
+   * while. Not in Ongaro's dissertation.
    */
   readonly votesFromMs: number;
   /** This log is known to equal the log of the current term's leader up to here. */
@@ -188,7 +188,7 @@ export class RaftState {
     return contactAtMs !== undefined && this.nowMs - contactAtMs < this.config.electionTimeoutMinMs;
   }
 
-  /** Restarts the election timer with the timeout drawn at the last change of role. */
+  /** Restarts the election timer with the timeout that was drawn last. */
   resetElectionTimer(): void {
     this.electionDeadlineMs = this.nowMs + this.electionTimeoutMs;
     this.isElectionPutOff = false;

@@ -138,8 +138,8 @@ function forwardReads(state: RaftState): void {
 }
 
 /**
- * Fails the reads whose deadline has passed: those that are still unconfirmed, and confirmed ones
- * that still wait for this server's state machine to reach their index.
+ * Fails the reads whose deadline has passed: those that are still unconfirmed and, unless this
+ * server leads, confirmed ones that still wait for its state machine to reach their index.
  */
 export function expireReads(state: RaftState): void {
   for (const [readId, read] of state.forwardedReads) {

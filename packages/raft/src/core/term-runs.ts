@@ -12,7 +12,7 @@ export interface TermRun {
  * The term of every retained entry, run-length encoded. A log changes term rarely, so the whole
  * history fits in memory and no decision about terms ever waits for the disk.
  *
- * Source: Extension.
+ * Not in Ongaro's dissertation.
  */
 export class TermRuns {
   #baseIndex: number;

@@ -14,7 +14,10 @@ export interface ApplyLoopOptions<Result> {
   readonly metrics: Metrics;
   /** The last entry that the state machine has applied already. */
   readonly applied: LogPosition;
-  /** Called for every entry, in order; `result` is undefined for entries that are not commands. */
+  /**
+   * Called in order for every entry but the pieces of a backup; `result` is undefined for entries
+   * that the state machine does not see.
+   */
   readonly onResult: (index: number, term: number, result: Result | undefined) => void;
   /** Called for every piece of a backup, in order. */
   readonly onStaged: (index: number, term: number, outcome: StagingOutcome) => void;

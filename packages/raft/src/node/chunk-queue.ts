@@ -1,5 +1,7 @@
 export interface ChunkQueueOptions {
-  /** The source is paused when more bytes than this wait, and resumed when fewer do. */
+  /**
+   * The source is paused when more bytes than this wait, and resumed when at most half as many do.
+   */
   readonly bytesMax: number;
   readonly pause: () => void;
   readonly resume: () => void;

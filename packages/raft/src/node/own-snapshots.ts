@@ -13,7 +13,7 @@ import type { LogState, SnapshotStore, StoredSnapshot } from '../storage/raft-st
  * empty and nothing proves that they belong together; STORAGE_FAILED when `list` fails; a RaftError
  * of `list` unchanged.
  *
- * Source: Extension.
+ * Not in Ongaro's dissertation.
  */
 export async function ownSnapshots(
   log: LogState,

@@ -337,7 +337,10 @@ class RaftNode<Result> implements Raft<Result> {
     return this.#opening;
   }
 
-  /** The running member. Throws when the options are wrong or the caller's signal has fired. */
+  /**
+   * Returns the running member. Throws when the options are wrong, the caller's signal has fired,
+   * or the node is not running.
+   */
   #called<Options extends CallOptions>(
     options: Options | undefined,
     rules: OptionRules<Options>,

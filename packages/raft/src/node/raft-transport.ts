@@ -64,7 +64,10 @@ export interface RaftTransport {
   setPeers(addresses: ReadonlyMap<string, string>): void;
   /** Queues a message for `message.to`. */
   send(message: RaftMessage): void;
-  /** Sends all queued messages, in one write per peer. Called once in each turn of the event loop. */
+  /**
+   * Sends all queued messages, in one write per connection. The node calls it after each batch of
+   * inputs that it has processed.
+   */
   flush(): void;
   /**
    * Offers a snapshot and sends it if the receiver accepts.

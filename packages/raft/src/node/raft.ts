@@ -188,7 +188,7 @@ export interface Raft<Result> extends EventSource<RaftEvents> {
    * Changes the membership in one step; several changes of voters go through a joint configuration.
    *
    * @returns the index of the configuration that was committed.
-   * @throws RaftError NOT_LEADER, REFUSED, OUTCOME_UNKNOWN
+   * @throws RaftError NOT_LEADER, REFUSED, OVERLOADED, OUTCOME_UNKNOWN, ABORTED, STOPPED
    */
   changeMembership(
     changes: readonly MembershipChange[],

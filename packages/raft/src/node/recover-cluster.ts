@@ -87,7 +87,7 @@ const termSkipMax = 2 ** 20;
  * not belong together; STORAGE_LOCKED while the node runs. Nothing is changed in any of these
  * cases.
  *
- * Source: Extension.
+ * Not in Ongaro's dissertation.
  */
 export async function recoverCluster(options: RecoverClusterOptions): Promise<ClusterRecovery> {
   checkOptions(options, RULES, refuseOption);

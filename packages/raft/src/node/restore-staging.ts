@@ -34,7 +34,7 @@ export type StagingOutcome =
  * so every server restores the same backup at the same entry, or none does. A piece with another
  * term than the first one means that the leader did not finish, and the backup is discarded.
  *
- * Source: Extension.
+ * Not in Ongaro's dissertation.
  */
 export class RestoreStaging {
   #open:

@@ -59,8 +59,8 @@ export class SnapshotReceiver implements IncomingSnapshot {
   }
 
   /**
-   * Handles a received frame. `body` may be a view of a larger buffer, so bytes that are kept are
-   * copied.
+   * Handles a received frame. Its data is queued without a copy, so the caller must pass a `body`
+   * that may be kept.
    */
   frame(body: Uint8Array): void {
     this.#watchdog.feed();

@@ -121,8 +121,8 @@ export class SnapshotTaker {
   }
 
   /**
-   * Removes old snapshots. It keeps the newest one that matches the log. It also keeps any newer
-   * one received from the leader, which is about to be installed or will be offered again.
+   * Removes old snapshots. It keeps the newest `keptCount` ones up to `last`. It also keeps any
+   * newer one received from the leader, which is about to be installed or will be offered again.
    */
   async #prune(): Promise<void> {
     const { store, keptCount } = this.#options;

@@ -19,7 +19,8 @@ export interface StateMachineSnapshot {
  * The state that a group replicates. Every server applies the same commands in the same order, so
  * `apply` must depend on nothing else: time, randomness and settings must be part of the commands.
  *
- * An error thrown by any method stops the node: its state can no longer be trusted.
+ * An error thrown by any method but `checkBackup` stops the node: its state can no longer be
+ * trusted.
  *
  * Source: Schneider, "Implementing Fault-Tolerant Services Using the State Machine Approach"
  * (1990); Ongaro, sections 2.1 and 5.1.
@@ -33,7 +34,10 @@ export interface StateMachine<Result> {
   apply(entries: readonly CommandEntry[]): readonly Result[] | Promise<readonly Result[]>;
   /** Takes an image of the present state. No command is applied until it returns, so be quick. */
   snapshot(): StateMachineSnapshot | Promise<StateMachineSnapshot>;
-  /** Replaces the whole state by an image. Called again with another image when `data` threw. */
+  /**
+   * Replaces the whole state by an image. If `data` throws at the node's start because the snapshot
+   * is damaged, it is called again with an older one, if there is any.
+   */
   restore(metadata: SnapshotMetadata, data: AsyncIterable<Uint8Array>): Promise<void>;
   /**
    * Reads a backup to its end and throws if `restore` would fail on it. Must change nothing;

@@ -11,7 +11,7 @@ import {
   logCase,
 } from './log-store-medium.js';
 
-/** A crash tears the log at a random place, so try it several times. */
+/** How often a case repeats its crash, since each crash tears the log at a random place. */
 const CRASHES = 12;
 const BATCH_ENTRIES = 3;
 const FAILED = { code: 'STORAGE_FAILED' };

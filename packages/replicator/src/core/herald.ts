@@ -65,7 +65,7 @@ export class Herald {
 
   /**
    * Calls a datacenter. A call that reports a changed state replaces one that is still running; an
-   * ordinary heartbeat does not.
+   * ordinary heartbeat does so only after `callTimeoutMs`.
    */
   #tell(datacenter: string, nowMs: number, isNews: boolean): void {
     const open = this.#calls.get(datacenter);

@@ -122,7 +122,7 @@ export class ItemIndex {
     return toBytes(this.#sums.subarray(0, 2 * NODE_COUNT));
   }
 
-  /** The digests of a node's buckets; empty for a node without items. */
+  /** The digests of a node's buckets; empty for a node that has never had items. */
   bucketDigests(node: number): Uint8Array {
     const digests = this.#nodes[node]?.digests;
     return digests === undefined ? new Uint8Array() : toBytes(digests);

@@ -12,7 +12,7 @@ import type { Version } from './version.js';
  * while their items usually fill several answers.
  */
 const BUCKETS_PER_PULL = 4_096;
-/** The most item digests that this datacenter sends in one request; that many take 64 KiB. */
+/** A request lists no further buckets once it has this many item digests, which take 64 KiB. */
 const KEYS_PER_PULL = 8_192;
 
 /** The inputs of `makePull`, other than the datacenter's committed data. */

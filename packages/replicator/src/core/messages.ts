@@ -5,8 +5,8 @@ import type { FederationRecord } from './record.js';
 import type { Position, RunId, Version } from './version.js';
 
 /**
- * A heartbeat. It is sent to the other datacenters every second, and as an answer to a datacenter
- * whose `Claim` about the primary is outdated.
+ * A heartbeat. It is sent to the other datacenters every `beatIntervalMs`, and as an answer to a
+ * datacenter whose `Claim` about the primary is outdated.
  */
 export interface Beat {
   readonly type: 'beat';

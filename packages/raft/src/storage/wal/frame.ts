@@ -3,9 +3,9 @@ import { ByteReader } from '../../wire/byte-reader.js';
 import type { ByteWriter } from '../../wire/byte-writer.js';
 
 /**
- * A frame holds one batch, which is written completely or not at all. Layout, little-endian: magic
- * (4), frame length (4), segment tag (4), checksum of the frame before it (4), record count (4),
- * zeros (4), records, zeros (4), checksum of everything before (4).
+ * A frame holds the batches of one write; after a crash, it is recovered completely or not at all.
+ * Layout, little-endian: magic (4), frame length (4), segment tag (4), checksum of the frame before
+ * it (4), record count (4), zeros (4), records, zeros (4), checksum of everything before (4).
  *
  * The chain of checksums reveals a missing or foreign frame. The tag prevents a payload that looks
  * like a frame from being read as one.
