@@ -46,7 +46,10 @@ export interface RpcErrorOptions {
   readonly cause?: unknown;
 }
 
-/** Every error that this package throws or rejects with. */
+/**
+ * The class of this package's own errors. Some errors of the operating system, such as those of
+ * `listen`, are not wrapped in it.
+ */
 export class RpcError extends Error {
   override readonly name = 'RpcError';
   readonly code: RpcErrorCode;

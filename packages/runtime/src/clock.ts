@@ -8,8 +8,8 @@ export interface Clock {
   /** Milliseconds on a clock that never goes back. Only use differences between two values. */
   nowMs(): number;
   /**
-   * Milliseconds since 1970, only for output and for the dates of certificates: this clock may
-   * jump.
+   * Milliseconds since 1970, for timestamps and dates. Do not measure durations with it: this clock
+   * may jump.
    */
   wallMs(): number;
   /** Calls `callback` once, at or after the instant `atMs` of `nowMs`. */

@@ -2,7 +2,8 @@
 export type MetricLabels = Readonly<Record<string, string>>;
 
 /**
- * Receives measured values. Names are in lower case with dots, without the application's prefix.
+ * Receives measured values. The parts of a name are separated by dots; names lack the application's
+ * prefix.
  */
 export interface Metrics {
   /** Adds `by` to a counter; default 1. */

@@ -40,8 +40,8 @@ export const group: OptionRule = rule(
 );
 
 /**
- * A plain object with any keys. Refuses maps and instances of other classes, because they would
- * look empty.
+ * An object with any keys. Refuses arrays, and also maps and other class instances without fields
+ * of their own, because they would look empty.
  */
 export const dictionary: OptionRule = rule(
   'an object',

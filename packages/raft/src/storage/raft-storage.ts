@@ -71,7 +71,8 @@ export interface LogRange {
  *    payloads given to `append`: either side may keep them.
  * 7. An open log keeps other stores out. A closed store accepts and returns nothing.
  *
- * Source: Ongaro, "Consensus: Bridging Theory and Practice", sections 3.8 and 5.1; Extension.
+ * Source: Ongaro, "Consensus: Bridging Theory and Practice", sections 3.8 and 5.1. The rules go
+ * beyond it.
  */
 export interface LogStore {
   /**
@@ -149,7 +150,7 @@ export interface SnapshotReader {
  * 2. Reading verifies the bytes and never returns damaged ones.
  * 3. An open reader can read to its end although `prune` removes its snapshot.
  *
- * Source: Ongaro, section 5.1; Extension (resumable transfer).
+ * Source: Ongaro, section 5.1, which does not describe resuming a transfer.
  */
 export interface SnapshotStore {
   /** As in {@link LogStore}. */

@@ -171,7 +171,8 @@ export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | un
  * Whether this datacenter has the write with this version. Use it to tell clients that their write
  * is readable in their own datacenter.
  *
- * @remarks False while the datacenter is catching up, even if it already has the write.
+ * @remarks A write that is copied while the datacenter is catching up counts only once the catch-up
+ * has ended.
  */
 export function holdsVersion(state: RoleState, version: Version): boolean {
   return covers(state.line, version);

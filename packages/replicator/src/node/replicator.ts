@@ -94,7 +94,7 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
   /**
    * Waits until this datacenter has the write with this version.
    *
-   * @returns false on a timeout.
+   * @returns false on a timeout, or if the replicator stops meanwhile.
    */
   whenHeld(version: Version, timeoutMs: number): Promise<boolean>;
   status(): ReplicatorStatus;

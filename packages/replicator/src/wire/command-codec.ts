@@ -109,7 +109,10 @@ function writeAction(action: RoleAction): Raw<'RoleCommand'> {
   }
 }
 
-/** Decodes the actions of operators; the other functions decode the rest. */
+/**
+ * Decodes the action of a command. The actions of operators are read here, all others by
+ * `readUpkeep` and `readExchange`.
+ */
 function readAction(raw: Raw<'RoleCommand'>): RoleAction {
   const { found, admit, join, remove, promote, freeze, thaw } = raw;
   if (found != null) return { type: 'found', secret: readName(found.secret) };

@@ -14,7 +14,8 @@ export type RpcHandler = (
 /** Information on a call for its handler. */
 export interface CallContext {
   /**
-   * The caller's own description from its hello. With TLS its certificate has been checked, too.
+   * The caller's own description from its hello. With TLS its certificate has been checked, too,
+   * unless the port or the route accepts peers without a trusted one.
    */
   readonly peer: Hello;
   readonly remote: Endpoint;

@@ -29,8 +29,8 @@ export function methodError(
 export function describeFailure(error: unknown): CallError {
   if (isRpcError(error)) {
     const { code, message } = error.remote ?? { code: error.code, message: error.detail };
-    // Only an error from `methodError` can say that this call did not run. Any other RpcError
-    // describes a nested call that the handler made.
+    // Only a `REMOTE` error, as `methodError` makes it, can say that this call did not run. Any
+    // other RpcError describes a nested call that the handler made.
     const isNotRun = error.code === 'REMOTE' && !error.mayHaveRun;
     return { code, message, isNotRun, isByProtocol: false };
   }

@@ -52,7 +52,7 @@ export interface PortListenerOptions {
    * ProtocolRoute}. Default false: the connections of strangers fail in the TLS handshake.
    */
   readonly areStrangersHeard?: boolean;
-  /** The time from the first byte of a connection to the end of its hello. Default 5 s. */
+  /** The time limit from accepting a connection to the end of its hello. Default 5 s. */
   readonly handshakeTimeoutMs?: number;
   /** The most open connections from one address. Default 100. */
   readonly connectionCountPerSourceMax?: number;

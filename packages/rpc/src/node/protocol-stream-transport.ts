@@ -18,8 +18,8 @@ import type { ProtocolRoute } from './protocol-route.js';
 export interface ProtocolStreamTransportOptions {
   readonly protocol: ProtocolName;
   /**
-   * The listener of the shared port. Its owner must call `listen`, before or after creating this
-   * transport.
+   * The listener of the shared port. Its owner must call `listen` on it. Unless `localEndpoint` is
+   * given, it must be listening before this transport's own `listen` is called.
    */
   readonly listener: PortListener;
   readonly pool: ConnectionPool;

@@ -11,8 +11,8 @@ import type { Peer } from './dialer.js';
 const SLOT_COUNT_SWEPT = 256;
 
 /**
- * The longest backoff after a failed attempt to reach a dial-only peer. It is short, since an
- * attempt costs nothing while the peer has no connection open to us.
+ * The longest backoff after a failed attempt to reach a peer that is dial-only or behind gateways.
+ * It is short, since an attempt costs nothing while a dial-only peer has no connection open to us.
  */
 const DIAL_BACK_DELAY_MS_MAX = 500;
 

@@ -50,8 +50,8 @@ export interface TlsChecks {
   /**
    * Whether to check the datacenter in server certificates. A dialler requires a certificate for
    * the datacenter that it wants to reach. A listener requires one for the datacenter in a server's
-   * hello, if the route asks for that. Other certificates of the same authority are refused.
-   * Default true.
+   * hello, if the route asks for that or the hello names another datacenter. Other certificates of
+   * the same authority are refused. Default true.
    */
   readonly isServerNameVerified?: boolean;
   /**
@@ -63,7 +63,7 @@ export interface TlsChecks {
 export interface TlsOptions extends TlsMaterial, TlsChecks {}
 
 /**
- * The certificates in use. Both ends prove their identity, and `reload` can replace the
+ * The certificates in use. By default both ends prove their identity. `reload` can replace the
  * certificates.
  */
 export interface TlsCredentials {

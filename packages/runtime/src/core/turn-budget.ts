@@ -20,7 +20,7 @@ export const defaultTurnLimits: TurnLimits = {
 
 /**
  * Tells long-running work when to pause, so that the event loop can handle other events. An item is
- * never split: one that alone exceeds the limits gets a turn of its own.
+ * never split: the limits are checked after each item, so a large one can exceed them.
  */
 export class TurnBudget {
   readonly #nowMs: () => number;

@@ -55,18 +55,18 @@ export interface SerfConfig {
    */
   readonly queryTimeoutMultiplier: number;
   /**
-   * End a query as soon as every member that was asked has answered, instead of at its
-   * deadline. Default true. Extension.
+   * End a query as soon as every member that was asked has answered, instead of at its deadline.
+   * Default true. Not in the original Serf.
    */
   readonly isQueryEndedEarly: boolean;
   /**
    * Maximum number of this member's own queries that are open at the same time; further ones are
-   * refused. Default 1,024. Extension.
+   * refused. Default 1,024. Not in the original Serf.
    */
   readonly openQueryCountMax: number;
   /**
    * Maximum number of received queries that wait for our answer. A further query replaces the
-   * oldest. Default 4,096. Extension.
+   * oldest. Default 4,096. Not in the original Serf.
    */
   readonly pendingQueryCountMax: number;
 
@@ -106,7 +106,10 @@ export interface SerfConfig {
   readonly isCoordinatesEnabled: boolean;
   /** Ask the pool for a decision when another member uses our name. Default true. */
   readonly isConflictResolutionEnabled: boolean;
-  /** Shortest time between two votes about a name conflict. Default 60,000. Extension. */
+  /**
+   * Shortest time between two votes about a name conflict. Default 60,000. Not in the original
+   * Serf.
+   */
   readonly conflictIntervalMs: number;
   /**
    * Reject members whose name has more than 128 characters, or characters other than letters, digits,

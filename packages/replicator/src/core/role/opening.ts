@@ -112,8 +112,8 @@ export function proceed(change: RoleChange): void {
   if (without !== 'unmerged' && nextToMerge(closed) !== undefined) return;
   const { datacenter } = change.context;
   // Begin a new epoch in three cases: this datacenter was not the primary, it merged data, or it
-  // skipped data that it could not merge. Its state may then exist nowhere else, and the new epoch
-  // makes the other datacenters compare their data with it.
+  // was allowed to skip data that it could not merge. Its state may then exist nowhere else, and
+  // the new epoch makes the other datacenters compare their data with it.
   const isNewReign = hasMerged || without === 'unmerged' || !isPrimary(change.state, datacenter);
   const epoch = record.epoch + (isNewReign ? 1 : 0);
   change.update({ record: { ...record, primary: datacenter, epoch } });

@@ -280,10 +280,7 @@ function one(matches: CharacterTest, flags: Flags): PatternNode {
   return { type: 'one', matches: flags.i ? ignoringCase(matches) : matches };
 }
 
-/**
- * Returns the test for a class such as `\d`. The letter is checked first, so that `\constructor`
- * cannot find a property of the prototype.
- */
+/** Returns the test for a class such as `\d`, or undefined if the letter names no class. */
 function perlClass(letter: string): CharacterTest | undefined {
   if (!/^[dswDSW]$/.test(letter)) return undefined;
   const known = perlClasses[letter.toLowerCase()];

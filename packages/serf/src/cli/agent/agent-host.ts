@@ -12,7 +12,10 @@ export interface AgentHost {
   readonly readFile: (path: string) => Promise<string>;
   /** Replaces a JSON file that only its owner may read. */
   readonly writeFile: (path: string, text: string) => Promise<void>;
-  /** The names in a directory, sorted; undefined when the path is a file. Rejects when it is missing. */
+  /**
+   * The names in a directory, sorted and without subdirectories; undefined when the path is a file.
+   * Rejects when it is missing.
+   */
   readonly list: (path: string) => Promise<readonly string[] | undefined>;
   readonly hostname: () => string;
   /** The addresses of a network interface; undefined when there is no interface with this name. */

@@ -21,7 +21,9 @@ export interface ScriptResult {
 /** A running script. */
 export interface ScriptProcess {
   readonly result: Promise<ScriptResult>;
-  /** Kills the script and all processes in its group. Further output is ignored. */
+  /**
+   * Kills the script and, except on Windows, all processes in its group. Further output is ignored.
+   */
   kill(): void;
 }
 

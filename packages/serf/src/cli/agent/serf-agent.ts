@@ -133,8 +133,8 @@ export class SerfAgent {
   }
 
   /**
-   * Joins in the background. Tries until it succeeds, or stops the agent after the
-   * configured number of attempts.
+   * Joins in the background. Tries until it succeeds, or stops the agent after the configured
+   * number of retries.
    */
   retryJoin(): void {
     const { settings, logBook, clock } = this.#parts;
@@ -197,7 +197,11 @@ export class SerfAgent {
     checkTagsSize(plainTags(settings), this.#codec);
   }
 
-  /** Applies the tags and event scripts of checked settings. @throws SerfError TIMEOUT, NOT_RUNNING. */
+  /**
+   * Applies the event scripts of checked settings, and their tags unless the agent uses a tags
+   * file.
+   * @throws SerfError TIMEOUT, NOT_RUNNING.
+   */
   async reload(settings: AgentSettings): Promise<void> {
     this.#scripts = settings.eventHandlers;
     this.#runner.update(settings.eventHandlers);

@@ -6,7 +6,8 @@ import type { AgentHost } from './agent-host.js';
 /**
  * The tags that were saved before the last stop; undefined when the file does not exist yet.
  *
- * @throws SerfError INVALID_CONFIG when the file cannot be read or has no tags.
+ * @throws SerfError INVALID_CONFIG when the file cannot be read or does not hold a JSON object of
+ * strings.
  */
 export async function loadTagsFile(
   path: string,
