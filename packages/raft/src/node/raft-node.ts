@@ -337,10 +337,7 @@ class RaftNode<Result> implements Raft<Result> {
     return this.#opening;
   }
 
-  /**
-   * Returns the running member. Throws when the options are wrong, the caller's signal has fired,
-   * or the node is not running.
-   */
+  /** The running member. Throws if there is none, the options are wrong or the signal fired. */
   #called<Options extends CallOptions>(
     options: Options | undefined,
     rules: OptionRules<Options>,
