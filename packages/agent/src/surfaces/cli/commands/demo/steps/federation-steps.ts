@@ -2,7 +2,7 @@ import type { DemoStep } from '../demo-step.js';
 import { formatSeconds } from '../screen.js';
 import type { DemoStage } from '../stage.js';
 import { parseTable } from '../table-text.js';
-import { demoNodes, serversOf } from '../tour-topology.js';
+import { clientOf, demoNodes, serversOf } from '../tour-topology.js';
 import { rolloutStep } from './rollout-step.js';
 
 const LEVEL_WITHIN_MS = 20_000;
@@ -52,6 +52,11 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
       screen.line(screen.colors.bold(`Global keys were written again ${took} after the loss.`));
       cluster.restart(serversOf('dc1'));
       const hasReturned = await untilStanding(stage, 'dc1', 'secondary', 'level');
+      // The client agent notices a moment later than the servers that they are back.
+      await stage.until(RETURN_WITHIN_MS, async () => {
+        const { exitCode } = await stage.ask(clientOf('dc1'), 'kv', 'get', 'motd');
+        return exitCode === 0 ? true : undefined;
+      });
       const get = await stage.konsul('dc1', 'kv', 'get', 'motd');
       const holds = put.exitCode === 0 && hasReturned && get.text === 'moved';
       return { holds, saw: `${put.text}; ${get.text}` };
