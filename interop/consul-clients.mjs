@@ -34,9 +34,11 @@ const env = {
  */
 async function run(program, args, options = {}) {
   const child = spawn(program, args, { env, stdio: 'inherit', ...options });
-  const ended = once(child, 'close').then(([code]) => code ?? 1);
-  const missing = once(child, 'error').then(() => undefined);
-  return await Promise.race([ended, missing]);
+  // `once` rejects at the event `error`, which a missing program causes.
+  return await once(child, 'close').then(
+    ([code]) => code ?? 1,
+    () => undefined,
+  );
 }
 
 async function isThere(program, args, options) {

@@ -17,7 +17,7 @@ test('addresses have the form that clients split, with IPv6 addresses in bracket
     HTTPSAddrs: [],
     DNSAddrs: ['tcp://127.0.0.1:8600', 'udp://127.0.0.1:8600'],
     GRPCPort: -1,
-    ConnectEnabled: false,
+    ConnectEnabled: true,
   });
 });
 

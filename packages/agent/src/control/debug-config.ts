@@ -16,7 +16,7 @@ export function debugConfigOf(config: AgentConfig): Readonly<Record<string, unkn
     AutoEncryptTLS: config.autoEncrypt.isFetching,
     Bootstrap: config.isBootstrap,
     BootstrapExpect: config.bootstrapExpect,
-    ConnectEnabled: false,
+    ConnectEnabled: config.connect.isEnabled,
     DataDir: config.dataDirectory ?? '',
     Datacenter: config.datacenter,
     DevMode: config.isDev,

@@ -48,6 +48,11 @@ function packNumber(value: number): Buffer {
 }
 
 function packRaw(bytes: Uint8Array): Buffer {
+  if (bytes.length > 0xffff) {
+    const long = Buffer.alloc(5, 0xdb);
+    long.writeUInt32BE(bytes.length, 1);
+    return Buffer.concat([long, bytes]);
+  }
   const head = bytes.length < 32 ? Buffer.from([0xa0 | bytes.length]) : headOf(0xda, bytes.length);
   return Buffer.concat([head, bytes]);
 }

@@ -134,6 +134,25 @@ describe('importing a snapshot of Consul', () => {
     expect([code, requests.at(-1)]).toEqual([1, 'PUT /v1/acl/import/token']);
   });
 
+  it.each([100, 129, 150, 191, 300])('writes the keys around a value of %i KiB', async (size) => {
+    const keys = ['a', 'b', 'c', 'd'];
+    const file = consulSnapshot(
+      keys.map((Key, at) => [2, { Key, Value: 'x'.repeat(at % 2 === 0 ? size * 1024 : 1) }]),
+    );
+    const host = new FakeHost({
+      ...answers,
+      'PUT /v1/kv/a?flags=0': done,
+      'PUT /v1/kv/c?flags=0': done,
+    });
+    const { code, sent } = await importingFrom(host, file);
+    const written = sent.flatMap(({ url, body }) =>
+      url.pathname === '/v1/txn'
+        ? (JSON.parse(String(body)) as { KV: { Key: string } }[]).map(({ KV }) => KV.Key)
+        : (/^\/v1\/kv\/(.+)/.exec(url.pathname)?.[1] ?? []),
+    );
+    expect({ code, written }).toEqual({ code: 0, written: keys });
+  });
+
   it('stops at a query that could be written later, and names the reason', async () => {
     const busy = { status: 500, text: 'No cluster leader' };
     const host = new FakeHost({ ...answers, 'POST /v1/query': busy });

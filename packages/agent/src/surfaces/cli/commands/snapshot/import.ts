@@ -138,7 +138,7 @@ async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]):
   for (const batch of batchesOf(keys)) {
     const [first] = batch;
     if (first === undefined) continue;
-    if (first.value.length > BODY_LENGTH_MAX / 2) {
+    if (isLarge(first)) {
       const query = { flags: first.flags };
       await client.send({ method: 'PUT', path: kvPath(first.key), query, body: first.value });
       continue;
@@ -164,7 +164,7 @@ function* batchesOf(keys: readonly TakenKey[]): Generator<readonly TakenKey[]> {
     const added = lengthOf(key.value) + 2 * key.key.length;
     const [first] = batch;
     const isFull = batch.length === KEY_COUNT_MAX || length + added > BODY_LENGTH_MAX;
-    if (first !== undefined && (isFull || isGlobal(first) !== isGlobal(key))) {
+    if (first !== undefined && (isFull || isLarge(first) || isGlobal(first) !== isGlobal(key))) {
       yield batch;
       batch = [];
       length = 0;
@@ -173,6 +173,11 @@ function* batchesOf(keys: readonly TakenKey[]): Generator<readonly TakenKey[]> {
     length += added;
   }
   yield batch;
+}
+
+/** Whether a key is written by a request of its own when it begins a batch. */
+function isLarge({ value }: TakenKey): boolean {
+  return value.length > BODY_LENGTH_MAX / 2;
 }
 
 function lengthOf(value: Buffer): number {
