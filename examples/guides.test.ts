@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
+import { eventually } from '../test-support/eventually.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const WAIT = { timeout: 60_000, interval: 200 };
 
 /** A step of a guide: a file to save, commands to type, the expected output, or Ctrl-C. */
 type Step =
@@ -95,11 +95,11 @@ test.each([
       type(typed);
     } else {
       const wanted = moved(step.text).trim().split('\n');
-      await vi.waitFor(() => {
+      await eventually(() => {
         // The guide shows the final output, so the test repeats the commands until that output appears.
         const said = [...running.map((terminal) => terminal.said), typed === '' ? '' : type(typed)];
         expect(said).toContainEqual(expect.toSatisfy((text) => hasLines(text, wanted)));
-      }, WAIT);
+      });
     }
   }
 

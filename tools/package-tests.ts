@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { WAIT_MS } from './wait-limit.js';
 
 const packagesDirectory = fileURLToPath(new URL('../packages', import.meta.url));
 
@@ -45,6 +46,7 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
       // hangs.
       testTimeout: 300_000,
       hookTimeout: 300_000,
+      expect: { poll: { timeout: WAIT_MS } },
     },
   });
 }

@@ -304,6 +304,16 @@ describe('size and shape', () => {
     expect(code.filter((path) => isTest(path) && off.test(readText(path)))).toEqual([]);
   });
 
+  test('no test gives up waiting after one second', () => {
+    const hasty = files.filter(
+      (path) =>
+        path.endsWith('.ts') &&
+        path !== 'test-support/eventually.ts' &&
+        /\bvi\.wait(For|Until)\(/.test(readText(path)),
+    );
+    expect(hasty, 'use `eventually` of test-support, or `expect.poll`').toEqual([]);
+  });
+
   test('packages use time and randomness only through runtime', () => {
     const breaches = packageSources.filter(
       (path) =>

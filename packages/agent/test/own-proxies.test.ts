@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { eventually } from '../../../test-support/eventually.js';
 import { loadConfig } from '../src/config/load-config.js';
-import { eventually, start, stopAgentsAfterEach, temporaryDirectory } from './federation/agents.js';
+import { start, stopAgentsAfterEach, temporaryDirectory } from './federation/agents.js';
 import { callOnce, openCall, startEcho } from './support/echo-calls.js';
 
 const HOST = '127.0.95.1';

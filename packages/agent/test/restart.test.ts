@@ -3,13 +3,13 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../test-support/eventually.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.5.231';
-const WAIT = { timeout: 20_000 };
 const logger = createAgentLogger({
   clock: systemClock,
   level: 'error',
@@ -34,7 +34,7 @@ beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'konsul-restart-'));
   await start();
   const write = (): Promise<Response> => ask('kv/a', { method: 'PUT', body: 'kept' });
-  await vi.waitFor(async () => expect((await write()).status).toBe(200), WAIT);
+  await eventually(async () => expect((await write()).status).toBe(200));
   await agent?.stop();
 });
 
@@ -59,7 +59,7 @@ test('a server answers 503 with the reason until it has started', async () => {
   const starting = start();
   try {
     for (const method of ['GET', 'PUT']) {
-      const response = await vi.waitFor(() => ask('kv/a?stale', { method }), WAIT);
+      const response = await eventually(() => ask('kv/a?stale', { method }));
       expect([response.status, response.headers.get('retry-after')]).toEqual([503, '1']);
       expect(await response.text()).toMatch(/^the agent is starting: it .* its (log|snapshot)/);
     }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventually, start, stopAgentsAfterEach } from './federation/agents.js';
+import { eventually } from '../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach } from './federation/agents.js';
 
 stopAgentsAfterEach();
 

@@ -4,7 +4,8 @@ import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } from '@konsul/mesh';
 import { silentLogger, systemClock } from '@konsul/runtime';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../test-support/eventually.js';
 import { startAgent } from '../src/index.js';
 import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
@@ -38,7 +39,7 @@ beforeAll(async () => {
       const response = await put('acl/token', { ServiceIdentities: [{ ServiceName }] });
       tokens[ServiceName] = ((await response.json()) as { SecretID: string }).SecretID;
     };
-    await vi.waitFor(create, { timeout: 60_000 });
+    await eventually(create);
   }
   return () => running.stop();
 });

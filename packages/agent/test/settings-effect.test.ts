@@ -102,4 +102,4 @@ test('every setting is read by the agent, or its key says why it has no effect',
   const unread = [...settings].filter(([, place]) => !read.has(place)).map(([path]) => path);
   const idle = new Set(idlePaths(agentKeys).filter((path) => settings.has(path)));
   expect(unread.sort()).toEqual([...idle].sort());
-}, 180_000);
+});

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
+import { eventually } from '../../../test-support/eventually.js';
 import { createTlsCredentials, type RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
@@ -66,7 +67,7 @@ describe('a peer behind gateways', () => {
     const gateways = [await gateway(onSocket), await gateway(onSocket)];
     const { pool, clock } = cluster.pool({ tls });
     const answer = pool.call({ ...HIDDEN, gateways }, 'hello', text(''));
-    await vi.waitFor(() => expect(count).toBe(1));
+    await eventually(() => expect(count).toBe(1));
     clock.advanceBy(500);
     expect(read(await answer)).toBe('hello');
   });
@@ -109,7 +110,7 @@ describe('a peer behind gateways', () => {
     const peer = { ...HIDDEN, gateways: [working] };
     const { pool } = cluster.pool({ tls });
     const running = pool.call(peer, 'slow', text(''));
-    await vi.waitFor(() => expect(finish).toBeDefined());
+    await eventually(() => expect(finish).toBeDefined());
     server.askToRedial(({ nodeName }) => nodeName === 'beta');
     expect(read(await pool.call(peer, 'hello', text('')))).toBe('hello');
     expect(working.seen).toHaveLength(2);

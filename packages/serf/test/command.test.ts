@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { eventually } from '../../../test-support/eventually.js';
 import { runCommand, TestAgent } from './support/command-line.js';
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZg==';
@@ -261,7 +262,7 @@ describe('one agent', () => {
     for (const [settings, complaint] of wrong) {
       await writeFile(config, JSON.stringify({ log_level: 'ERR', ...settings }));
       a.line.signal('SIGHUP');
-      await vi.waitFor(() => expect(a.line.stderr).toContain(complaint));
+      await eventually(() => expect(a.line.stderr).toContain(complaint));
     }
     expect((await a.ask('members')).stdout).toContain('x=2');
     await a.ask('event', 'again');

@@ -1,6 +1,7 @@
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { LeaderWork } from './leader-work.js';
 
 test('the task runs only while this server leads, and a later failure is not reported', async () => {
@@ -14,12 +15,12 @@ test('the task runs only while this server leads, and a later failure is not rep
 
   task.mockRejectedValueOnce(new Error('slow disk'));
   work.begin();
-  await vi.waitFor(() => expect(onError).toHaveBeenCalledOnce());
+  await eventually(() => expect(onError).toHaveBeenCalledOnce());
 
   let fail: (error: Error) => void = () => undefined;
   task.mockReturnValueOnce(new Promise((_, reject) => (fail = reject)));
   work.trigger();
-  await vi.waitFor(() => expect(task).toHaveBeenCalledTimes(2));
+  await eventually(() => expect(task).toHaveBeenCalledTimes(2));
   work.end();
   fail(new Error('not the leader'));
   await new Promise(setImmediate);

@@ -1,6 +1,7 @@
 import type { ConnectionPool, DialledConnection, Peer } from '@konsul/rpc';
 import { VirtualClock } from '@konsul/simulation';
-import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { clientMember, serverMember } from '../../test/support/pool-members.js';
 import { ServerProofs } from './server-proofs.js';
 
@@ -64,7 +65,7 @@ describe('a member that claims to be a server of this datacenter', () => {
     const proofs = proofsWith(true);
     expect(proofs.isCredible(at('b', '10.0.0.2'))).toBe(false);
     expect(proofs.isCredible(at('b', '10.0.0.2'))).toBe(false);
-    await vi.waitFor(() => expect(provenCount).toBe(1));
+    await eventually(() => expect(provenCount).toBe(1));
     expect(proofs.isCredible(at('b', '10.0.0.2'))).toBe(true);
     expect(dialled).toEqual([{ host: '10.0.0.2', port: 8300, datacenter: 'dc1' }]);
   });
@@ -81,7 +82,7 @@ describe('a member that claims to be a server of this datacenter', () => {
     ports.set('10.0.0.2', 'b');
     const proofs = proofsWith(true);
     expect(proofs.isCredible(member)).toBe(false);
-    await vi.waitFor(() => expect(warnings).toEqual([expect.stringContaining(reason)]));
+    await eventually(() => expect(warnings).toEqual([expect.stringContaining(reason)]));
     expect(proofs.isCredible(member)).toBe(false);
     expect(dialled).toHaveLength(1);
     clock.advanceBy(30_000);

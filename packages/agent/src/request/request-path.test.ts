@@ -9,6 +9,7 @@ import {
 import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { autopilotState } from '../features/autopilot/endpoints.js';
 import { federationCommand } from '../features/federation/commands.js';
 import { kvApply, kvGet } from '../features/kv/endpoints.js';
@@ -390,11 +391,11 @@ describe('repeating a request', () => {
     const path = createPath({ isServer: true });
     const write = path.write(kvApply, put('k', 'v'));
     const startedAtMs = clock.nowMs();
-    await vi.waitFor(() => expect(role.leaderListeners.size).toBe(1));
+    await eventually(() => expect(role.leaderListeners.size).toBe(1));
     // The leader changes several times before the new one is ready.
     for (let change = 0; change < 8; change += 1) {
       role.lead({});
-      await vi.waitFor(() => expect(role.leaderListeners.size).toBe(1));
+      await eventually(() => expect(role.leaderListeners.size).toBe(1));
     }
     role.lead({ isReadyLeader: true });
     expect(await write).toBe(true);
@@ -421,7 +422,7 @@ describe('repeating a request', () => {
     const path = createPath({ isServer: true });
     const write = path.write(kvApply, put('k', 'v'));
     for (let change = 0; change < 8; change += 1) {
-      await vi.waitFor(() => expect(role.leaderListeners.size).toBe(1));
+      await eventually(() => expect(role.leaderListeners.size).toBe(1));
       role.lead({});
     }
     const startedAtMs = clock.nowMs();

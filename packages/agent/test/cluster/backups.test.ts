@@ -1,7 +1,8 @@
 import { copyFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type AgentProcess, clusterOfThisFile, eventually } from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
 
 const cluster = await clusterOfThisFile();
 const directory = join(cluster.directory, 'data', 'kept');
@@ -31,4 +32,4 @@ test('a server makes backups at its interval, reports them in the catalogue, and
   const restored = await server.command('backup', 'restore', '-yes', saved);
   expect(restored).toMatchObject({ exitCode: 0, stderr: '' });
   expect((await server.http('/v1/kv/kept?raw')).text).toBe('yes');
-}, 240_000);
+});

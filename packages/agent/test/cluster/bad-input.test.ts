@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { createConnectionPool } from '@konsul/rpc';
 import { randomBelow, seededRng } from '@konsul/runtime/core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
   DNS_PORT,
-  eventually,
   HTTP_PORT,
   LAN_PORT,
   leaderKnownBy,
@@ -36,7 +36,7 @@ const [server] = cluster.servers(['127.0.3.141'], {
 beforeAll(async () => {
   await server.start();
   await leaderKnownBy(server);
-}, 180_000);
+});
 
 function randomBytes(count: number): Uint8Array {
   return Uint8Array.from({ length: count }, () => randomBelow(rng, 256));

@@ -1,10 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const MANAGEMENT = '11111111-0000-4000-8000-000000000001';
 const AGENTS = '11111111-0000-4000-8000-000000000002';
@@ -49,7 +45,7 @@ beforeAll(async () => {
   await makeToken(AGENTS, 'agents', agents.replaceAll('} s', '}\ns'));
   await makeToken(WEBS, 'webs', 'service "web" { policy = "write" }');
   await client.start();
-}, 180_000);
+});
 
 const instances = (): Promise<unknown[]> => server.get('/v1/health/service/web');
 

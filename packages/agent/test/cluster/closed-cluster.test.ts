@@ -2,10 +2,10 @@ import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   runKonsul,
 } from './cluster-harness.js';
@@ -43,7 +43,7 @@ const agents = [...servers, client];
 beforeAll(async () => {
   await Promise.all(agents.map((agent) => agent.start()));
   await leaderKnownBy(client);
-}, 180_000);
+});
 
 async function certificateOf(agent: AgentProcess): Promise<X509Certificate> {
   const path = join(agent.dataDirectory, 'certificates', 'agent.pem');
@@ -112,4 +112,4 @@ test('a secured cluster changes its authority and renews its certificates withou
   expect(checks).toContainEqual(
     expect.objectContaining({ CheckID: 'konsul-certificates', Status: 'passing' }),
   );
-}, 240_000);
+});

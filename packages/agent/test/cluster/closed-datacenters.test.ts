@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type AgentProcess, clusterOfThisFile, eventually } from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
 
 const ROOT = '99999999-9999-4999-8999-999999999999';
 
@@ -24,7 +25,7 @@ const second = serverOf('dc2', hosts[1], { replication: ROOT });
 
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
-}, 180_000);
+});
 
 async function made<T>(agent: AgentProcess, path: string, body: unknown): Promise<T> {
   return JSON.parse(await agent.put(path, body)) as T;

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   runKonsul,
 } from './cluster-harness.js';
@@ -46,7 +46,7 @@ beforeAll(async () => {
     const level = { Role: 'secondary', State: 'level' };
     expect(await second.get(FEDERATION)).toMatchObject(level);
   }, 120_000);
-}, 180_000);
+});
 
 async function activeRoot(agent: AgentProcess): Promise<string> {
   const { ActiveRootID } = await agent.get<{ ActiveRootID: string }>('/v1/connect/ca/roots');

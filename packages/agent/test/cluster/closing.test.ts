@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   runKonsul,
 } from './cluster-harness.js';
@@ -67,7 +67,7 @@ const running = new Map([...open.servers, ...open.clients].map((agent) => [agent
 beforeAll(async () => {
   await Promise.all([...open.servers, ...open.clients].map((agent) => agent.start()));
   await leaderKnownBy(open.clients[0] as AgentProcess);
-}, 180_000);
+});
 
 // Set CLOSING=1 to run this test: it restarts every agent three times, which takes minutes.
 test.runIf(process.env['CLOSING'])(

@@ -5,7 +5,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, vi } from 'vitest';
+import { afterAll, afterEach } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 
 const preloadUrl = new URL('./end-with-parent.mjs', import.meta.url).href;
 const konsulPath = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
@@ -17,9 +18,6 @@ export const DNS_PORT = 8600;
 export const SERVER_PORT = 8300;
 export const LAN_PORT = 8301;
 
-// Ends tests that hang. It is long, so that a busy machine does not fail a test.
-const WAIT_MS = 60_000;
-const POLL_INTERVAL_MS = 50;
 const REQUEST_TIMEOUT_MS = 15_000;
 const COMMAND_TIMEOUT_MS = 20_000;
 const LOG_LINES_SHOWN = 15;
@@ -28,11 +26,6 @@ const LOG_LINES_SHOWN = 15;
  * long as an election.
  */
 const SAME_LEADER_COUNT = 10;
-
-/** Calls `check` again and again until it no longer throws. @returns the result of `check`. */
-export function eventually<T>(check: () => Promise<T> | T, withinMs: number = WAIT_MS): Promise<T> {
-  return vi.waitFor(check, { timeout: withinMs, interval: POLL_INTERVAL_MS });
-}
 
 /** An answer of the HTTP API, with its whole body. */
 export interface HttpAnswer {

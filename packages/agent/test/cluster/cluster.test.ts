@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   SERVER_PORT,
 } from './cluster-harness.js';
@@ -40,7 +40,7 @@ const names = [...servers, client].map((agent) => agent.name).sort();
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await leaderKnownBy(client);
-}, 180_000);
+});
 
 /** The status of each check of a service, according to the agent `asked`. */
 async function checksOf(asked: AgentProcess, service: string): Promise<Record<string, string>> {

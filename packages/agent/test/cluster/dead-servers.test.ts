@@ -1,10 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 interface RaftServer {
   readonly Node: string;
@@ -27,7 +23,7 @@ const replacement = cluster.agent({
 beforeAll(async () => {
   await Promise.all(servers.map((server) => server.start()));
   await leaderKnownBy(first);
-}, 180_000);
+});
 
 async function votersSeenBy(agent: AgentProcess): Promise<string[]> {
   const { Servers } = await agent.get<{ readonly Servers: readonly RaftServer[] }>(
@@ -50,4 +46,4 @@ test('one of three servers dies and is replaced, another one dies, and there is 
     expect(await first.put('/v1/kv/after', 'still')).toBe('true');
   });
   expect((await replacement.http('/v1/kv/after?raw')).text).toBe('still');
-}, 180_000);
+});

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { randomBelow, seededRng } from '@konsul/runtime/core';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   SERVER_PORT,
 } from './cluster-harness.js';
@@ -32,7 +32,7 @@ const client = cluster.client('127.0.3.124', servers);
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await leaderKnownBy(client);
-}, 180_000);
+});
 
 /** Writes unique keys until it is stopped, and remembers which writes were acknowledged. */
 class Writers {
@@ -129,4 +129,4 @@ test('no acknowledged write is lost, whichever servers are killed and restarted 
       expect(content).toEqual(contents[0]);
     }
   });
-}, 240_000);
+});

@@ -1,10 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 import { follow } from './runbook.js';
 
 interface Standing {
@@ -45,7 +41,7 @@ beforeAll(async () => {
     const known = await first.get<string[]>('/v1/catalog/datacenters');
     expect([...known].sort()).toEqual(['dc1', 'dc2', 'dc3']);
   });
-}, 180_000);
+});
 
 const standing = (agent: AgentProcess): Promise<Standing> => agent.get<Standing>(PATH);
 

@@ -2,7 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { type AgentProcess, clusterOfThisFile, eventually } from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
 
 const HOST = '127.0.3.151';
 /** This name is too long to be valid, so the lookup fails without asking a name server. */
@@ -37,7 +38,7 @@ beforeAll(async () => {
   vi.stubEnv('NODE_OPTIONS', `--import data:text/javascript,${encodeURIComponent(thrower)}`);
   await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
   await agent.start();
-}, 180_000);
+});
 afterAll(() => void server.close());
 
 interface Check {
@@ -99,4 +100,4 @@ test('no check can end the agent or prevent its next start', async () => {
   expect(agent.isRunning).toBe(true);
   const lost = (await agent.log()).split('\n').filter((line) => line.includes('nobody caught'));
   expect(lost.filter((line) => !/lost (callback|promise)/.test(line))).toEqual([]);
-}, 180_000);
+});

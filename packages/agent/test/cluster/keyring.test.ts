@@ -1,12 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const FIRST = Buffer.alloc(32, 1).toString('base64');
 const SECOND = Buffer.alloc(32, 2).toString('base64');
@@ -31,7 +27,7 @@ const keyless = cluster.agent({ name: 'client', host: '127.0.3.162', config: joi
 beforeAll(async () => {
   await Promise.all([server.start(), client.start()]);
   await leaderKnownBy(client);
-}, 180_000);
+});
 
 function expectBothToBeAlive(): Promise<void> {
   return eventually(async () => {
@@ -88,4 +84,4 @@ test('new gossip keys reach all agents, are stored, and are used by a start with
   expect(refused.exitCode).toBe(1);
   expect(refused.stderr).toContain('dc1 (LAN) error: 2/2 nodes reported failure');
   expect(refused.stderr).toContain('server: Removing the primary key is not allowed');
-}, 180_000);
+});

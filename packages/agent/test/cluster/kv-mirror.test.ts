@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type AgentProcess, clusterOfThisFile, eventually } from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
 
 const cluster = await clusterOfThisFile();
 const [agent] = cluster.servers(['127.0.6.51']) as [AgentProcess];
@@ -31,7 +32,7 @@ beforeAll(async () => {
   await new Promise<void>((resolve) => source.listen(0, '127.0.6.52', resolve));
   await agent.start();
   await eventually(() => agent.put('/v1/kv/app/own', 'mine'));
-}, 120_000);
+});
 
 afterAll(() => {
   source.closeAllConnections();

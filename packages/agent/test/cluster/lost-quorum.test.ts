@@ -1,10 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 import { askByDatagram } from './dns-client.js';
 import { follow } from './runbook.js';
 
@@ -21,7 +17,7 @@ const replacement = cluster.agent({
 beforeAll(async () => {
   await Promise.all(servers.map((server) => server.start()));
   await leaderKnownBy(survivor);
-}, 120_000);
+});
 
 /** Checks that a datacenter without a leader still answers stale reads, DNS and `datacenter list`. */
 async function answersWithoutLeader(agent: AgentProcess): Promise<void> {

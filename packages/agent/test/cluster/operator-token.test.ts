@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   type CommandResult,
   clusterOfThisFile,
-  eventually,
   leaderKnownBy,
   runKonsul,
 } from './cluster-harness.js';
@@ -80,7 +80,7 @@ beforeAll(async () => {
     const self = { headers: { 'X-Consul-Token': operator } };
     expect((await central.http('/v1/acl/token/self', self)).status).toBe(200);
   });
-}, 240_000);
+});
 
 test('a plan is refused with the same reason as the change itself', async () => {
   const watcher = await tokenWith('watchers', 'operator = "read"');

@@ -1,10 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const SERVICE_COUNT = 20;
 
@@ -21,7 +17,7 @@ beforeAll(async () => {
     const nodes = await server.get<unknown[]>('/v1/catalog/nodes');
     expect(nodes).toHaveLength(2);
   });
-}, 180_000);
+});
 
 interface Instance {
   readonly Checks: readonly { readonly CheckID: string; readonly Status: string }[];
@@ -42,7 +38,7 @@ test('a change is in the catalogue at once, also when another agent is asked', a
     return [registered, check?.Status, (await instancesOf(Name)).length];
   });
   expect(await Promise.all(found)).toEqual(names.map(() => [1, 'passing', 0]));
-}, 180_000);
+});
 
 test('without any server a registration is accepted, and reaches the catalogue later', async () => {
   await server.kill();
@@ -50,4 +46,4 @@ test('without any server a registration is accepted, and reaches the catalogue l
   expect(Object.keys(await client.get('/v1/agent/services'))).toEqual(['late']);
   await server.start();
   await eventually(async () => expect(await instancesOf('late')).toHaveLength(1), 60_000);
-}, 120_000);
+});

@@ -1,13 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { ReleaseRecordings } from '../../../../test-support/release-recordings.js';
 import { type Contents, contentsOf, withoutEmpty } from '../support/contents.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 // These tests use the same agent names and addresses as the recording. See
 // `interop/record-release.mjs`.

@@ -1,11 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const FEDERATION = '/v1/operator/federation';
 const firstHost = '127.0.50.1';
@@ -40,7 +36,7 @@ beforeAll(async () => {
   await eventually(async () => {
     expect(await second.get(FEDERATION)).toMatchObject({ State: 'level' });
   });
-}, 180_000);
+});
 
 test('if primary_datacenter is misspelled, the message names the setting', async () => {
   const LastError = expect.stringMatching(/"dcl", which primary_datacenter names, cannot be found/);

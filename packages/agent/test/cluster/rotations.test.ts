@@ -1,10 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 /** The number of roots that each datacenter makes while it is the primary. The nightly job sets it to 4. */
@@ -48,7 +44,7 @@ beforeAll(async () => {
     const level = { Role: 'secondary', State: 'level' };
     expect(await second.get(FEDERATION)).toMatchObject(level);
   }, 120_000);
-}, 240_000);
+});
 
 async function activeRoot(agent: AgentProcess): Promise<string> {
   const { ActiveRootID } = await agent.get<{ ActiveRootID: string }>('/v1/connect/ca/roots');

@@ -1,7 +1,8 @@
 import { createServer } from 'node:net';
 import { beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { callOnce, openCall } from '../support/echo-calls.js';
-import { clusterOfThisFile, eventually, leaderKnownBy } from './cluster-harness.js';
+import { clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const WEST = '127.0.67.1';
 const EAST = '127.0.67.2';
@@ -46,7 +47,7 @@ beforeAll(async () => {
   east.startCommand('connect', 'proxy', '-sidecar-for=db');
   east.startCommand('gateway', `-address=${EAST}:8443`, `-wan-address=${EAST}:8443`);
   west.startCommand('connect', 'proxy', '-sidecar-for=web');
-}, 240_000);
+});
 
 test('a service reaches one in another datacenter through proxies and a gateway', async () => {
   await eventually(async () => expect(await callOnce(WEST, UPSTREAM_PORT)).toBe('hello'));

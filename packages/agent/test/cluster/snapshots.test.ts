@@ -1,7 +1,8 @@
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { clusterOfThisFile, eventually, leaderKnownBy } from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 const cluster = await clusterOfThisFile();
 const old = cluster.servers(['127.0.6.11', '127.0.6.12', '127.0.6.13']);
@@ -21,7 +22,7 @@ beforeAll(async () => {
     Service: { Service: 'ledger', Port: 7 },
   });
   expect(await client.command('snapshot', 'save', file)).toMatchObject({ exitCode: 0 });
-}, 180_000);
+});
 
 describe('a snapshot', () => {
   test('can be saved through any agent, and its contents are listed', async () => {

@@ -1,10 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 interface AreaMember {
   readonly Name: string;
@@ -29,7 +25,7 @@ const client = cluster.client('127.0.3.132', here);
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all([leaderKnownBy(client), leaderKnownBy(remote)]);
-}, 180_000);
+});
 
 /** Waits until a value that is written to dc2 through this agent can be read in both datacenters. */
 async function expectPath(asked: AgentProcess, value: string): Promise<void> {

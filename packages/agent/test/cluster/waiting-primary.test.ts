@@ -1,10 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from './cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
 
 interface Standing {
   readonly Primary: string;
@@ -38,7 +34,7 @@ beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all(cluster.agents.map(leaderKnownBy));
   await eventually(async () => expect(await standing(second)).toMatchObject({ State: 'level' }));
-}, 180_000);
+});
 
 test('a restored primary that waits for a dead datacenter continues with -force, and loses nothing', async () => {
   await first.put('/v1/kv/global/early', 'saved');

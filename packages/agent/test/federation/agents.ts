@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
-import { afterEach, vi } from 'vitest';
+import { afterEach } from 'vitest';
 import type { IssuedCertificate } from '../../../../test-support/certificate-authority.js';
 import { loadConfig } from '../../src/config/load-config.js';
 import { type Agent, startAgent } from '../../src/index.js';
@@ -55,11 +55,6 @@ export async function temporaryDirectory(): Promise<string> {
   const path = await mkdtemp(join(tmpdir(), 'konsul-federation-'));
   directories.push(path);
   return path;
-}
-
-/** Calls `check` again and again until it no longer throws. */
-export function eventually<T>(check: () => Promise<T> | T): Promise<T> {
-  return vi.waitFor(check, { timeout: 60_000, interval: 50 });
 }
 
 export async function start(spec: AgentSpec): Promise<TestAgent> {

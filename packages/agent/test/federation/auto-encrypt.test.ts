@@ -8,6 +8,7 @@ import {
 } from '@konsul/rpc';
 import { beforeAll, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   createRoot,
   issueIntermediate,
@@ -18,7 +19,7 @@ import { clientObjection } from '../../src/certificates/shown-certificates.js';
 import { CERTIFICATE_PROTOCOL } from '../../src/features/authority/server/certificate-desk.js';
 import { requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
-import { eventually, start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
+import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
 
 stopAgentsAfterEach();
 

@@ -1,13 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
-import {
-  type AgentSpec,
-  eventually,
-  start,
-  stopAgentsAfterEach,
-  type TestAgent,
-  tlsFiles,
-} from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentSpec, start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 
 stopAgentsAfterEach();
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventually, stopAgentsAfterEach } from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { stopAgentsAfterEach } from './agents.js';
 import { Caller, ROOT, startPair } from './global-pair.js';
 
 stopAgentsAfterEach();

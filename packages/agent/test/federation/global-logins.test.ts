@@ -2,6 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import { SignJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import type { AclToken } from '../../src/features/acl/model.js';
 import { authMethodSet, bindingRuleCreate } from '../../src/features/auth-methods/endpoints.js';
 import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
@@ -71,7 +72,7 @@ describe('an auth method that gives tokens for all datacenters', () => {
     const { federation } = both.of('dc1');
     const epoch = federation.store.state.record?.epoch ?? 0;
     await federation.act({ action: 'switch', datacenter: 'dc2', epoch, without: 'nobody' });
-    await vi.waitFor(() => expect(federation.store.state.record?.primary).toBe('dc2'), 60_000);
+    await eventually(() => expect(federation.store.state.record?.primary).toBe('dc2'));
     expect(await logIn('dc1')).toMatchObject({ isLocal: true });
     expect(warn).toHaveBeenCalledWith(
       expect.stringMatching(/^logins get local tokens/),

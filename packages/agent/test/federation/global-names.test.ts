@@ -1,7 +1,8 @@
 import type { RecordType } from 'dns-packet';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { askByStream } from '../cluster/dns-client.js';
-import { eventually, start, stopAgentsAfterEach, type TestAgent } from './agents.js';
+import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
 

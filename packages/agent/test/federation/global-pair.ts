@@ -1,7 +1,8 @@
 import { expect } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
-import { eventually, start, type TestAgent } from './agents.js';
+import { start, type TestAgent } from './agents.js';
 
 /** The secret of the token that may do everything. */
 export const ROOT = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';

@@ -4,10 +4,11 @@ import {
   createAuthority,
   type IssuedCertificate,
 } from '../../../../test-support/certificate-authority.js';
+import { eventually } from '../../../../test-support/eventually.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
 import { isMalformed } from '../../src/store/codec.js';
-import { eventually, start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
+import { start, stopAgentsAfterEach, type TestAgent, tlsFiles } from './agents.js';
 
 stopAgentsAfterEach();
 

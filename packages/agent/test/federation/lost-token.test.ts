@@ -1,13 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  eventually,
-  start,
-  stopAgentsAfterEach,
-  type TestAgent,
-  temporaryDirectory,
-} from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach, type TestAgent, temporaryDirectory } from './agents.js';
 
 stopAgentsAfterEach();
 

@@ -2,12 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  eventually,
-  leaderKnownBy,
-} from '../cluster/cluster-harness.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from '../cluster/cluster-harness.js';
 import { PrivateAddresses } from './private-addresses.js';
 
 const REACHABLE = '127.0.92.1';
@@ -56,7 +52,7 @@ beforeAll(async () => {
   );
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all([leaderKnownBy(reachable), ...hidden.map(leaderKnownBy)]);
-}, 180_000);
+});
 
 afterAll(() => walls.close());
 
@@ -87,7 +83,7 @@ test('an area works in both directions although one side cannot be dialled', asy
     expect(alive).toEqual(['dc1-server-1.dc1', 'hidden-1.dc2', 'hidden-2.dc2']);
   });
   expect(walls.intruderCount).toBe(0);
-}, 120_000);
+});
 
 test('the way back is there again after the reachable side was lost', async () => {
   await reachable.kill();
@@ -95,4 +91,4 @@ test('the way back is there again after the reachable side was lost', async () =
   await leaderKnownBy(reachable);
   await expectPaths('second');
   expect(walls.intruderCount).toBe(0);
-}, 120_000);
+});

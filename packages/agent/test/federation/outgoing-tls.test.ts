@@ -2,7 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
-import { eventually, start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';
 
 stopAgentsAfterEach();
 

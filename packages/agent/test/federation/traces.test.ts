@@ -3,7 +3,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { eventually, start, stopAgentsAfterEach, type TestAgent } from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
 

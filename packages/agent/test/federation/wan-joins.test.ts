@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { eventually, start, stopAgentsAfterEach, type TestAgent } from './agents.js';
+import { eventually } from '../../../../test-support/eventually.js';
+import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
 

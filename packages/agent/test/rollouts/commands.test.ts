@@ -1,9 +1,10 @@
 // Tests the commands and the HTTP API of rollouts, against a real server that forms a federation by
 // itself.
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
-import { eventually, start, stopAgentsAfterEach } from '../federation/agents.js';
+import { start, stopAgentsAfterEach } from '../federation/agents.js';
 
 const HOST = '127.0.143.1';
 const ROOT = '33333333-3333-4333-8333-333333333333';

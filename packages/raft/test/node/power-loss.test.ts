@@ -77,4 +77,4 @@ it('no acknowledged command is lost, whichever servers lose power and connection
   for (const seed of seeds) acknowledgedCount += await run(seed);
   // Check that commands were acknowledged between the faults; otherwise the runs tested nothing.
   expect(acknowledgedCount).toBeGreaterThan(seeds.length * ROUNDS * 2);
-}, 120_000);
+});

@@ -132,7 +132,7 @@ describe('the log names', () => {
       lastTerm: 0,
     });
     one.flush();
-    await expect.poll(() => said.length, { timeout: 10_000 }).toBeGreaterThan(0);
+    await expect.poll(() => said.length).toBeGreaterThan(0);
     expect(said[0]).toMatchObject({
       reason: 'hello-other-cluster',
       peer: 'a',

@@ -49,7 +49,7 @@ export function startCluster(
 }
 
 /** Waits until a store meets a condition; the test's own timeout limits the wait. */
-export function eventually(store: MemoryStore, isSo: () => boolean): Promise<void> {
+export function watchUntil(store: MemoryStore, isSo: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     if (isSo()) {
       resolve();

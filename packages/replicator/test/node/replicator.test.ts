@@ -1,5 +1,6 @@
 import { silentMetrics } from '@konsul/runtime';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import {
   type CommittedData,
   createReplicator,
@@ -16,12 +17,10 @@ import {
   type WriteOperation,
 } from '../../src/index.js';
 import { readLetter, writeLetter } from '../../src/node/letters.js';
-import { bytesOf, type Cluster, eventually, type Site, startCluster, textOf } from './cluster.js';
+import { bytesOf, type Cluster, type Site, startCluster, textOf, watchUntil } from './cluster.js';
 
 let cluster: Cluster | undefined;
 afterEach(() => cluster?.stop());
-
-const WAIT = { timeout: 25_000 };
 
 const reader = (state: RoleState): Reader => ({ state, isJoinExplicit: false });
 const dataOf = (state: RoleState): CommittedData => ({
@@ -81,7 +80,7 @@ describe('datacenters of one federation', () => {
     await dc1.replicator.write([set('lost', 'only here')]);
 
     await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'nobody' });
-    await eventually(dc2.store, () => dc2.store.state.closed?.heard.length === 1);
+    await watchUntil(dc2.store, () => dc2.store.state.closed?.heard.length === 1);
     await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'silent' });
     const fresh = await dc2.replicator.write([set('a', 'new')]);
     expect(await dc3.replicator.whenHeld(fresh, 25_000)).toBe(true);
@@ -107,31 +106,27 @@ describe('datacenters of one federation', () => {
     if (dc1 === undefined || dc2 === undefined) throw new Error('two');
     const version = await dc1.replicator.write([set('a', '1')]);
     expect(await dc2.replicator.whenHeld(version, 25_000)).toBe(true);
-    await vi.waitFor(() => expect(dc2.replicator.status().proofAgeMs).toBeDefined(), WAIT);
+    await eventually(() => expect(dc2.replicator.status().proofAgeMs).toBeDefined());
     cluster?.peers.isolate('dc1', true);
-    await vi.waitFor(() => expect(dc2.replicator.status().failureCount).toBeGreaterThan(1), WAIT);
+    await eventually(() => expect(dc2.replicator.status().failureCount).toBeGreaterThan(1));
 
     await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'nobody' });
     await dc2.replicator.propose({ type: 'promote', epoch: 1, without: 'silent' });
-    await eventually(dc2.store, () => dc2.store.state.closed === undefined);
+    await watchUntil(dc2.store, () => dc2.store.state.closed === undefined);
     expect(dc2.store.state.record?.primary).toBe('dc2');
-    await vi.waitFor(
-      () =>
-        expect(dc2.replicator.status()).toMatchObject({
-          lagMs: undefined,
-          proofAgeMs: undefined,
-          lastError: undefined,
-          failureCount: 0,
-        }),
-      WAIT,
+    await eventually(() =>
+      expect(dc2.replicator.status()).toMatchObject({
+        lagMs: undefined,
+        proofAgeMs: undefined,
+        lastError: undefined,
+        failureCount: 0,
+      }),
     );
-    await vi.waitFor(
-      () =>
-        expect(Object.fromEntries(gauges)).toMatchObject({
-          'federation.replication_proof_age_seconds dc1 dc2': 0,
-          'federation.replication_failures dc1 dc2': 0,
-        }),
-      WAIT,
+    await eventually(() =>
+      expect(Object.fromEntries(gauges)).toMatchObject({
+        'federation.replication_proof_age_seconds dc1 dc2': 0,
+        'federation.replication_failures dc1 dc2': 0,
+      }),
     );
   });
 
@@ -144,9 +139,9 @@ describe('datacenters of one federation', () => {
     expect(dc1.replicator.status().followers).toMatchObject([{ datacenter: 'dc2' }]);
     expect(dc2.replicator.status().followers).toEqual([]);
     cluster?.peers.isolate('dc2', true);
-    await vi.waitFor(() => expect(lagMs()).toBeGreaterThan(1000), WAIT);
+    await eventually(() => expect(lagMs()).toBeGreaterThan(1000));
     cluster?.peers.isolate('dc2', false);
-    await vi.waitFor(() => expect(lagMs()).toBeLessThan(500), WAIT);
+    await eventually(() => expect(lagMs()).toBeLessThan(500));
   });
 
   it('move the primary without losing a write', async () => {
@@ -154,7 +149,7 @@ describe('datacenters of one federation', () => {
     if (dc1 === undefined || dc2 === undefined) throw new Error('two');
     await dc1.replicator.write([set('a', '1')]);
     await dc1.replicator.propose({ type: 'freeze', to: 'dc2', token: 'one', epoch: 1 });
-    await eventually(dc2.store, () => dc2.store.state.record?.primary === 'dc2');
+    await watchUntil(dc2.store, () => dc2.store.state.record?.primary === 'dc2');
     expect(textOf(dc2.store.get('a'))).toBe('1');
     const version = await dc2.replicator.write([set('a', '2')]);
     expect(await dc1.replicator.whenHeld(version, 25_000)).toBe(true);
@@ -209,7 +204,7 @@ describe('the secret of a federation', () => {
     cluster?.peers.isolate('dc2', true);
     const remove = { type: 'remove', datacenter: 'dc3', epoch: 1, secret: 'next' } as const;
     await dc1.replicator.propose(remove);
-    await eventually(dc3.store, () => dc3.store.state.record === undefined);
+    await watchUntil(dc3.store, () => dc3.store.state.record === undefined);
     expect(await ask()).toBeUndefined();
     cluster?.peers.isolate('dc2', false);
     const later = await dc1.replicator.write([set('a', '2')]);
@@ -236,7 +231,7 @@ describe('a member that lost its data', () => {
       dc2.replicator.stop();
       const site = emptied(cluster.peers, isJoinExplicit);
       if (isJoinExplicit) {
-        await vi.waitFor(() => expect(site.replicator.status().listedBy).toBe('dc1'), WAIT);
+        await eventually(() => expect(site.replicator.status().listedBy).toBe('dc1'));
         expect(site.store.state.record).toBeUndefined();
         await site.replicator.join('dc1');
       }
@@ -314,7 +309,7 @@ describe('a replicator', () => {
       },
     });
     await dc1.replicator.write([set('first', 'x')]);
-    await eventually(dc2.store, () => dc2.store.values().size === 4);
+    await watchUntil(dc2.store, () => dc2.store.values().size === 4);
     expect(differences).toEqual([]);
   });
 
@@ -334,7 +329,7 @@ describe('a replicator', () => {
     expect(dc2.store.values()).toEqual(before);
     expect(dc1.store.state.record?.members).toEqual(['dc1']);
     await dc2.replicator.join('dc1');
-    await eventually(dc2.store, () => dc2.store.values().has('there'));
+    await watchUntil(dc2.store, () => dc2.store.values().has('there'));
     expect(dc2.store.values()).toEqual(dc1.store.values());
     expect(dc2.store.setAside.map(({ item: { key } }) => key).sort()).toEqual(['both', 'here']);
   });

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { lockFile } from './lock-file.js';
 
 let directory: string;
@@ -40,12 +41,12 @@ describe('a lock file', () => {
       const pid = Number(line);
       // Wait until the shell has started its child and become `sleep`. `sleep` never reaps the
       // child, so the killed child stays a zombie.
-      await vi.waitFor(async () => {
+      await eventually(async () => {
         expect(await readFile(`/proc/${parent.pid}/comm`, 'utf8')).toBe('sleep\n');
       });
       process.kill(pid, 'SIGKILL');
       await writeFile(path, JSON.stringify({ pid, startedAtTicks: '' }));
-      const lock = await vi.waitFor(() => lockFile(path));
+      const lock = await eventually(() => lockFile(path));
       expect(() => process.kill(pid, 0)).not.toThrow();
       await lock.release();
     } finally {

@@ -1,7 +1,8 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../../test-support/eventually.js';
 import { runProgram } from './run-program.js';
 
 const isRunning = (processId: number): boolean => {
@@ -28,15 +29,15 @@ test('ending the shell also ends the processes that it started', async () => {
       input: '',
       isGroup: true,
     });
-    const sleeper = await vi.waitFor(async () => {
+    const sleeper = await eventually(async () => {
       const id = Number(await readFile(file, 'utf8'));
       expect(id).toBeGreaterThan(0);
       return id;
-    }, 30_000);
+    });
     expect(isRunning(sleeper)).toBe(true);
     shell.kill('SIGTERM');
     expect(await shell.ended).toBe(128 + 15);
-    await vi.waitFor(() => expect(isRunning(sleeper)).toBe(false), 30_000);
+    await eventually(() => expect(isRunning(sleeper)).toBe(false));
   } finally {
     await rm(folder, { recursive: true });
   }

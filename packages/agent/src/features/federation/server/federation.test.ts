@@ -2,6 +2,7 @@ import { commandCodec, messageCodec, sealsOf, type WriteOperation } from '@konsu
 import { type Clock, hostOutputs, seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { eventually } from '../../../../../../test-support/eventually.js';
 import type { CommandResult } from '../../../store/command-result.js';
 import { treeOf } from '../../../store/state.js';
 import { StateHolder } from '../../../store/state-holder.js';
@@ -151,7 +152,7 @@ describe('a configured primary that differs from the actual one', () => {
     site = new Site({ settings: { primaryDatacenter: 'dc2' } });
     await site.found();
     site.federation.begin();
-    await vi.waitFor(() => expect(site.warn).toHaveBeenCalled());
+    await eventually(() => expect(site.warn).toHaveBeenCalled());
     site.federation.begin();
     await site.federation.write([set('global/a')]);
     expect(site.warn.mock.calls).toEqual([

@@ -1,7 +1,8 @@
 import type { Disk } from '@konsul/runtime';
 import { seededRng, silentLogger, writeFileAtomically } from '@konsul/runtime';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../../../test-support/eventually.js';
 import { openImage } from '../archive.js';
 import { backupName } from './backup-rule.js';
 import { type BackupContent, Backups } from './backups.js';
@@ -66,7 +67,7 @@ afterEach(() => backups.stop());
 async function nextReport(act: () => void): Promise<{ status: string; output: string }> {
   const { length } = reports;
   act();
-  return await vi.waitFor(() => {
+  return await eventually(() => {
     const report = reports[length];
     if (report === undefined) throw new Error('nothing was reported');
     return report;
@@ -82,7 +83,7 @@ test('a backup is made at the start and then at each interval, and the newest tw
   expect(Buffer.from(saved).toString()).toBe('one');
   for (let round = 0; round < 3; round += 1) {
     // Wait for the next timer, which is set only after the previous check has ended.
-    await vi.waitFor(() => expect(clock.pendingCount).toBe(1));
+    await eventually(() => expect(clock.pendingCount).toBe(1));
     await nextReport(() => clock.advanceBy(INTERVAL_MS));
   }
   const names = await disk.list('/backups');
