@@ -8,7 +8,8 @@ import {
   SERVER_PORT,
 } from '../packages/agent/test/cluster/cluster-harness.js';
 
-// Tests the client that most Node services use with an agent in development mode.
+// These tests use the npm package `consul`, the client of most Node services, against an agent in
+// development mode.
 const cluster = await clusterOfThisFile();
 const agent = cluster.agent({ name: 'dev', host: '127.0.3.191', flags: ['-dev'] });
 const consul = new Consul({ host: agent.host, port: HTTP_PORT });

@@ -9,7 +9,10 @@ import {
 } from './checkout.js';
 import { findCircles } from './import-circles.js';
 
-/** The only allowed imports between packages. A new one needs an ADR and a line here. */
+/**
+ * For each package, the only other packages that it may import. A new dependency needs an ADR and
+ * an entry here.
+ */
 const ALLOWED_ARROWS: Record<string, readonly string[]> = {
   runtime: [],
   simulation: ['runtime'],

@@ -3,7 +3,10 @@ import { anonymousToken, builtInPolicies } from '../src/features/acl/built-in.js
 import type { AclGrants, TokenDefinition } from '../src/features/acl/model.js';
 import type { Command } from './support/commands.js';
 
-/** Few ids, so that commands often concern the same object. The reserved id belongs to a built-in policy. */
+/**
+ * Use only a few ids, so that commands often concern the same object. The last id is reserved for a
+ * built-in policy.
+ */
 const id = fc.constantFrom(
   '11111111-1111-4111-8111-111111111111',
   '22222222-2222-4222-8222-222222222222',

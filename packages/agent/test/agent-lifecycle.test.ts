@@ -22,7 +22,7 @@ afterEach(async () => {
   agent = undefined;
 });
 
-/** A lone server in memory. */
+/** The configuration of a single server in development mode, which keeps its state in memory. */
 function config(hcl = ''): Promise<AgentConfig> {
   const flags = new Map([
     ['bind', [HOST]],

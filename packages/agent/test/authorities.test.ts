@@ -41,7 +41,10 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 
-/** The files of a server, as its operator puts them together. */
+/**
+ * Issues the certificate and key of a server, and combines them with the authority's certificates
+ * as an operator would.
+ */
 async function filesOf(authority: BroughtAuthority, datacenter: string): Promise<TlsMaterial> {
   const { signer, between, trusted: authorityPem } = authority;
   const identity = { role: 'server', datacenter, domain: 'consul' } as const;
@@ -50,7 +53,9 @@ async function filesOf(authority: BroughtAuthority, datacenter: string): Promise
   return { certificatePem: `${certificatePem}${between}`, privateKeyPem, authorityPem };
 }
 
-/** The member of a network area between dc1 and dc2, on the server port of its datacenter. */
+/**
+ * Starts a SWIM member of the network area between two datacenters, on a server port of its own.
+ */
 async function startMember(
   [datacenter, peerDatacenter]: readonly [string, string],
   material: TlsMaterial,

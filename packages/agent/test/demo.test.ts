@@ -15,7 +15,7 @@ const POLL_INTERVAL_MS = 50;
 
 interface Run {
   readonly demo: ChildProcess;
-  /** Resolves with the exit code, or undefined when a signal ended it. */
+  /** Resolves with the demo's exit code, or with undefined if a signal ended the demo. */
   readonly exitCode: Promise<number | undefined>;
   text(): string;
 }

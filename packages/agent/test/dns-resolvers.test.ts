@@ -36,7 +36,10 @@ async function writeResolver(name: string, content: JsonObject, datacenter = 'dc
   await gateway.write(configApply, change, { datacenter });
 }
 
-/** The nodes of the instances that are not critical, or the type of another outcome. */
+/**
+ * Looks up a DNS name. Returns the nodes of its instances that are not critical, or the outcome's
+ * type if the lookup found nothing.
+ */
 async function find(name: string): Promise<unknown> {
   const { lookup } = parseDnsName(`${name}.consul.`, ['consul.'], false);
   if (lookup.type !== 'service') throw new Error(`${name} is no service`);

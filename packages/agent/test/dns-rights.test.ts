@@ -118,7 +118,7 @@ async function ask(name: string, type: RecordType = 'A'): Promise<readonly strin
 const ABSENT = 'NXDOMAIN';
 const pointer = '1.0.0.10.in-addr.arpa';
 
-/** One question of each kind. */
+/** Asks one DNS question of each kind, and returns the answers by kind. */
 async function askAll(): Promise<Readonly<Record<string, unknown>>> {
   return {
     node: await ask('n1.node.consul'),

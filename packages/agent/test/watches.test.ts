@@ -55,7 +55,8 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await agent?.stop();
-  // End the handler here: the agent does not end handlers that have already started.
+  // Kill the watch handler that still runs `sleep`: a stopping agent does not end handlers that
+  // have already started.
   process.kill(Number(await readFile(join(folder, 'pid'), 'utf8')));
   receiver.close();
   receiver.closeAllConnections();

@@ -18,7 +18,10 @@ beforeAll(async () => {
   material = await authority.issue({ dnsName: 'server.dc1.consul' });
 });
 
-/** Starts the servers before a case begins; each of them provides one transport. */
+/**
+ * Starts four server ports before a contract case begins. Each port provides one transport for the
+ * case.
+ */
 async function makeSubject(options: { tls: boolean; capabilities?: readonly string[] }) {
   const tls = options.tls ? createTlsCredentials(material) : undefined;
   const servers = await Promise.all(

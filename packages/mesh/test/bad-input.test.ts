@@ -88,7 +88,6 @@ test('a proxy ends and counts broken and slow hellos, but counts no health check
   expect(mesh.metrics.value(refused)).toBe(BROKEN.length + 1);
   expect(await good.ask('2')).toBe('db:2');
   expect(db.callers).toHaveLength(1);
-  // Node's own timeout for handshakes must not end these connections.
 });
 
 test('silent connections push out the oldest silent one, and never a caller that was quick', () => {

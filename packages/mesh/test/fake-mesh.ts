@@ -140,7 +140,7 @@ export async function startBehindProxy(
   return { port: proxy.inboundPort ?? 0, callers, proxy };
 }
 
-/** The port at which a proxy offers a service. */
+/** Describes an upstream: a free local port at which a proxy is to offer `service`. */
 export async function upstreamTo(
   service: string,
   datacenters: readonly string[] = [],
@@ -190,7 +190,7 @@ export function allOf(socket: Socket): Promise<Buffer> {
   });
 }
 
-/** The server name of a service. */
+/** The TLS server name (SNI) by which proxies and gateways address a service. */
 export function nameOf(service: string, subset = '', datacenter = 'dc1'): string {
   return serverNameOf({ service, subset, datacenter }, TRUST_DOMAIN);
 }
@@ -225,7 +225,7 @@ export class Call {
   }
 }
 
-/** One call on a connection of its own. */
+/** Sends a text on a new connection, and returns the answer. */
 export async function callOnce(port: number, text = 'hello'): Promise<string> {
   const call = new Call(port);
   const answer = await call.ask(text);

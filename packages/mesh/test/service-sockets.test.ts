@@ -36,7 +36,8 @@ test('a service is called by name, and one that cannot be registered closes its 
   const onConnection = (socket: Socket, { service, datacenter }: Caller): void =>
     void socket.end(`${service} in ${datacenter}`);
   const options = { agent, host: HOST, port, onConnection };
-  // The fake agent does not know the path of the registration yet.
+  // The fake agent has no answer for the registration yet, so `serveAs` must fail and close its
+  // port.
   await expect(serveAs('db', options)).rejects.toThrow('the agent answers 404');
   const [error] = await once(connect(port, HOST), 'error');
   expect(error).toMatchObject({ code: 'ECONNREFUSED' });

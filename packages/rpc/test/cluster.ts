@@ -31,7 +31,7 @@ export interface PoolFixture {
   readonly clock: ManualClock;
 }
 
-/** Closes everything that a test has opened. */
+/** Creates the servers and connections of a test, and closes them all afterwards. */
 export class Cluster {
   readonly #closers: (() => Promise<unknown> | unknown)[] = [];
 

@@ -281,7 +281,7 @@ describe('raw protocols', () => {
     await metrics.reaches('rpc.port.connections', 0);
     expect([...packets.messages].sort()).toEqual(['0', '1', '2']);
     await ours.reaches('rpc.pool.connections', 0);
-    // Calls, too, get one connection each.
+    // This peer does not support pooling, so each call opens a connection of its own, too.
     await pool.call(peer, 'echo', text(''));
     await pool.call(peer, 'echo', text(''));
     await metrics.reaches('rpc.port.connections', 0);

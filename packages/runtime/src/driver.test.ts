@@ -41,8 +41,8 @@ function createFakeClock() {
 }
 
 /**
- * A core that records its calls. It answers `ask` with two effects, and returns `batch` only at the
- * flush.
+ * A core that records its calls. It answers the input `ask` with two effects, and holds back the
+ * effect of the input `batch` until the flush.
  */
 class NotingCore implements ProtocolCore<string, string> {
   readonly notes: string[] = [];

@@ -9,7 +9,8 @@ import { runCommand, TestAgent } from './support/command-line.js';
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZg==';
 const NEXT_KEY = 'ZmVkY2JhOTg3NjU0MzIxMA==';
-// Agents collect events for at least a second, and a leave takes a second.
+// The time limit allows for slow steps: agents collect events for at least a second, and a leave
+// takes a second.
 vi.setConfig({ testTimeout: 30_000 });
 const running: TestAgent[] = [];
 const directories: string[] = [];

@@ -37,7 +37,7 @@ describe('a message that stopped members of other implementations:', () => {
     ['a relay to nowhere', `0981${text('DestName')}${text('m1')}00`, 'serf-malformed'],
   ])('is ignored and counted: %s', (_, hex, reason) => {
     const bench = benchWith('m1');
-    // SWIM does not pass on empty messages, so decode them directly.
+    // SWIM does not pass an empty message on to Serf, so give that case to the codec directly.
     if (hex !== '') hearHex(bench, hex);
     else expect(bench.codec.decode(NO_BYTES)).toEqual({ type: 'reject', reason });
     if (hex !== '') expect(bench.rejects()).toEqual([reason]);
@@ -95,7 +95,8 @@ describe('a query with an unusual deadline', () => {
     const negative = whole.replace(`${text('Timeout')}00`, `${text('Timeout')}d38000000000000001`);
     expect(negative).not.toBe(whole);
     hearHex(bench, negative);
-    // Times that JavaScript cannot represent are refused instead of rounded.
+    // This timeout is too far below zero for a JavaScript number to hold exactly, so it is refused
+    // instead of rounded. The next one, -1, is accepted.
     expect(bench.rejects()).toEqual(['serf-malformed']);
     hearHex(bench, whole.replace(`${text('Timeout')}00`, `${text('Timeout')}ff`));
     expect(bench.events).toMatchObject([{ type: 'query', deadlineMs: bench.nowMs }]);

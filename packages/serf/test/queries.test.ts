@@ -19,7 +19,7 @@ const ask = (more: Partial<QueryCommand> = {}): QueryCommand => ({
   ...more,
 });
 
-/** The query that the bench has spread. */
+/** Runs the bench for a moment, and returns the first query that it has gossiped. */
 function spreadQuery(bench: SerfBench): QueryMessage {
   bench.run(400);
   const [query] = bench.takeMessages('query');
@@ -201,7 +201,7 @@ describe('receiving a query', () => {
     for (const key of keys) {
       bench.give({ type: 'respond', commandId: key, key, payload: NO_BYTES });
     }
-    // The oldest query was dropped.
+    // Only two queries may be pending, so the oldest one was dropped, and the response to it fails.
     expect(keys.map((key) => bench.outcomes.get(key)?.type)).toEqual(['failed', 'done', 'done']);
   });
 

@@ -10,7 +10,10 @@ const event = (commandId: number) =>
     canCoalesce: false,
   }) as const;
 
-/** A member that remembers four Lamport times, so it sends at most two events at a time. */
+/**
+ * A bench whose member remembers the events of only four Lamport times, and therefore spreads at
+ * most two of its own events at a time.
+ */
 function busyBench(): SerfBench {
   const bench = new SerfBench({ eventBufferCount: 4, queueDepthMax: 3 });
   bench.arrive('m1');

@@ -8,7 +8,10 @@ import type { WorldOptions } from './world-options.js';
 type Input = { readonly type: 'tick' } | { readonly type: 'rumour'; readonly value: number };
 type Effect = { readonly type: 'tell'; readonly peer: number; readonly value: number };
 
-/** A core that sends the largest number it knows to one peer after another. */
+/**
+ * A toy gossip core: it keeps the largest number that it has heard of, and sends it to each peer in
+ * turn.
+ */
 class GossipCore implements ProtocolCore<Input, Effect> {
   value: number;
   readonly #peerCount: number;
@@ -267,7 +270,10 @@ describe('a world of cores', () => {
 });
 
 describe('a world of asynchronous nodes', () => {
-  /** A server that answers every stream with its bytes doubled, and counts its starts on its disk. */
+  /**
+   * Adds a server that echoes each stream with the value of every byte doubled, and counts its
+   * starts on its disk.
+   */
   function addServer(world: World): void {
     world.addNode('server', async (node) => {
       await node.disk.makeDirectory('/data');

@@ -28,7 +28,7 @@ function begin(m0: CoreBench, streamId: number, countBytes: number): readonly nu
   ];
 }
 
-/** @returns the streams that were closed by this. */
+/** Delivers bytes on a stream. @returns the ids of the streams that the core closes in response. */
 function say(m0: CoreBench, streamId: number, bytes: Uint8Array): readonly number[] {
   return closedBy(m0.give({ type: 'stream-data', streamId, bytes }));
 }
@@ -86,8 +86,8 @@ describe('accepted streams with incomplete messages', () => {
 
 describe('if the maximum number of accepted streams is open', () => {
   /**
-   * A bench with room for two accepted streams. `accept` opens a stream as a peer. @returns the
-   * streams that this closes.
+   * Creates a bench that allows two accepted streams. Its function `accept` opens a stream as a
+   * peer, and returns the ids of the streams that the core closes in response.
    */
   function twoPlaces(): { m0: CoreBench; accept: (streamId: number) => readonly number[] } {
     const m0 = new CoreBench({ ...quiet, acceptedStreamCountMax: 2 });

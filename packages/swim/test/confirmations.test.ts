@@ -16,7 +16,7 @@ function sendCounts(
   memberCount: number,
   { apartMs, firstApartMs = apartMs, retransmitMultiplier = 4 }: Sending,
 ): number[] {
-  // The interval is so long that no probe and no verdict comes during the test.
+  // The probe interval is so long that no probe starts and no suspicion times out during the test.
   const bench = new CoreBench({
     probeIntervalMs: 100_000,
     pushPullIntervalMs: 0,

@@ -142,7 +142,8 @@ describe('a probe', () => {
       }
       const accusations = types.filter((type) => type === 'suspect');
       expect(types[0]).toBe('ping');
-      // Without the buddy system, the accusation is only piggybacked as ordinary gossip.
+      // Expect one accusation in both cases: the buddy system adds it to the ping, and otherwise it
+      // is piggybacked as ordinary gossip.
       expect(accusations.length).toBe(1);
     }
   });

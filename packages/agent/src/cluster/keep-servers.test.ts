@@ -16,8 +16,8 @@ interface Pool {
 }
 
 /**
- * Runs {@link keepServers} on an agent named `own`. Returns a function that advances the clock by a
- * number of timers.
+ * Runs {@link keepServers} on an agent named `own`. Returns a function that advances the virtual
+ * clock until `count` timers have fired.
  */
 function keep(pool: Pool, addresses: () => readonly string[]) {
   const clock = new VirtualClock();

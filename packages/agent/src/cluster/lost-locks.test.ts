@@ -44,7 +44,9 @@ const lock = (key: string, session: string): Command => ({
   datacenter: 'dc1',
 });
 
-/** A server with its log. */
+/**
+ * A minimal server that applies commands to a real replicated state, as consecutive log entries.
+ */
 class Server {
   readonly turns: Turns = new Turns();
   readonly replicated: ReplicatedState = new ReplicatedState(stateRules, this.turns);
@@ -83,7 +85,8 @@ describe('a node on which many locks are held', () => {
     await server.apply(...keys.map((key) => lock(key, key.slice(0, key.indexOf('/')))));
     const before = server.replicated.holder.state;
     const turnCount = server.turns.count;
-    // Add a write after the session's end. It must survive, unlike the locks.
+    // Write one of the locked keys right after the node's removal. This key must survive; all other
+    // keys are deleted with their sessions.
     const late = { type: 'kv-set', key: keys[0] ?? '', ...write } as const;
     const applied = server.apply(deregister, late);
     expect(server.replicated.holder.state).toBe(before);

@@ -17,7 +17,7 @@ const entries = Array.from({ length: COUNT }, (_, at) => {
   return { index: at + 1, term: 1, data };
 });
 
-/** The largest change of a measured value in one turn of the event loop, until `work` has ended. */
+/** The largest increase of `measure()` in one turn of the event loop, until `work` has ended. */
 async function mostInOneTurn(work: Promise<unknown>, measure: () => number): Promise<number> {
   let isDone = false;
   const end = (): void => {

@@ -5,7 +5,10 @@ import { eventually } from '../../../../test-support/eventually.js';
 import { clientMember, serverMember } from '../../test/support/pool-members.js';
 import { ServerProofs } from './server-proofs.js';
 
-/** For each server port, the node name in its certificate and greeting. */
+/**
+ * For each host, the node name that its server port presents. Connections to other hosts are
+ * refused.
+ */
 const ports = new Map<string, string>();
 const dialled: Peer[] = [];
 const warnings: string[] = [];

@@ -5,7 +5,10 @@ import { SnapshotSchedule } from './snapshot-schedule.js';
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** A server whose snapshots and timers end when the test says so. */
+/**
+ * A fake server with a real `SnapshotSchedule`. The test decides when each snapshot ends and when
+ * each timer fires.
+ */
 class FakeServer {
   readonly cost: { replayMs: number; snapshotMs: number };
   readonly snapshots: { finish(): void; fail(error: Error): void }[] = [];

@@ -20,7 +20,7 @@ const files = (tokens: string, isKept = true): Promise<AgentConfig> =>
     hcl: [`acl { enable_token_persistence = ${isKept} tokens { ${tokens} } }`],
   });
 
-/** The agent's tokens after a start with this configuration. */
+/** Simulates a start of the agent with this configuration, and returns the tokens that it loads. */
 async function start(told: AgentConfig): Promise<KeptTokens> {
   config = createLiveConfig(told);
   await disk.makeDirectory(path);

@@ -125,7 +125,8 @@ describe('an agent without a copy of the state', () => {
     const verdict = authorizer.verdictOf('s');
     clock.advanceBy(1000);
     expect((await verdict)(onWeb)).toBe(true);
-    // The servers' answer arrives after the cached one was used. Its age counts from its arrival.
+    // The servers' answer arrives late, after the cached rights were used. It says that the token
+    // does not exist, so the next request must be denied.
     answer = () => notFound;
     give(notFound);
     await new Promise((resolve) => setImmediate(resolve));

@@ -22,7 +22,7 @@ import { kvApply, kvGet, kvKeys } from './kv/endpoints.js';
 import { stateEndpoints } from './registry.js';
 import { applyCommand } from './state-machine.js';
 
-/** A registration as it arrives from the network, with missing fields filled in. */
+/** Builds a registration command. Fields of the node that `message` omits get defaults. */
 function registration(message: Partial<RegisterCommand['node']>, service = ''): RegisterCommand {
   const address = { taggedAddresses: {}, meta: {} };
   const named = serviceWith({ id: service, service, tags: ['v1'], port: 1 });

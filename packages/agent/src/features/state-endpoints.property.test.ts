@@ -103,7 +103,7 @@ function askAll(holder: StateHolder): Answer[] {
   });
 }
 
-/** The change between two answers to the same read. */
+/** Facts about the log entry that was applied between two answers to the same read. */
 interface Change {
   readonly raftIndex: number;
   readonly isStateSame: boolean;

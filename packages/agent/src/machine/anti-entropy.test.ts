@@ -15,7 +15,10 @@ beforeEach(() => {
 const unreachable = (): RequestError => new RequestError('NO_SERVERS', 'No known Consul servers');
 const serviceIds = (): string[] => rig.gateway.services('n1').map(({ id }) => id);
 
-/** Calls a function between the first two parts of long work, to change something meanwhile. */
+/**
+ * Calls `onTurn` when a long task first yields to the event loop, so that a test can change
+ * something in the middle of the task.
+ */
 class InterruptedTurns extends Turns {
   onTurn: () => void = () => undefined;
   wasTaken = false;

@@ -6,7 +6,7 @@ import { createCoordinateSender } from './coordinate-sender.js';
 
 const position = { vector: [0, 0, 0, 0, 0, 0, 0, 0], error: 1.5, adjustment: 0, height: 1e-5 };
 
-/** The number of updates that a sender sends in an hour. */
+/** The number of coordinate updates that an agent sends in an hour, in a cluster of this size. */
 async function sentCount(clusterSize: number, isKnown = true): Promise<number> {
   const rig = new LocalRig();
   rig.gateway.failure = () => new RequestError('NO_LEADER', 'No cluster leader');

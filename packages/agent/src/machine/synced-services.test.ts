@@ -8,7 +8,10 @@ beforeEach(() => {
   rig = new LocalRig();
 });
 
-/** Makes a change. @returns how many milliseconds the answer took, and the catalogue's content at that time. */
+/**
+ * Advances virtual time until `change` has resolved.
+ * @returns how many milliseconds that took, and the result of `look` at that moment.
+ */
 async function answered<T>(
   change: Promise<void>,
   look: () => T,

@@ -19,7 +19,10 @@ beforeEach(async () => {
   await local.stop();
 });
 
-/** Changes every file below a directory whose content contains `subject`. */
+/**
+ * Rewrites the saved file of the service or check whose id is `subject`, by passing its text
+ * through `change`.
+ */
 async function rewrite(
   kind: 'services' | 'checks',
   subject: string,

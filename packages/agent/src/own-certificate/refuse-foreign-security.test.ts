@@ -37,7 +37,7 @@ beforeAll(async () => {
   shown = await issueOwnCertificate(own, configOf(own), nowMs);
 });
 
-/** The servers' answer to a join token. */
+/** Fakes the servers' answer to a request with this join token: only `known` succeeds. */
 async function answer(token: string | undefined): Promise<never> {
   if (token === 'known') return { value: [] } as never;
   if (token === 'off') throw new RequestError('DENIED', 'ACL support disabled');

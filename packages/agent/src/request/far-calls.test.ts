@@ -15,7 +15,10 @@ const lost = new RpcError('CONNECTION_CLOSED', 'reset', { mayHaveRun: true });
 const denied = methodError('NO_PATH_TO_DATACENTER', 'not from here', { isNotRun: true });
 
 let clock: VirtualClock;
-/** The outcome of calls to each datacenter; absent: its servers answer. */
+/**
+ * The error with which calls to each datacenter fail. Calls to datacenters without an entry
+ * succeed.
+ */
 let failures: Map<string, Error>;
 let asked: string[];
 let relays: string[];

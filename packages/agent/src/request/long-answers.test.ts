@@ -29,7 +29,7 @@ import { Turns } from './turns.js';
 const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
 const VALUE_BYTES = 262_144;
 
-/** Pairs that do not fit into one frame of 16 MiB. */
+/** A state whose key-value pairs total 20 MiB, more than fits into one frame of 16 MiB. */
 const holder = new StateHolder(applyCommand);
 const keys = Array.from({ length: 80 }, (_, at) => `app/${String(at).padStart(3, '0')}`);
 

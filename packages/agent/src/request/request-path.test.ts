@@ -74,7 +74,7 @@ class FakeRole implements ServerRole {
     this.leaderListeners.add(listener);
     return () => this.leaderListeners.delete(listener);
   }
-  /** Decides which server leads, and tells the listeners. */
+  /** Sets whether this server leads, or where the leader is, and notifies the listeners. */
   lead(decided: Partial<Pick<FakeRole, 'isReadyLeader' | 'leaderEndpoint'>>): void {
     Object.assign(this, decided);
     for (const listener of [...this.leaderListeners]) listener();

@@ -19,7 +19,10 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ type: fc.constant('commit' as const) }),
 );
 
-/** A simple second implementation to compare with: a map whose keys are in byte order. */
+/**
+ * A simple model to compare the tree with: a plain map. `sorted` lists its entries in the tree's
+ * order.
+ */
 type Model = Map<string, number>;
 
 function sorted(model: Model): [string, number][] {

@@ -236,7 +236,7 @@ async function untilClosed(socket: Socket): Promise<string> {
   return said;
 }
 
-/** Sends datagrams in small groups, as many as the receiver's buffer holds. */
+/** Sends the datagrams one after another to a port of the server. */
 async function flood(port: number, datagrams: readonly Uint8Array[]): Promise<void> {
   const socket = createSocket('udp4');
   try {
@@ -262,7 +262,10 @@ describe("invalid bytes on the agent's ports", () => {
   const pool = createConnectionPool({ identity: { datacenter: 'dc1', nodeName: 'stranger' } });
   afterAll(() => pool.close());
 
-  /** Opens a connection for a protocol, sends bytes and waits until the agent closes it. */
+  /**
+   * Opens a connection for a protocol, sends bytes and waits until the agent closes it. With
+   * `isLast`, our side is closed after the bytes.
+   */
   async function untilRefused(
     protocol: string,
     bytes: Uint8Array,

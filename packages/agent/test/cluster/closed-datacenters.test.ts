@@ -20,7 +20,7 @@ const serverOf = (name: string, host: string, tokens: Record<string, string>): A
     },
   });
 const first = serverOf('dc1', hosts[0], { initial_management: ROOT });
-// The agent of dc2 uses a token that exists only in the primary at first.
+// The server of dc2 replicates with the token `ROOT`, which at first exists only in the primary.
 const second = serverOf('dc2', hosts[1], { replication: ROOT });
 
 beforeAll(async () => {

@@ -84,7 +84,10 @@ export class AgentProcess {
     return readFile(this.logPath, 'utf8');
   }
 
-  /** Starts the process with the data directory of the last start. Does not wait for anything. */
+  /**
+   * Starts the process with the data directory of the last start. Does not wait until the agent is
+   * ready.
+   */
   async launch(): Promise<void> {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
     const configPath = join(this.#directory, `${this.name}.json`);

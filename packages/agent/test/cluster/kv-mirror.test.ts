@@ -9,7 +9,7 @@ import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
 const cluster = await clusterOfThisFile();
 const [agent] = cluster.servers(['127.0.6.51']) as [AgentProcess];
 
-/** The answer of the fake Consul server that the mirror copies from. */
+/** The current answer of the fake Consul server that the mirror copies from. */
 let answer = { status: 200, index: 20, pairs: [{ Key: 'app/a', Value: 'MQ==', Flags: 7 }] };
 /** Blocking queries that wait for a change. */
 const waiting: (() => void)[] = [];
@@ -85,8 +85,8 @@ test('a running mirror copies each change, and continues after an interruption',
   const resumed = begin();
   await eventually(async () => {
     expect(await liveValue('a')).toBe('3');
-    // The key `live/b` is gone: the interrupted mirror wrote it, so the resumed mirror is allowed
-    // to delete it.
+    // `live/b` was deleted at the source while no mirror ran. The interrupted mirror had written
+    // the copy, so the resumed mirror may delete it.
     expect((await agent.http('/v1/kv/live/b')).status).toBe(404);
   });
   resumed.kill('SIGTERM');

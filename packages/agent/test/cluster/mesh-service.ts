@@ -46,8 +46,8 @@ export class MeshService {
   #server: Server | undefined;
   #port = 0;
   /**
-   * The number of certificates that the service has received, and the ids of all roots that were active
-   * meanwhile.
+   * `leafCount` is the number of certificates that the service has received. `rootIds` holds every
+   * root that it has seen as the active one.
    */
   leafCount = 0;
   readonly rootIds: Set<string> = new Set();
@@ -107,7 +107,10 @@ export class MeshService {
     return { cert, key, ca: this.#roots?.Roots.map(({ RootCert }) => RootCert) ?? [] };
   }
 
-  /** Resolves with the first answer, and keeps asking for changes. */
+  /**
+   * Watches a path with blocking queries, and passes each new value to `take`. Resolves after the
+   * first value; the watch continues in the background.
+   */
   async #follow<T>(path: string, take: (value: T) => void): Promise<void> {
     const { signal } = this.#ending;
     const ask = async (index: string): Promise<string> => {

@@ -39,7 +39,8 @@ async function joinResults(
   id: string,
   host: string,
 ): Promise<readonly JoinResult[]> {
-  // Try again: the pool of a new area starts a moment later.
+  // Retry the join until it is accepted, because the gossip pool of a new area starts a moment
+  // after the area was created.
   return await eventually(async () => {
     const answer = await agent.put(`/v1/operator/area/${id}/join`, [host]);
     expect(answer).toMatchObject({ status: 200 });

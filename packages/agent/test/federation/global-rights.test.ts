@@ -40,14 +40,14 @@ function idOf(number: number): string {
   return `88888888-8888-4888-8888-${String(number).padStart(12, '0')}`;
 }
 
-/** A token that does not exist yet. */
+/** Builds the definition of a token with fresh ids, without storing it. */
 function newToken(parts: Partial<TokenDefinition> = {}): TokenDefinition {
   count += 1;
   const accessorId = idOf(count);
   return { ...emptyToken, accessorId, secretId: accessorId.replace(/^8/, '9'), ...parts };
 }
 
-/** A policy that does not exist yet. */
+/** Builds the definition of a policy with a fresh id and name, without storing it. */
 function policyOf(rules: string, datacenters: readonly string[] = []) {
   count += 1;
   return { id: idOf(count), name: `policy-${count}`, description: '', rules, datacenters };

@@ -12,7 +12,7 @@ export interface HiddenServer {
  * Simulates private addresses: the address that a server announces only works from inside its site.
  */
 export class PrivateAddresses {
-  /** Connections from outside a site to an address in it. */
+  /** The number of connections that were made to a private address from outside its site. */
   intruderCount = 0;
   readonly #walls: Server[] = [];
 

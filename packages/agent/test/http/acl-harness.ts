@@ -16,7 +16,7 @@ type Json = Readonly<Record<string, unknown>>;
 export class AclHarness {
   readonly holder: StateHolder = new StateHolder(applyCommand);
   readonly api: HttpHarness;
-  /** The log through which a leader writes. */
+  /** A stand-in for the leader's Raft log, which applies each command at once. */
   readonly log: GlobalLog = {
     consensus: {
       propose: async (command) => this.holder.apply(command, this.holder.appliedIndex + 1),

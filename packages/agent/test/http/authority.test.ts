@@ -206,7 +206,8 @@ describe('a new root certificate', () => {
     expect(after.TrustDomain).toBe(before.TrustDomain);
     expect(after.ActiveRootID).not.toBe(before.ActiveRootID);
     expect(after.Roots).toHaveLength(2);
-    // The old certificate stays valid for a while: agents renew theirs within half a minute, not at once.
+    // The agent still returns the old certificate: after a root change, it renews certificates
+    // within half a minute, not at once.
     expect(await leafOf('web')).toEqual(leaf);
     api.clock.advanceBy(31_000);
     const next = await leafOf('web');

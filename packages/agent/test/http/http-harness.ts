@@ -172,7 +172,10 @@ export class HttpHarness {
   }
 }
 
-/** Waits some turns of the event loop until `isSo` returns true. A command's module may be loaded meanwhile. */
+/**
+ * Waits, one turn of the event loop at a time, until `isSo` returns true. The limit on turns is
+ * high because a command's module may have to be loaded meanwhile.
+ */
 export async function until(isSo: () => boolean): Promise<void> {
   for (let turn = 0; turn < 2_000_000; turn += 1) {
     if (isSo()) return;

@@ -217,7 +217,8 @@ describe('running a query', () => {
       return answer.Nodes.map(({ Node }) => Node.Node).join(' ');
     };
     expect(await order('')).toBe('node-1 bb dddd a');
-    // The agent's own node still comes first, as it does whenever it is among the ten nearest.
+    // Although the sort is by distance from `a`, the agent's own node comes first. It is moved to
+    // the front whenever it is among the ten nearest.
     expect(await order('?near=a')).toBe('node-1 dddd bb a');
     expect(await order('?near=_ip', { 'X-Forwarded-For': '10.0.0.1, 1.1.1.1' })).toBe(
       'node-1 dddd bb a',
@@ -233,7 +234,8 @@ describe('running a query', () => {
       Service: { ...web, Failover: { Targets: [{ Datacenter: 'dc2' }] } },
     });
     await create({ Name: 'none', Service: { Service: 'db', Failover: { Datacenters: ['dc2'] } } });
-    // dc3 is known but cannot be reached.
+    // Query `q` counts two failovers: it first tries dc3, the nearest datacenter, which cannot be
+    // reached, and then dc2.
     const found = { Datacenter: 'dc2', Nodes: [{ Node: { Node: 'far' } }] };
     expect(await execute('q/execute')).toMatchObject({ ...found, Failovers: 2 });
     expect(await execute('t/execute')).toMatchObject({ ...found, Failovers: 1 });

@@ -23,7 +23,10 @@ let closed: ClosedDatacenter;
 let ids: Readonly<Record<string, string>>;
 
 interface Sample {
-  /** The concrete path to request, instead of the route's path with its placeholders. */
+  /**
+   * The concrete path to request. By default, each placeholder in the route's path is replaced by
+   * `x`.
+   */
   readonly path?: string;
   readonly body?: unknown;
 }
@@ -34,7 +37,10 @@ const ends = '?source=x&destination=x';
 const exact = `/v1/connect/intentions/exact${ends}`;
 const query = { Name: 'q', Service: { Service: 'web' } };
 
-/** Requests that concern existing objects. Every other route gets a request for `x` without a body. */
+/**
+ * The path and body to use for routes that need particular ones. Every other route is requested
+ * with `x` for each placeholder, and without a body.
+ */
 function samples(): Readonly<Record<string, Sample>> {
   const name = '?name=dc2&epoch=1';
   return {
@@ -214,7 +220,10 @@ async function checkRoute(route: string, { needs, without }: RouteRights): Promi
   ]);
 }
 
-/** Every method of every route whose rights the servers check. The other routes declare their own rights. */
+/**
+ * Lists, as `METHOD path`, the routes whose rights the servers check. It leaves out the routes that
+ * declare `rights`, which the agent checks itself.
+ */
 function judgedRoutes(): readonly string[] {
   const config = { ...defaultConfig, acl };
   const context = { config, local: { services: {}, control: {} } } as unknown as RouteContext;

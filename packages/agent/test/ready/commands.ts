@@ -81,7 +81,7 @@ export function deregister(number: number, serviceId: string): Command {
   return { type: 'deregister', node: `n${number}`, serviceId, checkId: '', datacenter: 'dc1' };
 }
 
-/** The commands that make the first state: tokens, one key and two instances. */
+/** The commands that build the initial state: tokens, one key and two instances. */
 export function firstCommands(wallMs: number): readonly Command[] {
   const policies = linkTo(POLICY_ID);
   const tokens = [

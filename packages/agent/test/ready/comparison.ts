@@ -33,7 +33,7 @@ export type Event =
   | { readonly type: 'time'; readonly durationMs: number }
   | { readonly type: 'leader'; readonly isTold: boolean }
   | { readonly type: 'lag' | 'catch-up' | 'hold-watches' | 'deliver-watches' | 'watch' }
-  /** A snapshot of the first state is restored. */
+  /** Restores a snapshot of the initial state. */
   | { readonly type: 'restore' }
   | { readonly type: 'reload'; readonly defaultToken: string };
 

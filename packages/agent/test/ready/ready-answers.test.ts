@@ -48,7 +48,7 @@ function bodiesOf(results: readonly HttpResult[]): string[] {
   return [...new Set(results.map(({ body }) => body))];
 }
 
-/** The endpoints of the calls that do not wait for a change. */
+/** The endpoint names of all calls between agents so far, except blocking queries. */
 function plainCalls({ calls }: SmallCluster): string[] {
   return calls.filter(({ minIndex }) => minIndex === 0).map(({ endpoint }) => endpoint);
 }

@@ -77,7 +77,7 @@ function describe({ path, keys, defaults }: Block): readonly string[] {
   return table(['key', 'value', 'default', 'meaning'], rows);
 }
 
-/** Whether a reload applies the key. A block is marked only if that holds for all its keys. */
+/** Whether a reload applies the key. All other keys need a restart. */
 function isReloaded(key: Key): boolean {
   return key.isReloaded === true;
 }

@@ -76,7 +76,10 @@ interface Place {
   readonly labels: readonly string[];
 }
 
-/** `metrics.gauge(name, value, labels)`, `context.count(name)` and `context.measure(kind, name, value)`. */
+/**
+ * Reads the metric from a call of one of these forms: `metrics.gauge(name, value, labels)`,
+ * `context.count(name)` or `context.measure(kind, name, value)`.
+ */
 function readCall({ expression, arguments: given }: ts.CallExpression): Place | undefined {
   if (!ts.isPropertyAccessExpression(expression)) return undefined;
   const method = expression.name.text;

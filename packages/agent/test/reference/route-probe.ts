@@ -40,7 +40,8 @@ export function probeContext(): RouteContext {
   const nothing = new Proxy({}, { get: () => () => new Map() });
   return {
     gateway: {
-      // Return a pair: some handlers read certain parameters only if there is something to show.
+      // Answer a key read with a pair, because some handlers read certain parameters only if there
+      // is something to show.
       read: (endpoint: unknown) => Promise.resolve({ value: endpoint === kvGet ? pair : [{}] }),
       write: refuse,
       serve: refuse,
@@ -49,7 +50,8 @@ export function probeContext(): RouteContext {
       ...defaultSettings,
       nodeName: 'x',
       discoveryMaxStaleMs: 1,
-      // Enable access control: without it, one route answers at once that it is off.
+      // Enable access control. Otherwise one route would answer that access control is off before
+      // it reads its parameters.
       acl: { ...defaultSettings.acl, isEnabled: true },
     },
     clock: { nowMs: () => 0, wallMs: () => 0, schedule: timeIsUp },
@@ -63,13 +65,19 @@ export function probeContext(): RouteContext {
   } as unknown as RouteContext;
 }
 
-/** Ends every wait at once, because nothing will change. */
+/**
+ * A fake `schedule` that fires every timer at once, so that no handler waits for a change that will
+ * never come.
+ */
 function timeIsUp(_: number, callback: () => void): () => void {
   setImmediate(callback);
   return () => undefined;
 }
 
-/** Every query parameter that a handler reads. Some are only read if another one is given. */
+/**
+ * Finds every query parameter that a handler reads. Some are only read if another one is given, so
+ * the handler is called again with each parameter that was found.
+ */
 export async function parametersOf(
   handler: RouteHandler,
   rights: readonly AclRight[] = [],

@@ -97,7 +97,8 @@ test('cas is checked when the rollout is recorded, and an unchanged value needs 
   ]);
   expect(await plain(scene, dc3, setting('global/app', 'old'))).toEqual([true, undefined]);
   expect(await plain(scene, dc3, setting('global/other', 'new'))).toEqual([true, undefined]);
-  // This write expects the key to be absent, which is outdated. Only the primary can detect that.
+  // This conditional write expects the key to be absent, although it exists. It skips dc3's own
+  // check, so the primary must refuse it.
   const outdated = {
     type: 'set',
     key: 'global/app',

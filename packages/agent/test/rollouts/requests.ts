@@ -46,7 +46,7 @@ export function write(site: Site, request: KvRequest, options?: RequestOptions):
   return site.path.write(kvApply, request, options);
 }
 
-/** Starts a rollout. Default: `r` sets `global/app` to `new`, first in dc2. */
+/** Starts a rollout. By default it has the id `r` and sets `global/app` to `new`, first in dc2. */
 export function start(
   site: Site,
   request: Partial<StartRequest> = {},

@@ -68,7 +68,7 @@ export class Site {
   readonly path: RequestPath;
   /** The next leader's release. */
   release: Release;
-  /** The time at which the present leader began; undefined: there is none. */
+  /** The time at which the present leader was elected; undefined while there is no leader. */
   leadingSinceMs: number | undefined;
   readonly #options: SiteOptions;
   readonly #leaderListeners: Set<() => void> = new Set();

@@ -4,7 +4,10 @@ import { keys, rolloutAt, shown, start, steer } from './requests.js';
 import { record, startScene } from './scene.js';
 import type { Site } from './site.js';
 
-/** Set `ALL_TRIES=1` to run 20 tries, which cover all faults. */
+/**
+ * Each test makes 2 tries by default. Set `ALL_TRIES=1` for 20 tries, which cover all kinds of
+ * `FAULTS`.
+ */
 const TRY_COUNT = process.env['ALL_TRIES'] === undefined ? 2 : 20;
 const TIMEOUT_MS = 170_000;
 const regions = ['ap', 'eu', 'us'].flatMap((region) => [1, 2, 3, 4].map((at) => `${region}-${at}`));
@@ -55,7 +58,8 @@ test(
       tookMs.push(await world.until(() => values().every((value) => value === 'old')));
       await world.finish(aborting);
     }
-    // This is virtual time, with up to 160 ms for a round trip.
+    // The limit of one second is in virtual time, in which a round trip between datacenters takes
+    // up to 160 ms.
     expect(Math.max(...tookMs)).toBeLessThan(1000);
   },
   TIMEOUT_MS,

@@ -15,7 +15,7 @@ const LOSS_MS = 1500;
 const WAIT_MS_MAX = 120_000;
 
 export interface WorldOptions {
-  /** The first datacenter becomes the primary. Default: dc1, dc2 and dc3. */
+  /** The names of the datacenters. The first one becomes the primary. Default: dc1, dc2 and dc3. */
   readonly names?: readonly string[];
   /** The releases of datacenters that do not run the present one. */
   readonly releases?: Readonly<Record<string, Release>>;
@@ -76,7 +76,8 @@ export class World {
 
   /**
    * Runs an operator's action on the federation: `found`, `join`, `promote`, `switch` or `remove`.
-   * A promotion does not wait for unreachable members.
+   * A promotion waits one second for the other members, and then goes ahead without the silent
+   * ones.
    */
   act(name: string, action: string, datacenter = ''): Promise<unknown> {
     return this.finish(this.beginAct(name, action, datacenter));

@@ -76,7 +76,10 @@ export class LockClients {
     return this.call(({ consensus }) => consensus.propose(encodeCommand(command)));
   }
 
-  /** Renews a session. @returns the number of sessions that were found: 0 or 1. */
+  /**
+   * Renews a session.
+   * @returns 1 if the session was found, 0 if not, and undefined if the outcome is unknown.
+   */
   renew(id: string): Promise<number | undefined> {
     return this.call(async ({ keeper }) => (await keeper.renew(id)).length);
   }

@@ -83,7 +83,10 @@ class LockMachine {
     return false;
   }
 
-  /** @returns whether the session still existed at the end. */
+  /**
+   * Keeps renewing the session until `untilMs`.
+   * @returns false as soon as the session is found to be gone.
+   */
   async #work(untilMs: number): Promise<boolean> {
     while (this.#clients.nowMs() < untilMs) {
       await this.#clients.pause(RETRY_MS);

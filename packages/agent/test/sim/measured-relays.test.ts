@@ -15,7 +15,10 @@ async function start({ names, links, mayRelay }: Topology) {
   const datacenters = new Map<string, number>(names.map((name) => [name, 1]));
   const world = new RelayWorld({ clock, seed: 1, links, datacenters, mayRelay });
   await world.runWhile(() => clock.nowMs() < 5000);
-  /** Reads in another datacenter. Resolves with the route, or with nothing if the read fails. */
+  /**
+   * Reads a key of datacenter `to` at a server of `from`. Resolves with the route of the call, or
+   * with undefined if the read fails.
+   */
   const read = (from: string, to: string) => {
     const server = world.servers.find(({ datacenter }) => datacenter === from);
     return server && send(server, to).catch(() => undefined);

@@ -37,7 +37,10 @@ export interface RelayRun {
 }
 
 export interface RelayRunOptions {
-  /** Default: 4 to 13 datacenters with random links and policies. */
+  /**
+   * The datacenters and links to simulate. Default: 4 to 13 datacenters with random links and
+   * policies.
+   */
   readonly topology?: Topology;
   readonly tampering?: Tampering;
   /** Whether the event loops of servers stop for a moment. Default true. */
@@ -120,7 +123,7 @@ class Run {
     };
   }
 
-  /** Cuts a link that works, or heals one that is cut. */
+  /** Picks a random link. Cuts it if it works, and heals it if it is cut. */
   #changeLink(): void {
     const cut = this.#links.filter((one) => one.cut !== undefined);
     const isHealing = cut.length > 0 && randomBelow(this.#rng, 2) === 0;
@@ -195,7 +198,10 @@ interface Journey {
   readonly sinceMs: number;
 }
 
-/** Makes a call. @returns the datacenters that it went through. */
+/**
+ * Writes `key` in another datacenter, or makes a read there if no key is given.
+ * @returns the datacenters that the call went through.
+ */
 export async function send(
   { path }: SimulatedServer,
   datacenter: string,

@@ -31,7 +31,7 @@ export interface Plan {
 
 interface Course {
   readonly plan: Plan;
-  /** The highest wave that any primary has opened. */
+  /** The most waves of this rollout that any primary has opened so far. */
   openWaveCount: number;
   isDone: boolean;
   /**

@@ -16,7 +16,7 @@ export interface EchoCall {
   readonly ask: (text: string) => Promise<string>;
 }
 
-/** Rejects if nothing listens at the port. */
+/** Connects to a port, for calls to an echo service. Rejects if nothing listens there. */
 export async function openCall(host: string, port: number): Promise<EchoCall> {
   const socket = connect(port, host).setEncoding('utf8');
   await once(socket, 'connect');

@@ -6,7 +6,7 @@ import {
 
 const FOLDER = new URL('../../../../test-support/authorities/', import.meta.url);
 
-/** A certificate authority that an operator supplies, and the files that its agents get. */
+/** A certificate authority that an operator supplies, and the certificates that its agents get. */
 export interface BroughtAuthority {
   readonly name: string;
   readonly signer: KeyedCertificate;

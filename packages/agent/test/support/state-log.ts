@@ -4,7 +4,9 @@ import type { CommandResult } from '../../src/store/command-result.js';
 import { emptyState, type State } from '../../src/store/state.js';
 import { type Command, encodeCommand } from './commands.js';
 
-/** The replicated state of one datacenter, and the log that produced it. */
+/**
+ * The replicated state of one datacenter, to which tests apply commands as consecutive log entries.
+ */
 export class StateLog {
   state: State = emptyState();
   /** The index of the last log entry. */

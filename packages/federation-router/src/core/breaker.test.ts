@@ -4,7 +4,10 @@ import { Breaker } from './breaker.js';
 
 const timings = { patienceMs: 3000, probeDelayMsMin: 1000, probeDelayMsMax: 10_000 };
 
-/** Runs a breaker on virtual time against a server that answers each ping after `answerAfterMs`, or never. */
+/**
+ * Runs a breaker on virtual time. Each ping succeeds or fails at once, as `isAliveAt` decides.
+ * @returns the times of the pings.
+ */
 function live(
   breaker: Breaker,
   {

@@ -8,7 +8,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 
 type Reply = (method: string, options: CallOptions) => Promise<Uint8Array>;
 
-/** Servers s1, s2, ... of dc2, and a router that calls them. */
+/** Creates a router and the fake servers s1, s2, ... of dc2, one for each function in `replies`. */
 function createBench(...replies: readonly Reply[]) {
   const clock = new VirtualClock();
   const called: string[] = [];

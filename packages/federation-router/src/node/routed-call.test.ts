@@ -21,7 +21,10 @@ class Failure extends Error {
   }
 }
 
-/** Servers s1, s2, ... of dc2 on virtual time. */
+/**
+ * A router on virtual time, and the fake servers s1, s2, ... of dc2, each of which behaves as its
+ * `Manner` says.
+ */
 class Datacenter {
   readonly clock = new VirtualClock();
   readonly called: string[] = [];
@@ -58,7 +61,10 @@ class Datacenter {
     }
   }
 
-  /** @returns the answer or the failure, and the virtual time that it took. */
+  /**
+   * Calls dc2 through the router.
+   * @returns the answer or the failure, and the virtual time that it took.
+   */
   async call(isRepeatable: boolean): Promise<{ outcome: unknown; tookMs: number }> {
     const startedAtMs = this.clock.nowMs();
     let outcome: unknown;

@@ -25,7 +25,10 @@ function open() {
   });
 }
 
-/** Five batches of ten entries over two segments, the last one in term 2. */
+/**
+ * Each test starts with a log of five batches of ten entries, spread over two segments. The last
+ * batch is in term 2.
+ */
 beforeEach(async () => {
   disk = new VirtualDisk({ rng: seededRng(1) });
   const store = open();

@@ -20,7 +20,7 @@ describe('the election timeout', () => {
     }
     const expected = drawCount / binCount;
     const chiSquare = bins.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0);
-    // The 99.9 % point of chi-square with 19 degrees of freedom.
+    // 43.8 is the 99.9th percentile of the chi-square distribution with 19 degrees of freedom.
     expect(chiSquare).toBeLessThan(43.8);
   });
 });

@@ -26,7 +26,7 @@ afterEach(() => rm(folder, { recursive: true }));
 /** A write-ahead log on a virtual disk that fails on request. */
 function walOnVirtualDisk(): LogStoreMedium {
   const disk = new VirtualDisk({ rng: seededRng(1) });
-  /** Overwrites a range of the log. */
+  /** Corrupts the log: inverts the bytes in the range of the first segment that `find` selects. */
   const change = async (find: (bytes: Uint8Array) => [start: number, end: number]) => {
     const file = await disk.open(`${directory}/0000000001.wal`);
     const bytes = await file.read(0, await file.size());

@@ -71,7 +71,8 @@ describe('frames', () => {
         const faults: (FrameFault | undefined)[] = cutUp(writer.view(), [cut]).map((chunk) =>
           chunk.length === 0 ? undefined : decoder.push(chunk),
         );
-        // A header that came in two pieces is checked when the next byte arrives.
+        // Push one more byte, because the decoder checks a header that came in two pieces only when
+        // the next byte arrives.
         faults.push(decoder.push(Uint8Array.of(1)));
         expect(faults).toContain('frame-too-large');
       }),

@@ -351,7 +351,7 @@ describe('starting and stopping', () => {
       await expect(raft.readIndex()).rejects.toMatchObject({ code: 'STOPPED' });
       await cluster.pass(5_000);
       expect(cluster.clock.nextEventMs()).toBe(undefined);
-      // The failed start has released the lock.
+      // The node has released the lock on its log, however far its start had got.
       expect(await disk.list('/raft/log')).not.toContain('LOCK');
     }
   });

@@ -71,7 +71,8 @@ describe('a snapshot for the size of the log (dissertation, section 5.1.2)', () 
     expect(lone.snapshotCount).toBe(0);
     await lone.propose(1);
     expect(lone.snapshotCount).toBe(1);
-    // The image is 20 MiB, so the next snapshot is due after 80 MiB of commands.
+    // The snapshot has 20 MiB and the factor is 4, so the next one is due after 80 MiB: ten
+    // commands of 8 MiB.
     await lone.propose(9);
     expect(lone.snapshotCount).toBe(1);
     await lone.propose(1);

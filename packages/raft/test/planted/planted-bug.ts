@@ -29,7 +29,7 @@ export type PlantedBug =
 
 /**
  * Known ways to break the protocol. Tests plant them in the core to prove that the simulator finds
- * such bugs. Each has occurred in some real implementation. Source: Extension.
+ * such bugs. Each has occurred in some real implementation.
  */
 export const plantedBugs: Readonly<Record<PlantedBug, readonly Patch[]>> = {
   /** A follower acknowledges entries that are not durable. */

@@ -10,7 +10,10 @@ export type Act =
   | { readonly type: 'pause'; readonly server: string }
   /** Messages of these pairs, each `from>to`, are lost, including those under way. */
   | { readonly type: 'cut'; readonly pairs: readonly string[] }
-  /** The server crashes, and restarts only after the group has removed it. */
+  /**
+   * Simulates a lost disk: the server crashes, and may not restart until the group has removed it,
+   * which the act `let-go` signals.
+   */
   | { readonly type: 'lose-disk'; readonly server: string }
   | { readonly type: 'let-go' }
   /** A new server without a group starts. */

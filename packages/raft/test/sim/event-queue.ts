@@ -11,7 +11,7 @@ interface QueuedEvent {
   readonly run: () => void;
 }
 
-/** Virtual time: the waiting events, earliest first. */
+/** A queue of events on virtual time, which runs the earliest event first. */
 export class EventQueue {
   readonly #rng: Rng;
   readonly #heap: QueuedEvent[] = [];

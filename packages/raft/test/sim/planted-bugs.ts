@@ -6,7 +6,7 @@ export interface BugHunt {
   readonly bug: PlantedBug;
   /** The rule that the bug breaks. */
   readonly rule: string;
-  /** The most seeds to try; the simulator currently needs fewer to find the bug. */
+  /** The most seeds to try before the test fails. The simulator needs fewer to find the bug. */
   readonly seedsMax: number;
   /**
    * Conditions to use instead of random ones, for a bug that fully random conditions would seldom

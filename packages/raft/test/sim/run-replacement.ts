@@ -13,10 +13,13 @@ import { memberIds, SimulatedGroup } from './simulated-group.js';
 export interface ReplacementResult {
   readonly seed: number;
   readonly mix: FaultMix;
-  /** The acts during the faults, for reproducing and shrinking the run. */
+  /** The acts of the fault phase, as a script for reproducing and shrinking the run. */
   readonly script: Script;
   readonly violation: Violation | undefined;
-  /** Servers replaced during the faults, and in all. */
+  /**
+   * `underFaultsCount` is the number of servers replaced during the fault phase, and
+   * `replacedCount` the total.
+   */
   readonly underFaultsCount: number;
   readonly replacedCount: number;
   readonly committedCount: number;

@@ -64,7 +64,8 @@ export class SimulatedDisk {
     snapshot: undefined,
   };
   /**
-   * Writes that were reported as done without a flush; a crash keeps only the first few of them.
+   * Writes that were reported as done without a flush. A crash keeps a random number of the oldest
+   * ones and loses the rest.
    */
   #unflushed: PersistEffect[] = [];
   /** The unit being written. */

@@ -112,7 +112,7 @@ class Encounter extends VirtualTime {
   }
 }
 
-/** The sample message, sent in the opposite direction. */
+/** The same message with sender and receiver swapped. */
 function returned(message: RaftMessage): RaftMessage {
   return { ...message, from: message.to, to: message.from };
 }

@@ -101,7 +101,7 @@ function stores(): Pick<RaftOptions<number>, 'logStore' | 'snapshotStore'> {
   return { logStore, snapshotStore: createMemorySnapshotStore() };
 }
 
-/** The result of a call when no server runs. */
+/** A promise that always rejects. It stands in for a call when no suitable server is running. */
 export function never(): Promise<never> {
   return Promise.reject(new Error('nobody runs'));
 }

@@ -30,7 +30,7 @@ describe('the secrets of a federation', () => {
       expect(withoutSecrets(message, 'dc2').record).toBe(record);
       expect(withoutSecrets(message, 'dc3').record).toEqual(untold);
       expect(withoutSecrets(message, 'dc4').record).toEqual(untold);
-      // Without a called member, the message is an answer. An answer must contain no secrets,
+      // If no receiver is named, the message is an answer. An answer must contain no secrets,
       // because the caller may have given a false name.
       expect(withoutSecrets(message).record).toEqual(untold);
     }

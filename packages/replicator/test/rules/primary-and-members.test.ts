@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { draw, federate, joinBy, promote, Site } from './site.js';
 
-// The rules that keep global data safe. The simulation's planted bugs use the same numbers.
+// These tests check the rules that keep global data safe, and are numbered by rule. The
+// simulation's planted bugs use the same numbers.
 
 describe('the choice of the primary', () => {
   it('1. the higher claim wins at once, and with equal epochs the name decides', () => {

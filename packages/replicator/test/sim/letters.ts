@@ -16,7 +16,10 @@ export interface Letter<Sent extends Message> {
   readonly secrets: readonly string[];
 }
 
-/** The sender's record and, for a call, the receiver. */
+/**
+ * How a message is sent: the sender's federation record, and for a call the name of the called
+ * datacenter.
+ */
 export interface Sending {
   readonly record: FederationRecord | undefined;
   readonly called?: string;

@@ -3,7 +3,10 @@ import { type PlantedBug, plantedBugs } from './planted-bugs.js';
 import { draw, play } from './run.js';
 
 const STEP_COUNT = 100;
-/** Rare bugs need a few hundred seeds. If you change the simulation, record the new seeds. */
+/**
+ * The most seeds to try if a bug's recorded seed misses it. Rare bugs need a few hundred. If you
+ * change the simulation, record the new seeds.
+ */
 const SEEDS_MAX = 1_500;
 
 function find({ parts, focus, seed }: PlantedBug): number | undefined {

@@ -17,8 +17,8 @@ export interface PlantedBug {
   /** Operations that must be frequent to reveal the bug. */
   readonly focus: Readonly<Record<string, number>>;
   /**
-   * A run that reveals the bug. If it no longer does after a change of the simulation, others are
-   * tried.
+   * The seed of a run that reveals the bug. If that run misses it after a change of the simulation,
+   * the test tries other seeds.
    */
   readonly seed: number;
 }

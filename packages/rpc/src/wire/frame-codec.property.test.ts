@@ -68,7 +68,10 @@ const ack: fc.Arbitrary<HelloAck> = fc.oneof(
   fc.record({ type: fc.constant('refused' as const), code: text, message: text }),
 );
 
-/** Compares byte arrays and objects by content, whatever their class. */
+/**
+ * Converts byte arrays to text and objects to plain objects, so that values can be compared by
+ * content, whatever their class.
+ */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return `bytes ${Buffer.from(value).toString('hex')}`;
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;

@@ -6,7 +6,8 @@ test.prop([fc.integer({ min: -(2 ** 50), max: 2 ** 50 })])(
   'a printed duration is parsed to the same duration',
   (nanoseconds) => {
     const read = parseGoDuration(formatGoDuration(nanoseconds));
-    // Fractions of a second are computed with decimal numbers, so one nanosecond may be lost.
+    // The parser computes with floating-point numbers and truncates the result, so one nanosecond
+    // may be lost.
     expect(Math.abs((read ?? Number.NaN) - nanoseconds)).toBeLessThanOrEqual(1);
   },
 );

@@ -274,7 +274,10 @@ class ExaminedSerf {
     this.#before = stats;
   }
 
-  /** No name of a peer may make the snapshot unreadable. */
+  /**
+   * Throws if the snapshot has lines that cannot be read back. No member name from a peer may cause
+   * that.
+   */
   examineSnapshot(): void {
     const { unknownLineCount } = replaySnapshot(this.#snapshot, { isRejoinAfterLeave: false });
     if (unknownLineCount > 0) throw new Error(`a snapshot with ${unknownLineCount} unknown lines`);

@@ -93,7 +93,10 @@ export const messageTarget: FuzzTarget = {
   },
 };
 
-/** A recorded query whose filters are damaged without a change of their length. */
+/**
+ * Fuzzes the decoding of query filters. Each input is a recorded filter, often damaged, and is
+ * wrapped in a valid query.
+ */
 export const filterTarget: FuzzTarget = {
   name: 'serf-filter',
   weight: 1,

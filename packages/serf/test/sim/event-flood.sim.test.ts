@@ -3,7 +3,10 @@ import { SerfCluster } from '../support/serf-cluster.js';
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Sends events at a steady rate. @returns the number that each member got some time after the last one. */
+/**
+ * Sends events at a steady rate, then waits 5 s.
+ * @returns for each member, how many events it has received and how many it still has queued.
+ */
 async function flood(
   memberCount: number,
   { eventCount, everyMs }: { readonly eventCount: number; readonly everyMs: number },

@@ -191,7 +191,10 @@ export class SerfBench {
     return this.#sent.splice(0);
   }
 
-  /** The sent messages of one type. */
+  /**
+   * The Serf messages of one type that were sent since the last call. Sent messages of other types
+   * are discarded.
+   */
   takeMessages<Type extends SerfMessage['type']>(
     type: Type,
   ): readonly Extract<SerfMessage, { readonly type: Type }>[] {

@@ -174,7 +174,9 @@ class ExaminedSwim {
     if (name === 'queue.broadcasts' && value > NAME_COUNT) throw new Error(`${value} updates wait`);
   }
 
-  /** Everything that the core sends must be well formed, whatever its input was. */
+  /**
+   * Throws unless this outgoing packet is well formed, as it must be whatever the core's input was.
+   */
   #expectReadable(bytes: Uint8Array): void {
     const { messages, rejects } = plainCodec.decodePacket(bytes);
     if (rejects.length > 0) throw new Error(`sent what is refused as ${rejects.join()}`);

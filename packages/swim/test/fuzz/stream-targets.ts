@@ -36,7 +36,8 @@ const TYPE_NAMES: Readonly<Record<number, string>> = {
 };
 
 /**
- * Decodes the input at once and in pieces, and compares the results. @returns a function that checks them.
+ * Decodes the input both at once and in pieces.
+ * @returns a function that compares and checks the two results.
  */
 function read(codec: SwimCodec, side: StreamSide, input: Uint8Array): () => string {
   const whole = codec.createStreamDecoder(side).push(input);
@@ -86,7 +87,10 @@ const messages = STREAMS.flatMap((bytes): StreamMessage[] =>
   }),
 );
 
-/** Draws damaged content and wraps it in a codec's intact envelopes. */
+/**
+ * Encodes a valid stream message with one of the codecs, and damages the resulting bytes in two of
+ * three cases.
+ */
 function drawWrapped(rng: Rng, codecs: readonly SwimCodec[]): Uint8Array {
   const codec = drawn(rng, codecs);
   const written = codec.encodeStream(drawn(rng, messages), { side: 'dialled' });
@@ -174,7 +178,10 @@ export const sealedStreamTarget: FuzzTarget = {
 
 const contents = [...STREAMS, ...messages.map(compressedForm)];
 
-/** The content is damaged before it is encrypted, so that it can be decrypted. */
+/**
+ * Fuzzes the content of encrypted streams. The content is damaged before it is encrypted, so that
+ * decryption succeeds.
+ */
 export const sealedContentTarget: FuzzTarget = {
   name: 'swim-sealed-stream-content',
   weight: 1,

@@ -8,7 +8,10 @@ import { createSeededNonce } from '../../src/wire/encryption.js';
 import { createMemberlistCodec } from '../../src/wire/memberlist-codec.js';
 import { fromHex, wireVectors } from '../wire-vectors.js';
 
-/** Longer vectors would only make the inputs slower. */
+/**
+ * The size limit for the recorded vectors that are used as inputs. Longer ones would only slow the
+ * fuzzing down.
+ */
 const VECTOR_BYTES_MAX = 1_000;
 
 /** The key of the recorded vectors. */

@@ -104,7 +104,8 @@ describe('a simulated cluster', () => {
     await cluster.grow(10);
     const liar = cluster.node('n1');
     const { incarnation } = liar.core.member('n5') ?? { incarnation: 0 };
-    // Nothing from n5 reaches n1 or the members that ping n5 for it, so n1 suspects n5.
+    // Block everything that n5 sends, so that neither direct nor indirect pings are answered, and
+    // n1 suspects n5.
     const undo = cluster.network.block(
       [cluster.node('n5').host],
       [...cluster.nodes.values()].map(({ host }) => host),

@@ -139,7 +139,7 @@ export class SimCluster extends VirtualCluster<SimNode> {
     this.node(name).give({ type: 'join', commandId, peers: [{ host, port: PORT }] });
   }
 
-  /** The belief of `observer` about `name`. */
+  /** The state in which `observer` sees the member `name`. */
   stateOf(observer: string, name: string): MemberState | undefined {
     return this.node(observer).core.member(name)?.state;
   }

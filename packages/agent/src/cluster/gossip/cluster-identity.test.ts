@@ -29,7 +29,7 @@ class MemoryStore implements ClusterIdStore {
 interface Bench {
   readonly identity: ClusterIdentity;
   readonly store: MemoryStore;
-  /** Each id that was announced, and whether it had been stored before. */
+  /** Each cluster id that was announced, and whether the store already held it at that moment. */
   readonly announced: [string, boolean][];
 }
 

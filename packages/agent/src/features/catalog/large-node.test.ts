@@ -10,7 +10,10 @@ import type { NodeDefinition } from './model.js';
 import { serviceIndexTable, serviceTable } from './table.js';
 
 const COUNT = 500;
-/** The most changes to trees that one step may make. */
+/**
+ * The most puts and deletes in the state's radix trees that one step of applying a log entry may
+ * make.
+ */
 const CHANGES_PER_STEP = 64;
 
 const node: NodeDefinition = {

@@ -50,7 +50,7 @@ function set(key: string, text: string): WriteOperation {
 
 const founded: RoleAction = { type: 'found', secret: 'f' };
 
-/** The action by which another datacenter removes this one from the federation. */
+/** Builds the action in which dc1 hears from dc2 that dc1 was removed from the federation. */
 function removal(state: State): RoleAction {
   const record: FederationRecord = {
     id: roleOf(state).record?.id ?? '',

@@ -15,7 +15,10 @@ function write(key: string, text: string): void {
   log.act({ type: 'write', claim: undefined, id: undefined, operations: [operation] });
 }
 
-/** Records that a key was set aside at this moment. */
+/**
+ * Adds a key to the set-aside list (the values that replication has displaced), at the current log
+ * index. An undefined `text` stands for a deletion.
+ */
 function setAside(key: string, text: string | undefined): void {
   const transaction = new StateTransaction(log.state, log.index);
   transaction.table(setAsideTable).put({

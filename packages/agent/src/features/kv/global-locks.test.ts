@@ -13,7 +13,7 @@ import { type KvPair, kvTable } from './table.js';
 const KEY = 'global/lock';
 let log: StateLog;
 
-/** Announces that another datacenter has become the primary. */
+/** Makes this datacenter hear that dc2 has become the primary. */
 function loseRole(): void {
   const members = ['dc1', 'dc2'];
   const record: FederationRecord = {

@@ -17,10 +17,13 @@ function advert(...path: readonly string[]): Advert {
   return { path, costMs: 10 * path.length };
 }
 
-/** A core in dc1, with neighbours whose answers the tests decide. */
+/** A `ReachCore` in dc1. The tests decide how its neighbours answer. */
 class Scene {
   neighbours: Neighbour[] = [serverOf('hub'), serverOf('dc3')];
-  /** The adverts of each datacenter; undefined: its servers are silent. */
+  /**
+   * The route adverts with which each datacenter answers heartbeats. Undefined means that its
+   * servers do not answer.
+   */
   answers = new Map<string, readonly Advert[] | undefined>();
   relayTo = new Map<string, readonly string[]>();
   nowMs = 1000;

@@ -26,7 +26,10 @@ const everything = record({
 
 const bytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
-/** The same field name as another client may spell it. */
+/**
+ * Generates the spellings that other clients may use for a field name: unchanged, lower case, upper
+ * case and snake case.
+ */
 const respelt = (name: string): fc.Arbitrary<string> =>
   fc.constantFrom(
     name,

@@ -7,7 +7,10 @@ import { type JsonLayout, jsonListPieces, jsonPieces, jsonText } from './json-te
 const layouts = ['compact', 'indented', 'pretty'] as const;
 const heavy = 'x'.repeat(PART_WEIGHT_MAX);
 
-/** JSON in which some values, at any depth, are too large for one piece. */
+/**
+ * Generates JSON in which some values, at any depth, are too large for one piece of the streamed
+ * text.
+ */
 const heavyJson = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },

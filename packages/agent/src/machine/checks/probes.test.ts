@@ -322,8 +322,8 @@ describe('HTTP/2', () => {
 
 describe('gRPC', () => {
   /**
-   * Answers gRPC health requests: SERVING for `up`, NOT_SERVING for `down`, unknown for all other
-   * services.
+   * Starts a server for gRPC health requests. It answers SERVING for `up` and for the empty name,
+   * NOT_SERVING for `down`, and "unknown service" for all other names.
    */
   async function serveHealth(): Promise<number> {
     const server = createHttp2Server();

@@ -54,7 +54,7 @@ test('datacenter set-aside -write-back skips keys that were written since, and n
   const { code, stdout, sent } = await host.run('datacenter', 'set-aside', '-write-back', '-yes');
   expect(code).toBe(1);
   expect(stdout).toMatch(/left alone without -overwrite: 1 \(global\/b\)/);
-  // If a key has several values, the last one is written.
+  // `global/a` was set aside twice. Only the newer of its two values, at index 7, is written back.
   expect(JSON.parse(String(sent.at(-1)?.body))).toEqual([
     { Index: 7, Key: 'global/a' },
     { Index: 9, Key: 'global/b' },

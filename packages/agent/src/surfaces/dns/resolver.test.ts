@@ -176,7 +176,7 @@ async function ask(
   return decode(Buffer.from(bytes)) as DecodedPacket & { rcode: string };
 }
 
-/** `name type data` of records, in short. */
+/** Formats each DNS record as `name type data`. OPT records are left out. */
 function short(records: readonly Answer[] | undefined): string[] {
   return (records ?? [])
     .filter((record) => record.type !== 'OPT')

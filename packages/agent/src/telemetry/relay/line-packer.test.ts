@@ -11,7 +11,7 @@ function takeAll(packer: LinePacker): string[] {
 
 test('packets contain whole lines in order, and have less than 1,400 bytes', () => {
   const packer = new LinePacker();
-  // Use letters of two bytes each.
+  // Use `é`, which takes two bytes, so that a line has more bytes than characters.
   const lines = Array.from(
     { length: 500 },
     (_, index) => `${'é'.repeat(index % 60)}${index}:1|c\n`,
@@ -21,8 +21,8 @@ test('packets contain whole lines in order, and have less than 1,400 bytes', () 
   expect(packets.join('')).toBe(lines.join(''));
   const sizes = packets.map((packet) => Buffer.byteLength(packet));
   expect(Math.max(...sizes)).toBeLessThan(1400);
-  // Each packet except the last must be so full that the first line of the next packet does not fit
-  // into it.
+  // No line is longer than 130 bytes, so each packet except the last must be filled to within 130
+  // bytes of the limit.
   expect(Math.min(...sizes.slice(0, -1))).toBeGreaterThan(1400 - 130);
   expect(packets.every((packet) => packet.endsWith('\n'))).toBe(true);
 });

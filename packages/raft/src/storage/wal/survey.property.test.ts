@@ -39,7 +39,10 @@ async function written(seed: number): Promise<VirtualDisk> {
   return disk;
 }
 
-/** Damages a random segment: overwrites, zeroes or removes a part of it. */
+/**
+ * Damages a random segment: overwrites a part of it with random bytes or zeros, or sometimes
+ * removes the whole file.
+ */
 async function harm(disk: VirtualDisk, seed: number): Promise<void> {
   const rng = seededRng(seed);
   const names = (await disk.list(directory)).filter((name) => name.endsWith('.wal'));

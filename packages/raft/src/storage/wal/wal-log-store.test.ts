@@ -50,7 +50,10 @@ async function written(): Promise<{ path: string; bytes: Buffer; ends: number[] 
   return { path, bytes: await readFile(path), ends };
 }
 
-/** A disk in memory whose log has only this first segment: quick to open many times. */
+/**
+ * Creates an in-memory disk whose log has these bytes as its only segment, and returns the options
+ * to open it. Such a log is quick to open many times.
+ */
 async function placeWith(bytes: Uint8Array): Promise<Partial<WalLogStoreOptions>> {
   const disk = new VirtualDisk({ rng: seededRng(1) });
   await disk.makeDirectory('/log');

@@ -90,7 +90,7 @@ describe('an event script', () => {
   });
 });
 
-/** Scripts that run until the test ends them. */
+/** A fake for starting scripts. Each script keeps running until the test ends it. */
 class FakeScripts {
   readonly started: ScriptRequest[] = [];
   readonly killed: string[] = [];

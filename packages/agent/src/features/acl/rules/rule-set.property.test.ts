@@ -52,8 +52,8 @@ describe('a rule set', () => {
     (rules, prefix, right) => {
       const set = new RuleSet(rules);
       const tree = set.decide({ resource: 'key', name: prefix, access: right, isPrefix: true });
-      // For each name, also test a longer name that no rule mentions. Only prefix rules can apply
-      // to that one.
+      // For each name, also test `name~`, which no rule mentions, so that only prefix rules can
+      // apply to it.
       const below = names
         .flatMap((one) => [one, `${one}~`])
         .filter((one) => one.startsWith(prefix));

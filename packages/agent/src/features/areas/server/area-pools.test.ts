@@ -75,9 +75,9 @@ interface Rig {
   readonly router: FederationRouter;
   readonly wanted: Area[];
   readonly lan: SerfMember[];
-  /** All pools that were made, by area. */
+  /** All gossip pools that were created so far, by area. */
   readonly made: Map<string, FakePool[]>;
-  /** Prepares a pool before it is started. */
+  /** A hook with which a test sets up each new fake pool before it is started. */
   prepare: (pool: FakePool, area: Area) => void;
 }
 
@@ -222,7 +222,8 @@ describe('network areas', () => {
         finish = resolve;
       });
     };
-    // This server has not heard of the area yet.
+    // Ask for the join before this server has heard of the area. The area only appears 900 ms
+    // later.
     const joined = world.pools.join('x', [OTHER_SIDE]);
     const members = world.pools.members('x');
     await advance(world, 900);

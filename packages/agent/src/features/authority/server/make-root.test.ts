@@ -23,7 +23,10 @@ test('a new root is cross-signed for all trusted roots, but not for those that w
   ]);
 });
 
-/** A root that an operator provides, with a path length that limits the authorities below it. */
+/**
+ * Creates a root certificate such as an operator would supply. `pathLength` limits how many
+ * intermediate authorities may follow it in a chain.
+ */
 async function broughtRoot(pathLength: number) {
   const privateKeyPem = await createKey();
   const { key, algorithm } = await signingKeyOf(privateKeyPem);

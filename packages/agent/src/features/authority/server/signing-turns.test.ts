@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { SigningTurns } from './signing-turns.js';
 
-/** Starts four tasks and ends them one by one. @returns the number of running tasks after each end. */
+/**
+ * Starts four tasks, of which at most `countMax` may run at once, and ends them one by one.
+ * @returns the number of running tasks just before each end.
+ */
 async function runFour(countMax: number): Promise<readonly number[]> {
   const turns = new SigningTurns();
   const ends: (() => void)[] = [];

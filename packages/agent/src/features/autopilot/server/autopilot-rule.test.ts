@@ -16,7 +16,10 @@ const settings: AutopilotSettings = {
   minQuorum: 0,
   serverStabilizationTimeMs: 10_000,
 };
-/** The moment of a decision by a leader that has been watching for a minute. */
+/**
+ * The settings and the time for autopilot's decisions in these tests: the leader has been watching
+ * the servers for a minute.
+ */
 const moment = { settings, nowMs: 60_000, beganAtMs: 0 };
 
 function server(name: string, changes: Partial<ObservedServer> = {}): ObservedServer {
@@ -38,7 +41,7 @@ function server(name: string, changes: Partial<ObservedServer> = {}): ObservedSe
 const dead = { status: 'failed', lastContactMs: 5000 } as const;
 const names = (servers: readonly ObservedServer[]): string[] => servers.map(({ name }) => name);
 
-/** The health records of servers that have all been in their present state since an instant. */
+/** Health records in which each server has been healthy, or unhealthy, since `sinceMs`. */
 function healthSince(servers: readonly ObservedServer[], sinceMs: number): HealthRecords {
   return followHealth(new Map(), servers, { settings, nowMs: sinceMs });
 }

@@ -140,7 +140,8 @@ describe('a leader', () => {
     members.push(server('b', '10.0.0.2'));
     duties.begin();
     await settled();
-    // One impostor has the id of a server, the other the address of one.
+    // Add two impostors: one has the id of server `b`, the other has the leader's address. Both
+    // must be ignored.
     members.push({ ...server('b', '10.0.0.6'), name: 'impostor' }, server('impostor', '10.0.0.1'));
     duties.memberChanged();
     await settled();

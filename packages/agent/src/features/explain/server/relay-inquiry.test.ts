@@ -17,7 +17,10 @@ interface Hub {
   readonly isVisible: boolean;
 }
 
-/** The causes that dc1 finds for dc3, if its only neighbour is a hub that answers probes. */
+/**
+ * Explains at dc1 why dc3 cannot be reached, and returns the causes. The only neighbour of dc1 is a
+ * hub that answers probes.
+ */
 async function causesBehind({ cause, isHeard, isVisible }: Hub): Promise<readonly string[]> {
   const causes = [{ cause, subject: 'dc3', text: '', evidence: [] }];
   const ways = isHeard ? [{ datacenter: 'hub' }] : [];

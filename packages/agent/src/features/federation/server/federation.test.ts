@@ -200,7 +200,8 @@ describe('the ids of global writes', () => {
       clock.runNext();
       await new Promise((resolve) => setImmediate(resolve));
     }
-    // The last retry may start as late as the hold timeout, and then lasts until its call ends.
+    // A write's id must be kept for as long as a retry may arrive: the last retry may start just
+    // before the hold timeout ends, and may then last until its call times out.
     expect(clock.nowMs() - sentAtMs).toBeGreaterThan(11_000);
     expect(clock.nowMs() - sentAtMs).toBeLessThan(60_000);
   });

@@ -47,7 +47,10 @@ function writeOf(id: string, operation: WriteOperation, datacenter = 'dc1') {
   return { id, operations: [operation], token: '', datacenter };
 }
 
-/** A gate in front of a primary with three items. */
+/**
+ * Creates a `BoundsGate`, which enforces these limits on global writes, for a primary that holds
+ * three items.
+ */
 async function gateWith(limits: object): Promise<BoundsGate> {
   const log = new PrimaryLog();
   log.write(keyWrite('global/a', 'value'), policy('p', ''), intentions({ web: 'allow' }));

@@ -63,7 +63,10 @@ beforeEach(() => {
 
 afterEach(() => backups.stop());
 
-/** Waits for the next report about the backups. Each check of their age ends with one. */
+/**
+ * Calls `act`, then waits for the next health report about the backups. Each check of the backups'
+ * age ends with such a report.
+ */
 async function nextReport(act: () => void): Promise<{ status: string; output: string }> {
   const { length } = reports;
   act();

@@ -6,7 +6,7 @@ import { type WayInput, WayPlan } from './way-plan.js';
 const names = ['a', 'b', 'c'];
 const named = fc.constantFrom(...names);
 
-/** Events at the connections of one server, in random order. */
+/** A random sequence of events on the connections that one server dials to other servers. */
 const events = fc.array(
   fc.record({
     afterMs: fc.integer({ min: 0, max: 3_000 }),

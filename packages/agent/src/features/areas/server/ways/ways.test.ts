@@ -42,7 +42,10 @@ interface Site {
   readonly meet: (member: SerfMember) => void;
 }
 
-/** A server with its port, and with an area whose members the test names. */
+/**
+ * Starts a test server with a real server port. Its network area is a fake, to which the test adds
+ * members with `meet`.
+ */
 async function site(datacenter: string, nodeName: string): Promise<Site> {
   const identity = { datacenter, nodeName, nodeId: `id-${nodeName}.${datacenter}` };
   const metrics = new CountingMetrics();

@@ -82,7 +82,7 @@ beforeEach(async () => {
 });
 afterEach(() => acl.stop());
 
-/** Runs the command against the fake API. */
+/** Runs the import command for this snapshot against the test's HTTP API. */
 async function importing(
   snapshot: Buffer,
   secret: string = acl.root,

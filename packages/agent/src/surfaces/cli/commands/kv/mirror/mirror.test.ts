@@ -12,7 +12,10 @@ interface TxnOperation {
   readonly Index?: number;
 }
 
-/** The keys of a datacenter with their HTTP API. Tests can make it give wrong answers. */
+/**
+ * A fake key-value store of one datacenter, with its HTTP API. Tests can make it give wrong
+ * answers.
+ */
 class FakeStore {
   readonly keys = new Map<string, { value: string; index: number }>();
   index = 10;
