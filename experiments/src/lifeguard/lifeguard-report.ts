@@ -71,7 +71,8 @@ virtual time. 128 members probe each other every second. After 15 s some of them
 being in trouble: they block before every send and after every receipt, while their timers go on. One period of blocking
 is an anomaly. A false positive (FP) is a healthy member being declared failed; FP- counts only those that a healthy
 member declares.`,
-    `Grid \`${grid}\` from seed ${firstSeed}: ${runs.length} of ${wanted} runs are in this report, at commit
+    `This report has ${runs.length} of the ${wanted} runs of the grid (the selection of settings) \`${grid}\`,
+with seeds from ${firstSeed} upward, at commit
 ${commit()}. \`npm run experiments -- lifeguard --grid ${grid}\` runs the missing ones and writes the report again.`,
   ].join('\n\n');
 }

@@ -39,8 +39,9 @@ const NOTES = `## Rules that do not fit into the table
   \`/v1/snapshot\`, \`/v1/operator/federation\` except for reading, and seeing the secrets of tokens that are valid in
   all datacenters.
 - Starting a rollout needs the rights that writing each of its changes would need. The same rights, or
-  \`operator:write\`, allow pausing, continuing and aborting it; aborting one that is done needs the rights on its
-  changes. Callers see a rollout if they have \`operator:read\` or may read all its items, and its values only if they
+  \`operator:write\`, allow pausing, continuing and aborting an active rollout. Aborting a finished rollout restores
+  the old values, so it needs the rights to write them, and \`operator:write\` is not enough.
+  Callers see a rollout if they have \`operator:read\` or may read all its items, and its values only if they
   may read the items.
 - DNS uses the agent's token \`dns\`, or \`default\` if that is not set. For DNS, objects that the token may not see do
   not exist.

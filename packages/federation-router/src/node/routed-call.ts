@@ -45,7 +45,10 @@ const ATTEMPT_COUNT_MAX = 3;
 const FIRST_PACE_MS = 1000;
 /** Like {@link FIRST_PACE_MS}, for every further server that the call tries. */
 const NEXT_PACE_MS = 300;
-/** The time after which a server that has not answered a ping is given up. */
+/**
+ * How long a ping may stay unanswered before the call abandons that server. A call that was sent
+ * and must not run twice keeps waiting.
+ */
 const PATIENCE_MS = 3000;
 
 /**

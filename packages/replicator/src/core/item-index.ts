@@ -6,7 +6,7 @@ import type { Line } from './line.js';
 import type { Position, Version } from './version.js';
 
 interface Node {
-  /** The digest of each bucket, in two halves. */
+  /** The 64-bit digest of each bucket, as two consecutive 32-bit numbers. */
   readonly digests: Uint32Array;
   readonly keys: (Set<string> | undefined)[];
 }

@@ -60,7 +60,7 @@ export interface RoleOutcome {
   readonly refusal: RoleRefusal | undefined;
   /** The answer to the sender of the message. Send it once the outcome is committed. */
   readonly reply: ResponseMessage | undefined;
-  /** The version of a write. */
+  /** The version that the items received, if the action was an accepted write. */
   readonly version: Version | undefined;
   /** The id of a write. Store it, so that the write is not applied again. */
   readonly writeId: string | undefined;

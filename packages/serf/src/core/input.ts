@@ -27,7 +27,7 @@ export type SerfCommand =
       /** Whether user events from before the join are ignored. */
       readonly isIgnoringOldEvents: boolean;
     }
-  /** Send one direct ping. The outcome tells whether the address is our own. */
+  /** Ping `to` once. The outcome's `isOwn` tells whether `to` leads back to this member. */
   | { readonly type: 'ping'; readonly commandId: CommandId; readonly to: Endpoint }
   /** Leave the pool. Completes after the news had time to spread. */
   | { readonly type: 'leave'; readonly commandId: CommandId }

@@ -12,7 +12,10 @@ import { writeList, writeMap, writeStruct, writeTags } from './msgpack-struct.js
 
 const NO_COORDINATE: Coordinate = { vector: [], error: 0, adjustment: 0, height: 0 };
 
-/** Encodes responses and records: header, then body. */
+/**
+ * Encodes responses, and the records that follow on an open stream (events, log lines, answers to
+ * a query). Each is a header, then a body.
+ */
 export class ResponseWriter {
   readonly #writer = new MsgpackWriter({ specification: 'new' });
 

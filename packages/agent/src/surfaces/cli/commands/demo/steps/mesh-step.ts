@@ -74,7 +74,10 @@ async function freePorts(hosts: readonly string[]): Promise<readonly number[]> {
   return ports;
 }
 
-/** Everything that the other end sends, or the reason why there is no connection. */
+/**
+ * Returns all that the other end sends; an empty string if it resets the connection; or the error's
+ * message for any other failure.
+ */
 async function call(host: string, port: number): Promise<string> {
   const socket = connect({ host, port, signal: AbortSignal.timeout(CALL_MS_MAX) });
   try {
