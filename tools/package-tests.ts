@@ -20,6 +20,8 @@ export const sourceAliases: { find: RegExp; replacement: string }[] = [
 export interface PackageTestsOptions {
   /** True when the tests mostly wait for agents to find each other, and use little CPU time. */
   readonly mostlyWait?: boolean;
+  /** True when the tests need `systemClock` as it is. In all others it ignores stalls. */
+  readonly hasRealClock?: boolean;
 }
 
 /**
@@ -30,6 +32,8 @@ const WAITING_WORKERS = 4;
 
 /** The test configuration of every package. */
 export function packageTests(name: string, options: PackageTestsOptions = {}): ViteUserConfig {
+  const setupFiles = ['./property-seed.ts'];
+  if (!options.hasRealClock) setupFiles.push('../test-support/ignore-stalls.ts');
   return defineConfig({
     resolve: { alias: sourceAliases },
     test: {
@@ -41,7 +45,7 @@ export function packageTests(name: string, options: PackageTestsOptions = {}): V
       // Vitest requires a separate group for a different number of workers; groups run one after
       // the other.
       ...(options.mostlyWait && { maxWorkers: WAITING_WORKERS, sequence: { groupOrder: 1 } }),
-      setupFiles: [fileURLToPath(new URL('./property-seed.ts', import.meta.url))],
+      setupFiles: setupFiles.map((path) => fileURLToPath(new URL(path, import.meta.url))),
       // No test should come near this limit, even on a very busy machine. It only ends a test that
       // hangs.
       testTimeout: 300_000,

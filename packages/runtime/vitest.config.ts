@@ -1,3 +1,3 @@
 import { packageTests } from '../../tools/package-tests.js';
 
-export default packageTests('runtime');
+export default packageTests('runtime', { hasRealClock: true });

@@ -1,6 +1,6 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:https';
-import { type AddressInfo, createServer as createTcpServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAreaTransport } from '@konsul/area-transport';
@@ -20,6 +20,7 @@ import {
 import { VirtualClock } from '@konsul/simulation';
 import { createSwim, type Swim } from '@konsul/swim';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { createAgentCertificate } from '../src/certificates/agent-certificates.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { defaultSettings } from '../src/config/defaults.js';
@@ -111,14 +112,6 @@ async function startHttps(files: Awaited<ReturnType<typeof writtenFiles>>): Prom
   });
   await listeners.start();
   closers.push(() => listeners.stop());
-  return port;
-}
-
-async function freePort(): Promise<number> {
-  const server = createTcpServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
   return port;
 }
 

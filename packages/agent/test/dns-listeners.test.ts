@@ -1,24 +1,16 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import { type Endpoint, seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
+import { connect } from 'node:net';
+import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
+import { freeEndpoint } from '../../../test-support/free-port.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { createDnsListeners } from '../src/surfaces/dns/dns-listeners.js';
 import { MemoryGateway } from './http/memory-gateway.js';
 
 const HOST = '127.0.0.1';
-
-/** An address with a port that is free at the moment. */
-async function freeEndpoint(): Promise<Endpoint> {
-  const server = createServer().listen(0, HOST);
-  await once(server, 'listening');
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return { host: HOST, port: typeof address === 'object' ? (address?.port ?? 0) : 0 };
-}
 
 test('if one address cannot be bound, it is named, and none of the others stays bound', async () => {
   const [free, taken] = [await freeEndpoint(), await freeEndpoint()];

@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { hostOutputs, seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { type Answer, decode, encode, type RecordType } from 'dns-packet';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import { defaultSettings } from '../src/config/defaults.js';
 import { emptyToken } from '../src/features/acl/built-in.js';
@@ -22,14 +22,6 @@ let listeners: DnsListeners;
 let port: number;
 /** The agent's own tokens. A change applies from the next question on. */
 const tokens: { dns?: string; default?: string } = {};
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, HOST);
-  await once(server, 'listening');
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === 'object' ? (address?.port ?? 0) : 0;
-}
 
 beforeAll(async () => {
   both = await new FederatedDatacenters({ dc1: closed, dc2: closed }).start();

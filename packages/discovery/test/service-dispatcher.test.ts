@@ -1,5 +1,5 @@
-import { once } from 'node:events';
 import { expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { createServiceDispatcher, useServiceNames } from '../src/fetch/index.js';
 import { discover, isDiscoveryError } from '../src/index.js';
 import { FakeAgent, startInstance } from './fake-agent.js';
@@ -12,14 +12,6 @@ const dispatcher = createServiceDispatcher({ agent: address });
 async function ask(url: string, init: RequestInit = {}): Promise<string> {
   const response = await fetch(url, { ...init, dispatcher } as object);
   return await response.text();
-}
-
-/** A port at which nobody listens. */
-async function freePort(): Promise<number> {
-  const { port, server } = await startInstance('gone');
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 test('fetch reaches an instance by the name of its service, and other hosts as usual', async () => {

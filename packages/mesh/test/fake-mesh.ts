@@ -10,6 +10,7 @@ import {
   createAuthority,
   type IssuedCertificate,
 } from '../../../test-support/certificate-authority.js';
+import { freePort } from '../../../test-support/free-port.js';
 import {
   Gateway,
   identityUri,
@@ -93,15 +94,6 @@ export class FakeMesh {
     afterAll(() => proxy.stop());
     return proxy;
   }
-}
-
-/** Finds an unused port, for use in a `ProxyPlan`. */
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  const port = await listen(server);
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 export async function listen(server: Server): Promise<number> {

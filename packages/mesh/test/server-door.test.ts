@@ -1,7 +1,8 @@
 import { ManualClock } from '@konsul/runtime/testing';
 import { describe, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { ServerDoor } from '../src/node/server-door.js';
-import { FakeMesh, freePort, HOST, startService } from './fake-mesh.js';
+import { FakeMesh, HOST, startService } from './fake-mesh.js';
 
 const MEMBERS = `agent/members?${new URLSearchParams({ filter: '"wan_gateway" in Tags' })}`;
 const [one, two, closed] = [await startService('1'), await startService('2'), await freePort()];

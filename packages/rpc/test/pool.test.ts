@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import type { PortListener, RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
@@ -8,16 +9,6 @@ const cluster = new Cluster();
 afterEach(() => cluster.close());
 
 const echo: RpcHandler = async (_, body) => body;
-
-/** A port on which nothing listens. */
-async function freePort(): Promise<number> {
-  const server = createServer();
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return typeof address === 'object' && address !== null ? address.port : 0;
-}
 
 /** Accepts connections of a raw protocol and records their messages. */
 function collect(listener: PortListener, protocol: string) {
@@ -171,7 +162,7 @@ describe('keeping connections', () => {
   });
 
   test('a peer that restarted is reached again by the next call', async () => {
-    const first = await cluster.server({ echo });
+    const first = await cluster.server({ echo }, { listener: { port: await freePort() } });
     const { pool, metrics } = cluster.pool();
     await pool.call(first.peer, 'echo', text('x'));
     await first.listener.close();

@@ -3,6 +3,7 @@ import { type EventEmitter, once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { connectAtOnce } from '../../../test-support/connect-at-once.js';
+import { freeEndpoint } from '../../../test-support/free-port.js';
 import { DialHandshake, encodeFrame } from '../src/core/index.js';
 import { type AcceptedConnection, createPortListener, RpcError } from '../src/index.js';
 import { handshakeCodec } from '../src/wire/handshake-codec.js';
@@ -143,8 +144,7 @@ describe('limits', () => {
   });
 
   test('a listener that is closed while it starts does not listen', async () => {
-    const { endpoint, listener } = await cluster.server();
-    await listener.close();
+    const endpoint = await freeEndpoint();
     const identity = { datacenter: 'dc1', nodeName: 'alpha' };
     const second = createPortListener({ ...endpoint, identity });
     const listening = failure(second.listen());

@@ -3,6 +3,7 @@ import { createServer } from 'node:net';
 import type { ByteStream, Endpoint, StreamTransport } from '@konsul/runtime';
 import { eventually, type StreamSubject, streamTransportContract } from '@konsul/runtime/testing';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freeEndpoint } from '../../../test-support/free-port.js';
 import {
   createConnectionPool,
   createPortListener,
@@ -116,16 +117,9 @@ describe('the transport keeps the contract of stream transports', () => {
     return { host: '127.0.0.1', port: typeof address === 'object' ? (address?.port ?? 0) : 0 };
   }
 
-  async function refusingEndpoint(): Promise<Endpoint> {
-    const transport = ownPort(0);
-    const endpoint = await transport.listen(() => undefined);
-    await transport.close();
-    return endpoint;
-  }
-
   const subject: StreamSubject = {
     create: ownPort,
-    refusingEndpoint,
+    refusingEndpoint: freeEndpoint,
     silentEndpoint,
     until: eventually,
     close: () => cluster.close(),

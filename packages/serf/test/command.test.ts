@@ -5,13 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { freePort } from '../../../test-support/free-port.js';
 import { runCommand, TestAgent } from './support/command-line.js';
 
 const KEY = 'MDEyMzQ1Njc4OWFiY2RlZg==';
 const NEXT_KEY = 'ZmVkY2JhOTg3NjU0MzIxMA==';
 // The time limit allows for slow steps: agents collect events for at least a second, and a leave
-// takes a second.
-vi.setConfig({ testTimeout: 30_000 });
 const running: TestAgent[] = [];
 const directories: string[] = [];
 
@@ -309,14 +308,7 @@ describe('one agent', () => {
   });
 
   test('goes on joining if only its own address has answered', async () => {
-    const [own, other] = await Promise.all(
-      ['a', 'b'].map(async (name) => {
-        const agent = await started(name);
-        agent.line.signal('SIGTERM');
-        await agent.line.exitCode;
-        return agent.gossipAddress;
-      }),
-    );
+    const [own, other] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
     const joining = [`-retry-join=${own}`, `-retry-join=${other}`, '-retry-interval=1s'];
     const a = await started('a', `-bind=${own}`, ...joining);
     await a.line.printed('Synced with 1 initial agents');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { silentLogger } from '@konsul/runtime';
 import { Keyring } from '@konsul/swim';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { createSerf, isSerfError, type Serf, SerfError, type SerfOptions } from '../src/index.js';
 
 const running: Serf[] = [];
@@ -54,10 +55,8 @@ describe('members over UDP and TCP', () => {
 
   test('join as soon as another member is there, and do not count their own address', async () => {
     const first = await started('a');
-    const gone = await started('b');
-    const peers = [addressOf(first), addressOf(gone)];
-    const { port } = gone.localMember().endpoint;
-    await gone.stop();
+    const port = await freePort();
+    const peers = [addressOf(first), `127.0.0.1:${port}`];
     const joining = first.retryJoin(peers, { intervalMs: 50, ignoreOldEvents: true });
     expect(await first.join(peers)).toBe(1);
     await started('b', { bind: { host: '127.0.0.1', port } });
@@ -132,11 +131,7 @@ describe('members over UDP and TCP', () => {
       await b.stop();
       expect(await readFile(snapshotPath, 'utf8')).toContain(`alive: a ${addressOf(a)}\n`);
       const back = await started('b', { snapshotPath });
-      await new Promise<void>((resolve) => {
-        back.on('member-join', (members) => {
-          if (members.some(({ name }) => name === 'a')) resolve();
-        });
-      });
+      await expect.poll(() => back.member('a')?.status).toBe('alive');
       expect(back.memberCount).toBe(2);
       await back.stop();
     } finally {

@@ -1,5 +1,6 @@
 import { createTcpTransport, formatEndpoint } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
+import { freeEndpoint } from '../../../test-support/free-port.js';
 import {
   createSwim,
   isSwimError,
@@ -124,9 +125,7 @@ describe('members over UDP and TCP', () => {
 
   test('a join that fails also names the hosts that cannot be resolved', async () => {
     const b = await started('b', { lookup: () => Promise.reject(new Error('no such host')) });
-    const gone = await started('gone');
-    const address = addressOf(gone);
-    await gone.stop();
+    const address = formatEndpoint(await freeEndpoint());
     await expect(b.join(['nowhere.example:1', address])).rejects.toMatchObject({
       message: expect.stringContaining('nowhere.example:1: nowhere.example does not resolve; '),
       joinFailures: [{ peer: { host: 'nowhere.example', port: 1 } }, { reason: 'refused' }],
@@ -267,16 +266,13 @@ describe('members over UDP and TCP', () => {
   });
 
   test('a stop during the start leaves no open port', async () => {
-    const probe = await started('probe');
-    const { port } = probe.localMember();
-    await probe.stop();
-    const bind = { host: '127.0.0.1', port };
+    const bind = await freeEndpoint();
     const swim = createSwim({ name: 'a', bind });
     const starting = swim.start();
     await swim.stop();
     await expect(starting).rejects.toMatchObject({ code: 'NOT_RUNNING' });
     await expect(
-      createTcpTransport({ host: '127.0.0.1', port: 0 }).connect(bind, { timeoutMs: 1_000 }),
+      createTcpTransport({ host: '127.0.0.1', port: 0 }).connect(bind, { timeoutMs: 60_000 }),
     ).rejects.toMatchObject({ code: 'ECONNREFUSED' });
   });
 

@@ -1,5 +1,6 @@
 import { eventually } from '@konsul/runtime/testing';
 import { afterEach, expect, test } from 'vitest';
+import { freePort } from '../../../test-support/free-port.js';
 import { createSwim, type Swim, type SwimOptions } from '../src/index.js';
 
 const HOST = '127.0.0.1';
@@ -20,10 +21,8 @@ const addressOf = (swim: Swim): string => `${HOST}:${swim.localMember().port}`;
 
 test('members that start one after another find each other, though each has all of them in its list', async () => {
   const first = await start('a');
-  const gone = await start('b');
-  const peers = [addressOf(first), addressOf(gone)];
-  const { port } = gone.localMember();
-  await gone.stop();
+  const port = await freePort();
+  const peers = [addressOf(first), `${HOST}:${port}`];
   const joining = first.retryJoin(peers, { intervalMs: 100 });
   let isDone = false;
   void joining.then(() => {

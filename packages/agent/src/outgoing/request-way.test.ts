@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
+import { freePort } from '../../../../test-support/free-port.js';
 import { MockNetwork } from '../../test/support/mock-network.js';
 import { findWay, type OutgoingWayOptions } from './request-way.js';
 
@@ -58,9 +59,7 @@ describe('a request to another program', () => {
   });
 
   test('names a proxy that cannot be reached', async () => {
-    const server = createServer();
-    const port = await network.listen(server);
-    server.close();
+    const port = await freePort();
     const env = { HTTPS_PROXY: `127.0.0.1:${port}` };
     const text = /^proxy 127\.0\.0\.1:\d+: connect ECONNREFUSED/;
     await expect(get('https://far.example/', env)).rejects.toThrow(text);

@@ -1,3 +1,4 @@
+import { freeEndpoint } from '../../../../test-support/free-port.js';
 import 'reflect-metadata';
 import { spawnSync } from 'node:child_process';
 import { webcrypto } from 'node:crypto';
@@ -6,7 +7,7 @@ import { existsSync, statSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { request as sendRequest } from 'node:https';
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Endpoint, seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
@@ -50,15 +51,6 @@ async function selfSigned(): Promise<Certificate> {
   const lines = exported.toString('base64').replace(/.{64}/g, '$&\n');
   const key = `-----BEGIN PRIVATE KEY-----\n${lines}\n-----END PRIVATE KEY-----\n`;
   return { cert: certificate.toString('pem'), key };
-}
-
-/** An address with a port that is free at the moment. */
-async function freeEndpoint(): Promise<Endpoint> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return { host: '127.0.0.1', port: typeof address === 'object' ? (address?.port ?? 0) : 0 };
 }
 
 let directory: string;

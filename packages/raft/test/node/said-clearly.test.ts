@@ -9,6 +9,7 @@ import {
   silentLogger,
 } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { freeEndpoint } from '../../../../test-support/free-port.js';
 import {
   createFileSnapshotStore,
   createMemoryRaftNetwork,
@@ -20,7 +21,6 @@ import {
   type RaftTransport,
   type StateMachine,
 } from '../../src/index.js';
-import { freeEndpoint } from './free-endpoint.js';
 import { command, KeyValueMachine } from './key-value-machine.js';
 import { VirtualCluster } from './virtual-cluster.js';
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createTcpTransport, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import { eventually } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { freeEndpoint } from '../../../../test-support/free-port.js';
 import {
   createFileSnapshotStore,
   createRaft,
@@ -12,7 +13,6 @@ import {
   isRaftError,
   type Raft,
 } from '../../src/index.js';
-import { freeEndpoint } from './free-endpoint.js';
 import { command, KeyValueMachine } from './key-value-machine.js';
 
 interface Server {

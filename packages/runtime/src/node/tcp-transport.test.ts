@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
 import { connectAtOnce } from '../../../../test-support/connect-at-once.js';
+import { freePort } from '../../../../test-support/free-port.js';
 import { silentMetrics } from '../metrics.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
 import { createTcpTransport, type TcpTransportOptions } from './tcp-transport.js';
@@ -82,14 +83,6 @@ describe('a TCP transport', () => {
   });
 });
 
-/** Finds a port that is not in use. */
-async function withFreePort(): Promise<{ port: number }> {
-  const transport = create();
-  const { port } = await transport.listen(() => undefined);
-  await transport.close();
-  return { port };
-}
-
 describe('a TCP stream', () => {
   it('can be closed in one direction', async () => {
     const { client, server } = await connectPair();
@@ -137,7 +130,7 @@ describe('a TCP stream', () => {
 
 describe('a TCP transport', () => {
   it('gets a refusal if nothing listens at the address', async () => {
-    const listener = create();
+    const listener = create({ port: await freePort() });
     const endpoint = await listener.listen(() => undefined);
     await listener.close();
     await expect(create().connect(endpoint, DIAL)).rejects.toMatchObject({ code: 'ECONNREFUSED' });
@@ -199,7 +192,7 @@ describe('a TCP transport', () => {
   });
 
   it('frees its port if it is closed while it starts', async () => {
-    const { port } = await withFreePort();
+    const port = await freePort();
     const transport = create({ port });
     const listening = transport.listen(() => undefined);
     const rejected = expect(listening).rejects.toThrow('transport is closed');

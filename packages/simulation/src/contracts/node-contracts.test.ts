@@ -1,5 +1,4 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -7,7 +6,6 @@ import {
   createTcpTransport,
   createUdpTransport,
   type DatagramTransport,
-  type Endpoint,
   nodeDisk,
   type StreamTransport,
 } from '@konsul/runtime';
@@ -18,18 +16,10 @@ import {
   streamTransportContract,
 } from '@konsul/runtime/testing';
 import { describe, it } from 'vitest';
+import { freeEndpoint } from '../../../../test-support/free-port.js';
 import { diskContract } from './disk-contract.js';
 
 const HOST = '127.0.0.1';
-
-/** A port on which nobody listens: a server got it from the kernel and has been closed again. */
-async function refusingEndpoint(): Promise<Endpoint> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  return { host: HOST, port: typeof address === 'object' ? (address?.port ?? 0) : 0 };
-}
 
 describe('UDP on the loopback interface', () => {
   for (const { name, run } of datagramTransportContract) {
@@ -64,7 +54,7 @@ describe('TCP on the loopback interface', () => {
             transports.push(transport);
             return transport;
           },
-          refusingEndpoint,
+          refusingEndpoint: freeEndpoint,
           silentEndpoint: async () => {
             const silent = await createSilentListener(HOST);
             closers.push(silent.close);

@@ -19,6 +19,7 @@ import { dirname, join } from 'node:path';
 import { silentLogger } from '@konsul/runtime';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { createAuthority } from '../../../../../test-support/certificate-authority.js';
+import { freePort } from '../../../../../test-support/free-port.js';
 import type { CheckRegistration } from '../../config/definitions.js';
 import { createMachineTrust } from '../../outgoing/machine-trust.js';
 import { createProbe } from './create-probe.js';
@@ -68,15 +69,6 @@ async function listen(
 }
 
 const serve = (listener: RequestListener): Promise<number> => listen(createHttpServer(listener));
-
-/** A port that was free a moment ago, so that connections to it are refused. */
-async function closedPort(): Promise<number> {
-  const server = createTcpServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise<void>((resolve) => server.close(() => resolve()));
-  return port;
-}
 
 describe('HTTP', () => {
   test.each([
@@ -146,7 +138,7 @@ describe('HTTP', () => {
   });
 
   test('the check is critical if nothing listens there, and ends when its time is over', async () => {
-    const http = `http://127.0.0.1:${await closedPort()}/`;
+    const http = `http://127.0.0.1:${await freePort()}/`;
     expect(await look({ http })).toMatchObject({
       status: 'critical',
       output: `HTTP GET ${http}: connect: connection refused`,
@@ -262,7 +254,7 @@ describe('TCP', () => {
   });
 
   test('is critical if nothing listens, or if TLS is required and the other side does not speak it', async () => {
-    const tcp = `127.0.0.1:${await closedPort()}`;
+    const tcp = `127.0.0.1:${await freePort()}`;
     expect(await look({ tcp })).toMatchObject({
       status: 'critical',
       output: expect.stringContaining(`dial tcp ${tcp}: `),
@@ -272,7 +264,7 @@ describe('TCP', () => {
   });
 
   test('ends when its time is over', async () => {
-    const result = await look({ tcp: `127.0.0.1:${await closedPort()}` }, AbortSignal.abort());
+    const result = await look({ tcp: `127.0.0.1:${await freePort()}` }, AbortSignal.abort());
     expect(result.status).toBe('critical');
   });
 });
@@ -298,10 +290,7 @@ describe('UDP', () => {
   });
 
   test('is critical if the host refuses the packet', async () => {
-    const socket = createSocket('udp4');
-    await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
-    const { port } = socket.address();
-    await new Promise<void>((resolve) => socket.close(resolve));
+    const port = await freePort();
     expect((await look({ udp: `127.0.0.1:${port}` })).status).toBe('critical');
   });
 });
@@ -315,7 +304,7 @@ describe('HTTP/2', () => {
       output: 'HTTP2 ping was successful',
     });
     expect((await look({ h2ping })).status).toBe('critical');
-    const closed = `127.0.0.1:${await closedPort()}`;
+    const closed = `127.0.0.1:${await freePort()}`;
     expect((await look({ h2ping: closed, h2pingUseTls: false })).status).toBe('critical');
   });
 });
@@ -366,7 +355,7 @@ describe('gRPC', () => {
   });
 
   test('is critical if nothing listens, or another protocol answers', async () => {
-    const closed = await closedPort();
+    const closed = await freePort();
     expect((await look({ grpc: `127.0.0.1:${closed}` })).status).toBe('critical');
     const port = await serve((_, response) => response.end());
     expect((await look({ grpc: `127.0.0.1:${port}` })).status).toBe('critical');

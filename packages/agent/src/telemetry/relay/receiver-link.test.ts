@@ -4,6 +4,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { Endpoint } from '@konsul/runtime';
 import { eventually } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
+import { freePort } from '../../../../../test-support/free-port.js';
 import { type OpenLink, openTcpLink, openUdpLink } from './receiver-link.js';
 
 const HOST = '127.0.57.1';
@@ -28,16 +29,6 @@ async function failureOf(openLink: OpenLink, to: Endpoint): Promise<unknown> {
   expect(link.isReady()).toBe(false);
   link.close();
   return causes[0];
-}
-
-/** A port that was free a moment ago, so that nothing listens there. */
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, HOST);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 test("by UDP the receiver's name is resolved, and packets arrive unchanged", async () => {

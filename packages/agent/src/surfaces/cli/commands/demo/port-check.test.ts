@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { freePort } from '../../../../../../../test-support/free-port.js';
 import type { DemoPort } from './places.js';
 import { requireFreePorts } from './port-check.js';
 
@@ -34,8 +35,7 @@ test('an address that does not belong to this machine is named', async () => {
 });
 
 test('free ports are closed after the check', async () => {
-  const { port, close } = await listening();
-  await close();
+  const port = await freePort();
   const free: DemoPort = { address: '127.0.0.1', port, protocol: 'tcp' };
   await requireFreePorts([free]);
   await requireFreePorts([free]);
