@@ -21,7 +21,7 @@ export const ROWS = {
     method:
       'One server with a disk. The peer is a Node program that looks up the same headers and body in a map. With writes, every hundredth request changes a key or service that is being read, and the cost of these writes is included.',
     missedBecause:
-      "A cached answer costs about as much as an answer of the bare Node HTTP server, and most of that is kernel time. The agent's extra cost comes from writes: each goes through Raft and the disk, and the next read must compute the changed answer again. A write and that read together cost as much as dozens of cached answers.",
+      'Most of the cost of a cached answer is kernel time, as in the bare Node HTTP server. Writes add to the cost: each goes through Raft and the disk, and the next read must compute the changed answer again. A write and that read together cost as much as dozens of cached answers.',
   },
   token: {
     title: 'read with a token',

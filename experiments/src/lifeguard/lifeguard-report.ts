@@ -112,21 +112,21 @@ function notes(): string {
   its bound. Only 14 of 96 runs of SWIM had the mistake that the Buddy System prevents: all members declare the same
   healthy member failed, because it never heard the accusation. That was too few to judge. The settings under "Mistakes
   of healthy members" were chosen after that, using only runs of SWIM, and before any run of the Buddy System.
-- LHA-Probe avoids a third of the false positives (FP) in the paper, and fewer here. A member in trouble spends at most
-  nine seconds on a probe. If it is blocked for a shorter time (the anomaly), it often gets an answer afterwards and
-  accuses nobody: after anomalies of 8 s, members with LHA-Probe make about half as many mistakes as those of SWIM.
-  After longer anomalies, members with and without LHA-Probe accuse others equally often, and these anomalies cause most
-  false positives in this grid.
+- LHA-Probe avoids a third of the false positives (FP) in the paper, and fewer here. With LHA-Probe, a member in trouble
+  spends at most nine seconds on a probe. If it is blocked for a shorter time (the anomaly), it often gets an answer
+  afterwards and accuses nobody: after anomalies of 8 s, members with LHA-Probe make about half as many mistakes as
+  those of SWIM. After longer anomalies, members with and without LHA-Probe accuse others equally often, and these
+  anomalies cause most false positives in this grid.
 - Confirmations (further accusations of a suspected member), which only LHA-Suspicion uses, are sent half as often as
   other news. [ADR 0014](../../docs/adr/0014-confirmations-are-sent-less-often.md) gives the reason.
 - An accusation may reach only members in trouble before its sender is blocked again. Then the sender's later "failed"
   message is the first news that healthy members hear, and nearly all of them believe it (the paper calls such false
   positives FP-). memberlist behaves in the same way.
 - Packets are not compressed here, so byte counts can be compared with the paper's only as percentages of SWIM's.
-- *Konsul defaults* is Lifeguard with Konsul's additions. New updates are sent at once, and no member gets one twice. A
-  member that refuses a TCP ping is suspected at once. Members also try to reach dead members. Members that are asked
-  late for an indirect probe still get their full time to answer. A member that was declared dead asks another one for
-  the full state.`;
+- *Konsul defaults* is Lifeguard with Konsul's additions. A member sends new updates at once, and prefers receivers
+  that it has not exchanged this update with. A member whose port refuses the connection for a TCP ping
+  is suspected at once. Members also try to reach dead members. Members that are asked late for an indirect probe still
+  get their full time to answer. A member that was declared dead asks another one for the full state.`;
 }
 
 function intervalRunCount(grid: Grid): number {
