@@ -15,8 +15,9 @@ import { bumpServicesOfNode, settleService } from './service-indexes.js';
 import { checkTable, nodeTable, serviceTable } from './table.js';
 
 /**
- * Registers a node. If the catalogue knows its id under another name, the node is renamed, and
- * everything registered under the old name is removed.
+ * Registers or updates a node. If the catalogue knows its id under another name, the node is
+ * renamed, and everything registered under the old name is removed. Returns a failure if the name
+ * is reserved by another node.
  */
 export function ensureNode(
   transaction: StateTransaction,

@@ -5,15 +5,15 @@ export interface AddressView {
   /** Whether the client is in another datacenter and needs WAN addresses. */
   readonly isTranslated: boolean;
   /**
-   * The only address family that the client can use. If absent, the client can use any family, and
-   * no address is preferred for its family.
+   * The address family that the client can use. If absent, any family will do, and tagged addresses
+   * such as `lan_ipv4` are ignored.
    */
   readonly family?: 'ipv4' | 'ipv6';
 }
 
 /**
- * The address of a node that the client should use. Tagged addresses are used unless they are
- * empty.
+ * The address of a node that the client should use: a tagged address that suits the client, such as
+ * `wan` for a client in another datacenter, or else the registered address.
  */
 export function nodeAddress(
   { address, taggedAddresses }: Pick<CatalogNode, 'address' | 'taggedAddresses'>,
@@ -57,8 +57,8 @@ function reached(
       .filter((address) => address !== '' && address !== registered);
   if (family === undefined) return given(wide)[0] ?? registered;
   const own = given(ofFamily('lan'));
-  // For a client in another datacenter, the registered address comes first: the LAN address may be
-  // in a private network.
+  // For a client in another datacenter, prefer the registered address to the tagged LAN address,
+  // which may be in a private network.
   const others = isTranslated ? [registered, ...own] : [...own, registered];
   const isUsable = (address: string): boolean => (familyOf(address) ?? family) === family;
   return [...given(wide), ...others].find(isUsable) ?? registered;

@@ -47,7 +47,10 @@ export function withKnownName<Command extends Registration>(
   return { ...command, node: { ...node, node: known.node } };
 }
 
-/** Applies a deregistration. The object to remove may be gone already. */
+/**
+ * Removes the service that the command names, or else the check that it names. If it names neither,
+ * removes the whole node. An object that is already gone is no error.
+ */
 export function applyDeregister(
   transaction: StateTransaction,
   command: Deregistration,

@@ -15,8 +15,8 @@ export function bumpService(transaction: StateTransaction, service: string): voi
 }
 
 /**
- * Raises the index of every service that has an instance on a node. This is only scheduled, since a
- * node may have very many services.
+ * Raises the index of every service that has an instance on a node. The work is deferred to a later
+ * step of the transaction, since a node may have very many services.
  */
 export function bumpServicesOfNode(transaction: StateTransaction, node: string): void {
   transaction.later(bumping(transaction, node));

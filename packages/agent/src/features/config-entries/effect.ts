@@ -48,7 +48,7 @@ function hasForeignSource({ Sources: sources }: JsonObject): boolean {
   return Array.isArray(sources) && sources.some((source) => isForeignSource(source ?? {}));
 }
 
-/** The names of all fields that have a value, at any depth. */
+/** The names of all fields that have a value, at any depth. Metadata is left out. */
 function fieldsIn(value: unknown): readonly string[] {
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, part]) => {

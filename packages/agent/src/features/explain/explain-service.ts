@@ -9,7 +9,10 @@ import type { Verdict } from './explain-datacenter.js';
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
 
-/** Why instances of a service are unhealthy. Undefined: the catalogue has no such service. */
+/**
+ * Tells whether a service has an instance that is not critical, and why its unhealthy instances
+ * fail. Returns undefined if the catalogue has no such service.
+ */
 export function explainService(state: State, service: string): Verdict | undefined {
   const found = instancesOfService(state, { service }, ignoredWatches).value;
   const instances = allOf(withChecks(state, found));

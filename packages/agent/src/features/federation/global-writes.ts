@@ -14,8 +14,9 @@ import { federationRoleTable, isFederated } from './table.js';
 
 /**
  * Computes the writes to send to the primary for a change to global data. The change is first run
- * on this datacenter's copy, to find the items that it changes. The primary accepts the writes only
- * if its items still have the same versions as this copy.
+ * on this datacenter's copy, to find the items that it changes. If it fails there, that failure is
+ * returned. The primary accepts the writes only if its items still have the same versions as this
+ * copy.
  *
  * Returns undefined if this datacenter belongs to no federation; its own log then stores the
  * change.

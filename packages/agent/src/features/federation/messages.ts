@@ -84,8 +84,9 @@ export interface FederationReport {
   readonly epoch: number;
   readonly members: readonly string[];
   /**
-   * One of `open`, `closed`, `frozen`, `level` (in sync with the primary), `catching-up` or `none`;
-   * or {@link LEADERLESS} if there is no leader.
+   * One of `open` (a primary that accepts writes), `closed` (a primary that accepts none), `frozen`
+   * (the primary is being switched), `level` (a secondary in sync with the primary), `catching-up`
+   * or `none` (no federation); or {@link LEADERLESS} if there is no leader.
    */
   readonly state: string;
   /**
@@ -102,7 +103,10 @@ export interface FederationReport {
   /** Other members that have not answered for some seconds. */
   readonly silent: readonly string[];
   readonly setAsideCount: number;
-  /** The number of this datacenter's global items that joining a federation would remove. */
+  /**
+   * The number of this datacenter's global items that joining a federation would remove; 0 if it
+   * already belongs to one.
+   */
   readonly ownItemCount: number;
   /**
    * The number of datacenters removed from the federation so far. If two datacenters claim to be

@@ -18,8 +18,9 @@ export interface Staging {
 }
 
 /**
- * Writes a value into the ordinary table of its kind, and keeps the federation's value beside it.
- * Readers and blocking queries then need no knowledge of rollouts, and replication sees no change.
+ * Writes a rollout's value into the ordinary table of its kind, and saves the federation's value in
+ * `stagedTable`. Readers and blocking queries then need no knowledge of rollouts, and replication
+ * sees no change. Does nothing if the item is already staged.
  */
 export function stageItem(
   transaction: StateTransaction,

@@ -5,7 +5,7 @@ import { type Change, changeKey, type Stamp } from './table.js';
 /** The number of changes that are kept for each entry. */
 export const SLOT_COUNT = 10;
 
-/** Larger values are neither kept nor shown. */
+/** The size of the largest value that the history keeps or shows. */
 export const VALUE_BYTES_MAX = 1_048_576;
 
 /** One state of an entry. */

@@ -64,7 +64,9 @@ export interface Change extends Stamp {
   readonly fingerprint: string;
   /** Whether the entry did not exist before. */
   readonly wasAbsent: boolean;
-  /** Whether the replaced value was too large to keep. */
+  /**
+   * Whether the replaced value was left out, because it was too large or the history had no space.
+   */
   readonly isValueLost: boolean;
   readonly replaced: Uint8Array;
 }

@@ -93,7 +93,7 @@ function listIngressGateways(context: RouteContext, request: ApiRequest): Promis
   });
 }
 
-/** Go's spellings of true and false. */
+/** Go's spellings of true and false. The empty text, as in a bare `?passing`, also means true. */
 const booleans: Readonly<Record<string, boolean>> = {
   '': true,
   '1': true,

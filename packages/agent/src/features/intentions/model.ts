@@ -18,7 +18,7 @@ export interface Intention extends PlainPart<typeof intentionFields> {
   /** Rules for single HTTP requests. Only proxies that read requests can apply them. */
   readonly permissions: readonly unknown[];
   readonly sourceType: string;
-  /** The id; empty unless the intention was created by id. */
+  /** The id; empty unless the intention was created through the older, id-based API (`POST`). */
   readonly id: string;
   readonly meta: JsonObject;
   readonly createIndex: number;

@@ -123,7 +123,10 @@ export const deleteKvCommand: Command<'kv-delete', { readonly key: ByteString }>
   reduce: (transaction, { key }) => refuseGlobal(transaction, key) ?? deleteKv(transaction, key),
 });
 
-/** Deletes a key only if it was last changed at `expectedIndex`. */
+/**
+ * Deletes a key only if it was last changed at `expectedIndex`. Answers whether the key is gone:
+ * true also if it did not exist.
+ */
 export const deleteKvCasCommand: Command<'kv-delete-cas', ExpectedKey, boolean> = defineCommand({
   type: 'kv-delete-cas',
   number: NUMBER,
@@ -137,7 +140,7 @@ export const deleteKvCasCommand: Command<'kv-delete-cas', ExpectedKey, boolean> 
     refuseGlobal(transaction, key) ?? deleteKvCas(transaction, key, expectedIndex),
 });
 
-/** Deletes every key with a prefix. */
+/** Deletes every key with a prefix. In a federation, global keys are left untouched. */
 export const deleteKvTreeCommand: Command<'kv-delete-tree', { readonly prefix: ByteString }> =
   defineCommand({
     type: 'kv-delete-tree',

@@ -27,8 +27,8 @@ export interface LockWrite extends KvWrite {
 export type LockOutcome = 'locked' | 'held' | 'delayed';
 
 /**
- * Writes a pair and takes its lock if no other session has it. If the session already has the lock,
- * only writes the pair.
+ * Writes a pair and takes its lock, unless another session holds the lock or the key is in a lock
+ * delay. If the session already has the lock, only writes the pair.
  */
 export function acquireKv(
   transaction: StateTransaction,
@@ -155,7 +155,10 @@ const lockWriteCodec: Codec<LockRequest> = messageCodec<LockRequest>({
   datacenter: text(6),
 });
 
-/** Writes a pair and takes its lock. Answers false if the lock is not free. */
+/**
+ * Writes a pair and takes its lock. Answers false, and writes nothing, if another session holds the
+ * lock or the key is in a lock delay.
+ */
 export const acquireKvCommand: Command<'kv-acquire', LockRequest, boolean> = defineCommand({
   type: 'kv-acquire',
   number: NUMBER,

@@ -172,8 +172,9 @@ function foldedKeys(
 }
 
 /**
- * The newest index below a prefix, deletions included. Without deletions, the index would go
- * backwards when the newest key is deleted.
+ * The index of the newest write or deletion below a prefix. If deletions did not count, the index
+ * would go backwards when the newest key is deleted. Falls back to the index of the whole table if
+ * the prefix has neither.
  */
 function prefixIndex(state: State, prefix: ByteString): number {
   if (prefix === '') return tablesIndex(state, kvTable, tombstoneTable);

@@ -1,8 +1,8 @@
 import type { QueryFailover } from './table.js';
 
 /**
- * The datacenters in which a query continues if this one has no matching instances, in this order
- * and without duplicates.
+ * The datacenters in which a query continues if this one has no matching instances: first the
+ * nearest, then those that the query names. Duplicates and unknown datacenters are left out.
  */
 export function failoverOrder(
   { nearestCount, datacenters, targets }: QueryFailover,

@@ -11,7 +11,7 @@ export interface Neighbour {
 /** The cause of a failed heartbeat. */
 export type BeatFailure = Pick<WayFailure, 'type' | 'reason'>;
 
-/** A failure with the time at which it began, on the clock of the core. */
+/** A failure with the time at which it began, on the monotonic clock (`nowMs`). */
 export interface LastingFailure extends BeatFailure {
   readonly sinceMs: number;
 }

@@ -273,7 +273,10 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return beatCount * Math.max(BEAT_INTERVAL_MS, fastestMs);
   }
 
-  /** Finds servers that have been silent for too long. */
+  /**
+   * Marks servers as silent if they have not answered for too long, and requests new connections to
+   * those that stay silent.
+   */
   #judge(nowMs: number): readonly ReachEffect[] {
     const effects: ReachEffect[] = [];
     for (const peer of this.#peers.values()) {

@@ -18,8 +18,8 @@ export class WayBook {
   }
 
   /**
-   * Recomputes the routes. Datacenters that have been without a route for longer than `memoryMs`
-   * are forgotten.
+   * Recomputes the routes, and returns the datacenters whose best route has changed. Datacenters
+   * that have been without a route for longer than `memoryMs` are forgotten.
    */
   renew(starts: readonly WayStart[], nowMs: number, memoryMs: number): readonly WayChange[] {
     const before = this.#ways;

@@ -24,7 +24,7 @@ export interface Claim {
  */
 const changesByKey = new WeakMap<Rollout, ReadonlyMap<ByteString, RolloutChange>>();
 
-/** The rollouts that are open or paused. */
+/** The active rollouts: those that are running (`open`) or paused. */
 export function activeRollouts(reader: TableReader): readonly Rollout[] {
   return Array.from(reader.entries(rolloutTable, ''), ({ value }) => value).filter(isActive);
 }

@@ -233,8 +233,9 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
   }
 
   /**
-   * Decides how the next wave begins. Returns undefined while it is unknown which of its
-   * datacenters can report their health.
+   * Decides which datacenters of the next wave are watched, or halts the rollout if the first wave
+   * has none that can be. Returns undefined while it is unknown which of them can report their
+   * health.
    */
   #nextWave({ rollout, members }: RolloutView, nowMs: number): Decision | undefined {
     const next = rollout.openWaveCount + 1;

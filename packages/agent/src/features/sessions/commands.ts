@@ -46,7 +46,10 @@ export const endSessionsCommand: Command<'session-end', { readonly ids: readonly
 /** A command of a client that creates or ends sessions. */
 export type SessionCommand = Tagged<typeof createSessionCommand | typeof endSessionsCommand>;
 
-/** Creates a session. Its node must be in the catalogue, and none of its checks may be critical. */
+/**
+ * Creates a session. Returns a failure if its node or one of its checks is not in the catalogue, or
+ * if a check is critical. Only a check of the type `session` may be critical.
+ */
 export function createSession(
   transaction: StateTransaction,
   definition: SessionDefinition,

@@ -52,8 +52,8 @@ export interface SessionDefinition extends PlainPart<typeof sessionFields> {
 }
 
 /**
- * A session, which can hold locks. It ends if its node is removed, if one of its checks fails or is
- * removed, or if nobody renews it.
+ * A session, which can hold locks. It ends if its node is removed, if one of its checks becomes
+ * critical or is removed, or if it has a TTL and nobody renews it.
  */
 export interface Session extends SessionDefinition, Indexed {}
 

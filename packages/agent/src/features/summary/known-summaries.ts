@@ -173,8 +173,8 @@ function ask(datacenter: string, known: Known): SummaryEffect {
 }
 
 /**
- * Stores the summary of one service.
- * @returns false if it would exceed the datacenter's size limit.
+ * Stores the summary of one service, or removes it if `body` is empty.
+ * @returns false if it would exceed the datacenter's size limit; the service is then dropped.
  */
 function store(known: Known, { key, body }: SummaryEntry): boolean {
   const { services, unconfirmed } = known;
@@ -196,7 +196,7 @@ function sizeOf(key: string, body: Uint8Array): number {
 
 /**
  * Advances the cursor to the end of a page. A page from a lagging server does not move the cursor
- * back.
+ * back. If pages keep lagging for {@link BEHIND_MS_MAX}, the cursor is reset to the start.
  */
 function advance(known: Known, { isFirst, upTo }: SummaryPage, nowMs: number): void {
   if (isFirst || upTo.index >= known.place.index) {

@@ -51,7 +51,8 @@ export class SummaryLog {
   }
 
   /**
-   * The changes after a cursor, as many as fit into a page.
+   * The changes after a cursor, as many as fit into a page. If the cursor is so old that it may
+   * have missed removals, starts a full listing instead (`isFirst`).
    *
    * @param index the log index up to which all changes were stored.
    */

@@ -27,7 +27,8 @@ const CONDITIONS: ReadonlySet<string> = new Set([
 
 /**
  * Converts a transaction into the writes to send to the primary. The transaction is first run on
- * this datacenter's copy, and the writes are conditional on the versions in that copy.
+ * this datacenter's copy, and the writes are conditional on the versions in that copy. Returns
+ * `conflict` if an operation fails in that run.
  *
  * Returns undefined if the datacenter's own log must execute the transaction instead: outside a
  * federation, or if an operation concerns local data or a lock. Locks on global keys exist only in

@@ -61,7 +61,10 @@ export const uiCauses: ReadEndpoint<NoRequest, Causes> = {
   read: (state, _request, watch) => singleCauses(state, watch),
 };
 
-/** The latest changes. The leader answers, so that all callers get the same list. */
+/**
+ * The latest changes in the cluster. The leader answers, so that all callers get the same list.
+ * Without a leader, any server answers.
+ */
 export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   name: 'Ui.Changes',
   kind: 'server',

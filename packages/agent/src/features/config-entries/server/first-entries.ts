@@ -22,8 +22,8 @@ export interface FirstEntriesOptions extends GlobalLog {
 
 /**
  * Writes the missing entries of `config_entries.bootstrap`, once each time this server becomes the
- * leader. An entry that an operator deletes is not written again until the next change of the
- * leader.
+ * leader. A secondary datacenter writes none. An entry that an operator deletes is not written
+ * again until the next change of the leader.
  */
 export class FirstEntries {
   readonly #options: FirstEntriesOptions;

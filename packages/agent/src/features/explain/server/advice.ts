@@ -5,8 +5,8 @@ import { linkFailure } from './link-cause.js';
 /**
  * Returns advice for a request that got no answer, with the same wording as `konsul explain`.
  *
- * @param lasting the ongoing failures of the target datacenter's servers. They supply the cause if
- * the call was not even attempted.
+ * @param lasting the ongoing failures of the target datacenter's servers. If there are any, the
+ * first one supplies the cause instead of `error`.
  */
 export function adviceFor(
   datacenter: string,

@@ -6,7 +6,10 @@ import { statfs } from 'node:fs/promises';
  */
 const FREE_BYTES_MIN = 32 * 1024 * 1024;
 
-/** Whether the disk of a data directory has too little space; false if there is no directory. */
+/**
+ * Whether the disk of a data directory has too little space. False if there is no directory or the
+ * free space cannot be read.
+ */
 export async function isDiskFull(path: string | undefined): Promise<boolean> {
   if (path === undefined) return false;
   try {

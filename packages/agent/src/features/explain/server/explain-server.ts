@@ -59,7 +59,10 @@ async function conditionOf(
   };
 }
 
-/** Dials back to the requesting server, if this server knows it, to test the reverse direction. */
+/**
+ * Dials back to the requesting server to test the reverse direction, and returns the cause of a
+ * failure. The cause is empty if the dial worked or this server does not know the requesting one.
+ */
 async function wayBack(
   { router }: ServerParts,
   prober: Prober,

@@ -44,6 +44,8 @@ export class Explainer {
   }
 
   /**
+   * Explains what is wrong with the object that has the name `asked`.
+   *
    * @param asked a datacenter, a service or a node; empty: the datacenter of this server.
    * @param asker the caller. Neighbouring datacenters are asked with its token. A caller in another
    * datacenter learns nothing of the datacenters that are hidden from it.

@@ -88,8 +88,8 @@ export class Prober {
   }
 
   /**
-   * Probes a datacenter's known servers and join addresses. Never rejects, and takes a few seconds
-   * at most.
+   * Probes a datacenter's known servers. If no other server is known, first tries to join through
+   * the configured addresses. Never rejects, and takes a few seconds at most.
    *
    * @param doors pools and addresses through which to join it, besides the configured addresses.
    */
@@ -250,7 +250,10 @@ export class Prober {
     return { ...endpoint, datacenter, useTls: useTls ?? this.#parts.usesTls };
   }
 
-  /** Tries to join through the configured addresses, as the agent's own retry loop does. */
+  /**
+   * Tries to join through the configured addresses, as the agent's own retry loop does. Returns a
+   * finding for each address that failed.
+   */
   async #tryJoins(datacenter: string, doors: readonly Door[]): Promise<readonly JoinFinding[]> {
     const { context, lan, wan } = this.#parts;
     const { config, clock } = context;

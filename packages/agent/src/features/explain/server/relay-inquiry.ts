@@ -55,7 +55,8 @@ export class RelayInquiry {
       const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
       if (!reached.includes(neighbour)) {
         const verdict = isVisible ? await this.#probe(neighbour) : undefined;
-        // A new link carries calls before its first heartbeat is answered, so trust the probe.
+        // A new link can carry calls before it is listed as reachable, which needs an answered
+        // heartbeat. So the neighbour counts as down only if the probe fails, too.
         if (verdict?.isWorking !== true) {
           return { neighbour, state: 'down', causes: verdict?.causes ?? [] };
         }
@@ -65,7 +66,8 @@ export class RelayInquiry {
         const options = { datacenter: neighbour, token: asker.token, signal };
         const { kinds, causes } = await gateway().serve(explainRelay, request, options);
         isConfirmed ||= kinds.includes('datacenter');
-        // A neighbour that relays is part of the caller's route. One that refuses stays hidden.
+        // If this neighbour is hidden from the caller, leave out its refusal to relay, which would
+        // reveal it. Its other causes are shown, since it is then part of the caller's route.
         const shown = causes.filter(({ cause }) => isVisible || cause !== 'relay-denied');
         return { neighbour, state: 'answered', causes: shown.map(receivedCause) };
       } catch (error) {

@@ -25,8 +25,9 @@ export interface ConfiguredPrimaryOptions {
 }
 
 /**
- * Creates or joins the federation whose primary is configured in `primary_datacenter`. Logs a
- * warning if the actual primary is another datacenter.
+ * Creates or joins the federation whose primary is configured in `primary_datacenter`. Only logs a
+ * warning if joining would remove this datacenter's own global items, or if the federation's actual
+ * primary is another datacenter.
  */
 export class ConfiguredPrimary {
   readonly #options: ConfiguredPrimaryOptions;

@@ -66,7 +66,7 @@ export function reportOf(
 
 /**
  * Builds the report of a datacenter without a leader, from the last state that this server knows.
- * The report has no lag behind the primary. `ageMs` is the age of that state.
+ * `ageMs` is the age of that state. The lag behind the primary is reported as unknown.
  */
 export function leaderlessReport(
   reporter: Reporter,
@@ -99,9 +99,10 @@ function markOf(secret: string | undefined): string {
 }
 
 /**
- * Returns the datacenter whose tokens are valid here, or undefined if this datacenter uses its own.
- * A datacenter that already has global items does not join a federation automatically, so it uses
- * its own tokens until an operator decides what happens to those items.
+ * Returns the datacenter whose tokens are valid here: the federation's primary or, before joining,
+ * the configured one. Returns undefined if there is neither, or if this datacenter has not joined
+ * and has global items. It then does not join automatically, and uses its own tokens until an
+ * operator decides what happens to those items.
  */
 export function primaryOfTokens(state: State, configured: string | undefined): string | undefined {
   const { record } = roleOf(state);

@@ -87,7 +87,7 @@ export class FederationUpkeep {
     for (const repeater of this.#repeaters) repeater.stop();
   }
 
-  /** Deletes the records of all deletions up to this log index, inclusive. */
+  /** Deletes the tombstones of global items that were deleted at this log index or before. */
   async forgetDeletions(upToIndex: number): Promise<void> {
     const outdated = { upToIndex, pace: paceOf(this.#options.context.clock) };
     for await (const keys of oldDeletions(this.#options.holder.state, outdated)) {

@@ -215,7 +215,7 @@ export class Federation {
     return await this.#leading().handle(from, message);
   }
 
-  /** Deletes the records of all deletions up to this log index, inclusive. */
+  /** Deletes the tombstones of global items that were deleted at this log index or before. */
   forget(upToIndex: number): void {
     if (this.#store.state.record === undefined) return;
     this.#upkeep.forgetDeletions(upToIndex).catch((error: unknown) => {

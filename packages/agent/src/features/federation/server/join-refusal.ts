@@ -23,7 +23,10 @@ function denialIn(error: unknown): string | undefined {
   return `the other datacenter refuses: ${cause.detail}; ${token}`;
 }
 
-/** Converts the failure of a call to another datacenter into an error text for operators. */
+/**
+ * Awaits a call to another datacenter. If it fails, throws a RequestError whose text explains the
+ * failure to operators.
+ */
 export async function reasoned<T>(datacenter: string, work: Promise<T>): Promise<T> {
   try {
     return await work;

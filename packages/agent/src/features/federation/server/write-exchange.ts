@@ -27,7 +27,10 @@ export interface WriteExchangeOptions {
   readonly isLeading: () => boolean;
   /** Proposes a change to this datacenter's log. @throws RequestError unless this server leads. */
   readonly propose: Replicator['propose'];
-  /** @throws RequestError `NOT_READY` while the agent starts. */
+  /**
+   * Returns the gateway for requests to other servers.
+   * @throws RequestError `NOT_READY` while the agent starts.
+   */
   readonly gateway: () => RequestGateway;
   readonly gates: readonly WriteGate[];
 }

@@ -22,9 +22,10 @@ export interface BoundsGateOptions {
 }
 
 /**
- * Refuses writes that exceed the quota or the rate limit. It runs on the primary's leader, which
- * sees the writes from all datacenters, whatever their release. Replication bypasses this gate, so
- * replicated data is never refused.
+ * Refuses writes that exceed the quota or the rate limit, except for those that {@link isExempt}
+ * allows, such as deletions. It runs on the primary's leader, which sees the writes from all
+ * datacenters, whatever their release. Replication bypasses this gate, so replicated data is never
+ * refused.
  */
 export class BoundsGate implements WriteGate {
   readonly #options: BoundsGateOptions;
@@ -37,7 +38,10 @@ export class BoundsGate implements WriteGate {
     this.#options = options;
   }
 
-  /** @throws RequestError `TOO_LARGE` or `TOKEN_LIMITED`. */
+  /**
+   * Checks a write against the limits, and reserves space for it until `afterAccept`.
+   * @throws RequestError `TOO_LARGE` or `TOKEN_LIMITED`.
+   */
   beforeAccept(write: ArrivedWrite): undefined {
     const { maxBytes, maxItems, writesPerSecond } = this.#options.settings();
     if (maxBytes === 0 && maxItems === 0 && writesPerSecond === 0) return;

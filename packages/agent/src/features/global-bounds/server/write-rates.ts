@@ -8,7 +8,10 @@ const SECOND_MS = 1000;
  */
 export class WriteRates {
   #perSecond = 0;
-  /** The buckets that were used in the present period, and in the one before. */
+  /**
+   * The token buckets, by writer, that were used in the current one-second period, and in the one
+   * before.
+   */
   #recent: Map<string, TokenBucket> = new Map();
   #older: Map<string, TokenBucket> = new Map();
   #periodEndsAtMs = Number.NEGATIVE_INFINITY;

@@ -103,8 +103,8 @@ export class QueryRunner {
   }
 
   /**
-   * Runs the query in other datacenters, one after the other. Those datacenters do no failover of
-   * their own, so the query cannot loop.
+   * Runs the query in other datacenters, one after the other, until one returns instances. Those
+   * datacenters do no failover of their own, so the query cannot loop.
    */
   async #failOver(
     query: PreparedQuery,

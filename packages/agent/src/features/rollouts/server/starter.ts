@@ -38,7 +38,10 @@ export class Starter implements WriteGate {
     this.#surveyor = surveyor;
   }
 
-  /** Checks a rollout, asks all datacenters whether they are ready, and records it. */
+  /**
+   * Checks a rollout and asks all datacenters whether they are ready. Then records the rollout,
+   * unless the request is a dry run.
+   */
   async start(request: StartRequest, token: string): Promise<Overview> {
     const { holder, context, federation } = this.#parts;
     const id = request.id || drawId(context.rng).slice(0, DRAWN_ID_LENGTH);

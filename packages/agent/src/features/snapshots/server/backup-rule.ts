@@ -63,7 +63,10 @@ export function obsoleteBackups(
   return files.filter(({ name }) => name !== keep.good).slice(keep.retainCount - 1);
 }
 
-/** The status of the health check for backups, by the age of the newest good one. */
+/**
+ * The status of the health check for backups: critical if there is no good backup, or if the newest
+ * one is older than `BACKUP_INTERVALS_MAX` intervals.
+ */
 export function backupStatus(
   newestAtMs: number | undefined,
   at: { readonly nowMs: number; readonly intervalMs: number },

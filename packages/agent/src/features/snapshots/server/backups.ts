@@ -105,7 +105,10 @@ export class Backups {
     await this.#tell();
   }
 
-  /** Finds the newest restorable backup among those that were made before this server started. */
+  /**
+   * Removes unfinished backup files, and finds the newest restorable backup among those that were
+   * made before this server started.
+   */
   async #findNewest(): Promise<void> {
     const { disk, settings, owner, clock, logger, metrics } = this.#options;
     await disk.makeDirectory(settings.directory);
