@@ -13,7 +13,7 @@ import { AgentProcess, eventually, leaderOf } from './releases/agent-process.mjs
 const FAR_HOSTS = [11, 12, 13, 14];
 const KEYS = 600;
 const FEDERATION = '/v1/operator/federation';
-/** The time after which a datacenter must report that it cannot reach the primary. */
+/** The time within which a cut-off datacenter must refuse a global write. */
 const REFUSAL_MS_MAX = 10_000;
 const LEVEL_MS_MAX = 30_000;
 

@@ -159,7 +159,7 @@ class Database {
     return stdout.trim();
   }
 
-  /** Rejects unless this database accepts writes and is registered as the primary. */
+  /** Rejects unless this database accepts writes and Patroni's leader key names it. */
   async isPrimary() {
     assert.equal(await this.query('select pg_is_in_recovery()'), 'f');
     assert.equal((await this.agent.http(`${LEADER_KEY}?raw`)).text, this.name);

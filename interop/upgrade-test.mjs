@@ -34,7 +34,8 @@ async function replace(agent, checkout, { cluster, loads }) {
   }
   await agent.start(checkout);
   await cluster.becomesWhole(`${agent.name} at ${Math.round(performance.now())}`);
-  // Wait for this server before the next one is stopped: otherwise there may be no majority.
+  // Wait until the restarted server has caught up. Otherwise stopping the next server may leave no
+  // majority.
   for (const { writers } of loads.filter(({ servers }) => servers.includes(agent))) {
     const [latest] = [...writers.acknowledged].at(-1);
     await eventually(`${agent.name} has the latest writes`, async () => {

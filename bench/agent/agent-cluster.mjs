@@ -158,7 +158,7 @@ export class AgentCluster {
   }
 }
 
-/** Runs `use` with a running cluster in a temporary directory. */
+/** Starts a cluster, runs `use` with it, and kills its agents afterwards. */
 export async function withCluster(options, use) {
   const cluster = new AgentCluster(options);
   try {

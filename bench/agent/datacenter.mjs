@@ -13,7 +13,7 @@ const TIMEOUT_MS = 120_000;
 const LOG_CHARACTERS_MAX = 2_000;
 export const PRIMARY = 'dc1';
 
-/** Repeats a check until it returns true. */
+/** Repeats a check until it returns true, also after errors. Throws after `TIMEOUT_MS`. */
 export async function until(what, check) {
   const endAtMs = performance.now() + TIMEOUT_MS;
   let last;

@@ -86,10 +86,11 @@ export function watchMarks(endpoint, onMark) {
 }
 
 /**
- * Writes `rate` global keys per second, without waiting for earlier answers. From time to time it
- * also writes the next sequence number to the marker key.
+ * Writes `rate` global keys per second, without waiting for earlier answers. If `onSent` is given,
+ * it also writes the next sequence number to the marker key from time to time.
  *
  * @param onSent is called with each sequence number right before it is written.
+ * @returns the achieved writes per second.
  */
 export async function writeSteadily(endpoint, { rate, secs, keys, bytes, onSent }) {
   const free = Array.from({ length: CONNECTION_COUNT }, () => new HttpConnection(endpoint));

@@ -64,7 +64,9 @@ export class HttpConnection {
   }
 }
 
-/** The body, once it is complete. A chunked body is returned with its chunk headers. */
+/**
+ * Returns the body, or undefined while it is incomplete. A chunked body keeps its chunk headers.
+ */
 function bodyOf(head, bytes) {
   const length = /^content-length: *(\d+)/im.exec(head)?.[1];
   if (length !== undefined) return bytes.length >= Number(length) ? bytes : undefined;

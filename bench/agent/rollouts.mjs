@@ -44,8 +44,8 @@ async function measureReads(cluster) {
 }
 
 /**
- * Starts a rollout that gives all keys a new value, and waits until the datacenter returns that
- * value.
+ * Starts a rollout that gives all keys a new value, and waits until the rollout is in its only wave
+ * and reports `state`.
  */
 async function rollOut(address, letter, { hold, state }) {
   const Changes = keys.map((Key) => ({ Key, Value: btoa(textOf(letter)) }));

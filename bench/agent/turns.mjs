@@ -57,7 +57,7 @@ const requests = {
 
 const PORTS = ['http', 'dns', 'server', 'serf_lan', 'serf_wan'];
 
-/** An agent that reports its longest turn. */
+/** An agent process that reports the longest turn of its event loop. */
 class ProbedAgent {
   #child;
   http;

@@ -80,7 +80,7 @@ export function useOf(pid) {
       .replace(/^.*\) /s, '')
       .split(' ');
     const pages = Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]);
-    // All common Linux machines have 100 ticks per second and pages of 4,096 bytes.
+    // Assume the usual Linux values: 100 ticks per second and pages of 4,096 bytes.
     return { cpuS: (Number(fields[11]) + Number(fields[12])) / 100, rssMb: (pages * 4_096) / 1e6 };
   } catch {
     return { cpuS: Number.NaN, rssMb: Number.NaN };

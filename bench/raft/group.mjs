@@ -4,7 +4,7 @@ import { JsonLinesProcess } from '../harness/json-lines-process.mjs';
 const ELECTION_TIMEOUT_MS = 30_000;
 const POLL_MS = 10;
 
-/** Three servers of one side, each in its own process. */
+/** Three Raft servers of one implementation (`side`), each in its own process. */
 export class Group {
   #side;
   #options;

@@ -73,7 +73,7 @@ async function appliedOf(group, id) {
 
 /**
  * The seconds from the restart of the absent server until it has applied as many entries as the
- * leader had at that moment.
+ * leader had at that moment; NaN after a timeout.
  */
 async function catchUp(group, { leader, away }) {
   const startedAtMs = performance.now();

@@ -23,7 +23,8 @@ const HASHICORP_OLD = 'hashicorp-raft-1.1';
 const ownCommand = nodeCommand('raft-node.mjs', import.meta.url);
 
 /**
- * Our own side, and either the peers that this machine can build or the one given by `--peer`.
+ * The implementations to measure, by log store: our own, and either the peers that this machine can
+ * build or the one given by `--peer`.
  *
  * @returns {{ disk: Side[], mem: Side[] }}
  */

@@ -17,7 +17,10 @@ const CPU_RATIO_MAX = 0.2;
 const P99_RATIO_MAX = 0.3;
 const NO_LIMITS = { rate: {}, p99: {}, cpu: {} };
 
-/** The lowest accepted ratio of our rate to the peer's, by store and number of callers. */
+/**
+ * The lowest accepted ratio of our rate to the peer's, by store and number of callers; undefined if
+ * the case has no target.
+ */
 function wantedRate(store, callers) {
   if (store === 'mem') return callers >= 16 ? 4 : undefined;
   if (callers >= 256) return 6;

@@ -75,7 +75,8 @@ class TurnMeter {
 }
 
 /**
- * The CPU time of the primary's callbacks as a share of one core, without the writes themselves.
+ * Writes `rate` keys per second to the primary. Returns the CPU time of the primary's clock
+ * callbacks as a share of one core, without the writes themselves.
  */
 async function load({ clock, turns, home }, { rate, secs, bytes }) {
   turns.usedUs = 0;

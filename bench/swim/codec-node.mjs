@@ -6,8 +6,8 @@ import { emit, serveCommands } from '../harness/commands.mjs';
 const BATCH_COUNT = 1_000;
 const COMPOUND_PART_COUNT = 9;
 /**
- * The warm-up before each measurement, and at the start for each case, so that Node has compiled
- * the code for all cases.
+ * The duration of a warm-up. One runs before each measurement. At the start, every case gets one
+ * too, so that Node has compiled the code for all cases.
  */
 const WARM_UP_MS = 100;
 
@@ -41,7 +41,10 @@ const messages = /** @satisfies {Record<string, import('@konsul/swim').PacketMes
   },
 });
 
-/** An operation of a case: the function to measure, its number of messages, and the packet. */
+/**
+ * Prepares to encode or decode (`op`) the message `name`. Returns the function to measure, its
+ * number of messages, and the packet.
+ */
 function operation(name, op) {
   if (name === 'compound') return compoundOperation(op);
   const message = messages[name];

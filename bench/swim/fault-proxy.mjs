@@ -12,7 +12,10 @@ const RETRANSMISSION_MS = 1_000;
 
 const { n, basePort, advertisePort, seed } = startArgument();
 
-/** A random sequence that is the same for both sides. Source: Marsaglia, "Xorshift RNGs" (2003). */
+/**
+ * The state of a random generator, so that both compared implementations get the same sequence.
+ * Source: Marsaglia, "Xorshift RNGs" (2003).
+ */
 let state = seed | 1;
 function random() {
   state ^= state << 13;
@@ -83,8 +86,8 @@ function pipe(incoming, to) {
 }
 
 /**
- * Stalls one random member after another. Messages to a stalled member are delivered when its stall
- * ends.
+ * Stalls one random member after another, until the next `faults` command. Messages to a stalled
+ * member are delivered when its stall ends.
  */
 function stallAgain(own) {
   if (own !== generation) return;

@@ -17,7 +17,8 @@ export async function measureJoins({ sides, settings }) {
       runCount: settings.joinRuns,
       sides: mapSides(sides, (command, side) => async () => ({
         joinMs: await joinOnce(command, { n, basePort }),
-        // Only our side needs a warm-up: the peer is compiled in advance.
+        // Measure a warmed-up process only for Konsul: the peer is a Go program, compiled in
+        // advance.
         ...(side === 'ours' && {
           warmJoinMs: await joinOnce(command, { n, basePort, isWarm: true }),
         }),
@@ -70,7 +71,10 @@ export async function measureSlowJoins({ sides, settings }) {
   };
 }
 
-/** @returns milliseconds until all members know each other. */
+/**
+ * @returns milliseconds until all members know each other; `GIVEN_UP_MS` if the join fails or takes
+ * longer.
+ */
 async function joinOnce(command, options) {
   const cluster = new Cluster(command, options);
   try {

@@ -102,7 +102,9 @@ async function live(command, n, { broadcasts, kills, steadyMs, port }) {
   }
 }
 
-/** Creates the measurement for each side that is available. */
+/**
+ * Calls `measure` for each implementation ("side") that has a command. Returns the results by side.
+ */
 export function mapSides(sides, measure) {
   return Object.fromEntries(
     Object.entries(sides)

@@ -30,7 +30,7 @@ export class SerfConnection {
     this.#socket.write(this.#writer.finish());
   }
 
-  /** Resolves when the text arrives for the first time. */
+  /** Resolves with the time at which the text next arrives. */
   watch(text) {
     return new Promise((resolve) => this.#watches.set(text, resolve));
   }

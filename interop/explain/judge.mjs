@@ -23,7 +23,7 @@ function explain(words) {
   });
 }
 
-/** Compares causes with the injected faults. */
+/** Checks that `konsul explain` names the right cause for each injected fault. */
 export class Judge {
   #results = [];
   #failures = [];
@@ -66,7 +66,7 @@ export class Judge {
     console.log(`       expected ${expected ?? 'no cause'}, got ${text}`);
   }
 
-  /** Prints the result. @returns whether all faults were named. */
+  /** Prints the result. @returns whether the cause of every fault was named in time. */
   summary() {
     const named = this.#results.filter(({ isNamed }) => isNamed);
     const slowest = Math.max(0, ...this.#results.map(({ tookMs = 0 }) => tookMs));

@@ -9,7 +9,10 @@ import { connect, createServer } from 'node:net';
 const PRESENT = Buffer.from([0x10, 1, 0x18, 1]);
 const LATER = Buffer.from([0x10, 9, 0x18, 9]);
 
-/** Passes connections on to another address, and changes the versions in the first message. */
+/**
+ * Passes connections on to another address, and changes the protocol versions in the first message
+ * to those of a future release. Resolves with a function that stops listening.
+ */
 export async function openNewerRelease(host, target, port) {
   const server = createServer((incoming) => {
     const outgoing = connect({ host: target, port });

@@ -48,13 +48,14 @@ export async function emptyNetwork() {
 }
 
 /**
- * The link between two datacenters. The near datacenter is in this process's network at 10.90.0.1,
- * the far one in another network from 10.90.0.11 on. A cut link drops packets in both directions,
- * as a broken line does. This process still reaches the far agents from 10.91.0.11 on.
+ * The link between two datacenters. The near datacenter is in this process's network at 10.90.0.1.
+ * The far one is in another network, at 10.90.0.11 and the following addresses. A cut link drops
+ * packets in both directions, as a broken cable does. This process still reaches the far agents
+ * over a second link, at 10.91.0.11 and the following addresses.
  */
 export class WideLink {
   #line;
-  /** The command that runs a program in the far datacenter. */
+  /** The command prefix that runs a program in the network of the far datacenter. */
   farEntry;
 
   static async create(farCount) {

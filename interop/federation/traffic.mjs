@@ -84,7 +84,10 @@ export class Traffic {
     }
   }
 
-  /** Ends the calls, and checks that every datacenter has what was written to it. */
+  /**
+   * Ends the calls, and checks that every datacenter has the keys that were written to it. Returns
+   * the counts of calls and the problems found.
+   */
   async end() {
     this.#isRunning = false;
     await Promise.all(this.#runs);

@@ -29,7 +29,7 @@ export function hasNftables() {
 class Site {
   constructor(number, { entry }) {
     this.number = number;
-    /** The command that runs a program in the site. */
+    /** The command prefix that runs a program in the site's network. */
     this.entry = entry;
   }
 

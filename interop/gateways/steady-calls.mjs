@@ -11,7 +11,10 @@ const ANSWER_MS_MAX = 10_000;
 const RECOVERED_COUNT = 15;
 const RECOVERY_MS_MAX = 45_000;
 
-/** Opens a connection to a service that sends back what it gets. */
+/**
+ * Opens a connection to an echo service. Returns `ask`, which sends a word and checks the echo, and
+ * `close`.
+ */
 export async function openEcho({ host, port }) {
   const socket = connect(port, host).setEncoding('utf8');
   await once(socket, 'connect');

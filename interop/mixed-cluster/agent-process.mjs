@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { SerfAgent, start } from '../serf-processes.mjs';
 
 const PROXY_PORT = 17_950;
-/** The version of Serf's protocol that both kinds announce. */
+/** The version of Serf's protocol that HashiCorp's agents and ours both announce. */
 const PROTOCOL = { version: 5, min: 2, max: 5 };
 
 /**

@@ -40,7 +40,10 @@ async function tellAll(agent, flag) {
   }
 }
 
-/** Checks that both kinds list these keys for all members. */
+/**
+ * Checks that one of HashiCorp's agents and one of ours each list exactly these keys, as installed
+ * on all live members.
+ */
 async function listed(cluster, keys) {
   const count = cluster.live.length;
   for (const agent of cluster.pick('go-1', 'ts-1')) {

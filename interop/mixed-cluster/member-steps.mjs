@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { memberEvent } from './cluster.mjs';
 
-/** The joins that connect all agents. Both kinds join both kinds. */
+/**
+ * The joins that connect all agents: the first agent of each list joins the others. HashiCorp's
+ * agents (`go`) and ours (`ts`) each join agents of both kinds.
+ */
 const JOINS = [
   ['go-1', 'ts-1'],
   ['go-2', 'ts-1', 'ts-2'],

@@ -12,7 +12,7 @@ export const ownCheckout = fileURLToPath(new URL('../..', import.meta.url)).repl
 
 const HTTP_PORT = 8500;
 const POLL_MS = 100;
-/** The longest wait for anything, even on a busy machine. */
+/** The default time limit of `eventually`, long enough for a busy machine. */
 const WAIT_MS_MAX = 120_000;
 const REQUEST_MS_MAX = 15_000;
 const STOP_MS_MAX = 15_000;
@@ -26,7 +26,7 @@ process.once('exit', () => {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(130));
 
 /**
- * Repeats a check until it no longer throws.
+ * Repeats a check until it succeeds without throwing. Gives up with its last error after `limitMs`.
  *
  * @returns the result of the check.
  */

@@ -22,7 +22,7 @@ export class SteadyWriters {
   #running;
 
   /**
-   * @param datacenter - the one that gets the writes, from whatever datacenter the agents are.
+   * @param datacenter - the datacenter that gets the writes, which need not be that of the agents.
    * @param prefix - the beginning of all keys.
    */
   constructor(agents, datacenter, prefix = 'steady/') {
@@ -65,7 +65,9 @@ export class SteadyWriters {
 /** Reads the catalogue of dc1 constantly: every answer must include all registered services. */
 export class CatalogWatch {
   lookCount = 0;
-  /** Each missing service once, with the agent that answered. */
+  /**
+   * One line for each pair of a service instance and an agent whose answer lacked that instance.
+   */
   misses = new Set();
   #isStopping = false;
   #running;

@@ -2,7 +2,9 @@ import { pick, randomBetween, seededRng, shuffle } from '@konsul/runtime/core';
 
 /** The share of processes that are never disturbed. */
 const UNTOUCHED_SHARE = 1 / 3;
-/** The share of the other processes that may be disturbed at one time. */
+/**
+ * Of the processes that may be disturbed at all, the largest share that is disturbed at one time.
+ */
 const DISTURBED_SHARE = 1 / 3;
 /**
  * The range of the time from one planned disturbance to the next, which may hit another process.

@@ -8,7 +8,7 @@ export function endAll() {
   for (const child of running) child.kill('SIGKILL');
 }
 
-/** One member. After a kill it is started again under the same name. */
+/** The process of one member. After `kill`, `start` runs it again under the same name. */
 export class MemberProcess {
   #command;
   #argument;

@@ -25,7 +25,9 @@ serveCommands({
   members: ({ id }) => tell({ ev: 'members', id, live: swim.members().map((one) => one.name) }),
 });
 
-/** Joins the peers, repeatedly if necessary: they may have just started, or not yet. */
+/**
+ * Joins the peers. Retries up to `JOIN_ATTEMPT_COUNT` times, since they may not have started yet.
+ */
 async function enter(peers) {
   for (let attempt = 0; attempt < JOIN_ATTEMPT_COUNT; attempt += 1) {
     try {

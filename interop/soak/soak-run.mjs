@@ -70,7 +70,10 @@ export class SoakRun {
     await delay(Math.max(0, (atS - this.#nowS()) * 1_000));
   }
 
-  /** Starts the untouched processes first, since the others join them. */
+  /**
+   * Starts all processes, the untouched ones first, since the others join them. Resolves with the
+   * seconds that they then need to agree on the members.
+   */
   async #form() {
     const { plan, names } = this.#options;
     const waiting = [...new Set([...plan.untouched, ...names])];

@@ -9,7 +9,7 @@ import { HttpConnection, requestJson } from '../http-connection.mjs';
 import { READS, withData } from './data.mjs';
 import { httpLoad, inTurns } from './sides.mjs';
 
-/** One of this many requests is a write. */
+/** The share of writes in the load: one request in this many. */
 const WRITE_EVERY = 100;
 /** The headers that Node adds to a response automatically. */
 const OWN_HEADERS = /^(Date|Connection|Keep-Alive):/;

@@ -5,7 +5,10 @@ import { range } from './data.mjs';
 import { openLean, requestText } from './lean-connection.mjs';
 
 export const CALLER_COUNT = 64;
-/** Node needs some tens of thousands of requests to compile the code of a side. */
+/**
+ * The warm-up of each compared program: Node needs some tens of thousands of requests to compile
+ * its code.
+ */
 const WARM_UP_COUNT = 30_000;
 const WARM_UP_S_MAX = 4;
 

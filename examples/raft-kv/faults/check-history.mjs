@@ -55,8 +55,8 @@ function findLostAppends(key, operations) {
     const isAcknowledged = returnedAtMs !== undefined;
     if (isAcknowledged && !there.has(item)) flaws.push(`${key} has lost ${item}, acknowledged`);
   }
-  // Go backwards through the list: no item may have been acknowledged before an item in front of it
-  // was sent.
+  // Check the order against real time, from the end of the list backwards. If one append was
+  // acknowledged before another was sent, its item must come first.
   let earliestReturnMs = Number.POSITIVE_INFINITY;
   for (const item of [...items].reverse()) {
     const { calledAtMs = 0, returnedAtMs = Number.POSITIVE_INFINITY } = appends.get(item) ?? {};

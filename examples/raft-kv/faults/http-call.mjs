@@ -3,8 +3,8 @@ import { Agent, request as open } from 'node:http';
 const agent = new Agent({ keepAlive: true, maxSockets: 64 });
 
 /**
- * Sends one request, and never repeats it. Without an answer `status` is undefined, and `isRefused`
- * says whether the connection was refused.
+ * Sends one request, and never repeats it. Resolves with `status` and the parsed `body`. Without an
+ * answer `status` is undefined, and `isRefused` says whether the connection was refused.
  */
 export function call({ host, port }, { method, path, value, timeoutMs }) {
   return new Promise((resolve) => {

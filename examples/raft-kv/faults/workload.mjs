@@ -9,7 +9,7 @@ const THINK_WITHOUT_ANSWER_MS = [20, 80];
 const GENERATION_MS = 3_000;
 const REGISTERS = 4;
 const LISTS = 2;
-/** The share of unanswered calls after which a client asks the same server again. */
+/** The probability that a client stays with the same server after a call got no answer. */
 const STUBBORN_SHARE = 0.5;
 
 /** Clients that read and write at the same time, with the outcome of each call. */

@@ -1,8 +1,9 @@
 import type { Gate } from './gate.js';
 
 /**
- * The queue of a loop that reads one message at a time and stops while its gate is closed. Once a
- * message has to wait, reading each message takes time, until the queue is empty.
+ * A member's queue of received messages. While the queue is empty and the gate is open, a message
+ * is delivered at once. Otherwise it waits: queued messages are read one at a time while the gate
+ * is open, and each read takes time.
  */
 export class Backlog {
   readonly #gate: Gate;

@@ -116,7 +116,7 @@ class Election {
     return { isSplit: this.#leaderTerm > this.#firstTerm, durationMs: nowMs };
   }
 
-  /** Runs the earliest timer or message. */
+  /** Runs the earliest timer or message, and returns its time. */
   #runNext(): number {
     let atMs = Number.POSITIVE_INFINITY;
     let next: Arrival | undefined;

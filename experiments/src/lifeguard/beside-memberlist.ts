@@ -43,7 +43,7 @@ function settingOf({ concurrentCount, durationMs, intervalMs }: Anomaly): string
   return [concurrentCount, durationMs, intervalMs].join(' ');
 }
 
-/** A figure of a run. */
+/** Extracts one measured number from the outcome of a run. */
 type Figure = (outcome: IntervalRun['outcome']) => number;
 
 /** Messages per member and second. */

@@ -171,7 +171,7 @@ const MEASURES = [
   { title: 'FP-', key: 'fp_minus' },
 ] as const;
 
-/** The values are in the order of {@link MEASURES}. */
+/** The latencies and false positives of some runs, in the order of {@link MEASURES}. */
 function measures(runs: readonly LifeguardRun[], name: ConfigurationName): readonly number[] {
   const outcomes = (isThreshold: boolean): LifeguardOutcome[] =>
     runs

@@ -178,7 +178,10 @@ export function isInGrid(
   return grid.durationsMs.includes(durationMs) && grid.intervalsMs.includes(intervalMs);
 }
 
-/** α and β of Table VII. */
+/**
+ * The pairs of α and β in Table VII of the Lifeguard paper. α scales the shortest suspicion
+ * timeout, and the longest is β times the shortest.
+ */
 export const TUNINGS: readonly (readonly [alpha: number, beta: number])[] = [
   [2, 2],
   [2, 4],

@@ -31,7 +31,10 @@ export interface IntervalRow {
   readonly healthyFalsePositives: number;
   /** The false positives raised by healthy members, for each seed. */
   readonly healthyBySeed: readonly number[];
-  /** The false positives that healthy members raised together. */
+  /**
+   * Those false positives in which at least half of the healthy members declared the same member
+   * failed at about the same time.
+   */
   readonly sharedFalsePositives: number;
   readonly messages: number;
   readonly bytes: number;

@@ -24,8 +24,7 @@ export interface Spread {
 export interface SpreadOutcome {
   readonly spreads: readonly Spread[];
   /**
-   * The bytes that all members sent between the first and the last piece of news, and the length of
-   * that time.
+   * The bytes that all members sent while the pieces of news spread, and the length of that time.
    */
   readonly byteCount: number;
   readonly durationMs: number;

@@ -29,7 +29,10 @@ const LINK = { latency: { type: 'uniform', minMs: 0.2, maxMs: 1 } } as const;
 const SETTLE_MS = 20_000;
 const SAMPLE_MS = 1_000;
 const BOOTSTRAP_AT_MS = 10_000;
-/** In `flip-flop`, members alternately receive nothing and everything for this long. */
+/**
+ * The length of each phase of the scenario `flip-flop`, in which the faulty members alternately
+ * receive nothing and everything.
+ */
 export const FLIP_MS = 20_000;
 
 interface Course {

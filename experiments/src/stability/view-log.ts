@@ -59,7 +59,10 @@ export class ViewWatch {
     this.#lastUnequalAtMs = Math.max(this.#lastUnequalAtMs, atMs);
   }
 
-  /** Forgets everything so far: the report covers only the time from now on. */
+  /**
+   * Restarts the counts and samples of views, so that the report covers only the time after this
+   * call. The current views are kept.
+   */
   reset(): void {
     this.#distinctSizes.clear();
     for (const { distinct, digest } of this.#views) {

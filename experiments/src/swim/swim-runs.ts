@@ -87,7 +87,10 @@ export interface DetectionJob {
 }
 
 export interface DetectionOutcome {
-  /** The number of periods until the first unanswered ping is sent. */
+  /**
+   * For each stopped member, the probe periods from its stop until the first unanswered ping was
+   * sent to it.
+   */
   readonly firstPingPeriods: readonly number[];
 }
 

@@ -24,8 +24,9 @@ export interface Embedding {
 }
 
 /**
- * In every cycle each node measures its round trip to one random other node. The quality of the
- * coordinates is computed after the given numbers of cycles.
+ * Computes Vivaldi coordinates for a matrix of round trips. In every cycle each node measures its
+ * round trip to one random other node. The quality of the coordinates is computed after the given
+ * numbers of cycles.
  */
 export function embed(matrix: RttMatrix, cycleCounts: readonly number[], seed: number): Embedding {
   const rng = seededRng(seed);

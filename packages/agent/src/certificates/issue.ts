@@ -6,7 +6,7 @@ import { x509 } from './x509.js';
 
 const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
 
-/** Further names in a certificate. */
+/** The subject alternative names of a certificate. */
 export interface AlternativeNames {
   readonly dns?: readonly string[];
   readonly ips?: readonly string[];

@@ -79,7 +79,10 @@ export async function awsKeys(
   throw new Error('the role of this instance has no keys');
 }
 
-/** Gets the keys for the IAM role of a pod on EKS, by its web identity token. */
+/**
+ * Gets the keys for the IAM role of a pod on EKS, by its web identity token. Returns an empty list
+ * if the environment names no token file or no role.
+ */
 async function ofWebIdentity(client: CloudClient, region: string): Promise<Found> {
   const {
     AWS_WEB_IDENTITY_TOKEN_FILE: path,
@@ -115,7 +118,10 @@ async function ofProfile(client: CloudClient): Promise<Found> {
   return keys;
 }
 
-/** Gets the keys for the IAM role of an ECS task, or for an EKS pod identity. */
+/**
+ * Gets the keys for the IAM role of an ECS task, or for an EKS pod identity. Returns an empty list
+ * if the environment names no URL for them.
+ */
 async function ofContainer(client: CloudClient): Promise<Found> {
   const { env } = client;
   const relative = env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'];
@@ -137,7 +143,12 @@ function partsOf({ AccessKeyId, SecretAccessKey, Token }: RoleKeys): Found {
   return [AccessKeyId, SecretAccessKey, Token];
 }
 
-/** Opens a session at the metadata service of an instance (IMDSv2). @returns a function that reads a value. */
+/**
+ * Opens a session at the metadata service of an instance (IMDSv2).
+ * @param lack - the missing setting that made the call necessary; it begins the error message if no
+ * session can be opened.
+ * @returns a function that reads a value.
+ */
 async function instanceMetadata(
   client: CloudClient,
   lack: string,

@@ -4,7 +4,7 @@ import { awsEndpoint, awsKeys, awsRegion } from './aws-credentials.js';
 import { baseUrl, type CloudClient, jsonOf } from './cloud-client.js';
 import { xmlTexts } from './xml-texts.js';
 
-/** Sends a signed request to the service. */
+/** Sends a signed POST request to EC2 or ECS, and resolves with the body of the response. */
 type Post = (body: string, headers: Record<string, string>) => Promise<string>;
 
 interface Task {

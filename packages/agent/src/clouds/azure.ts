@@ -60,7 +60,10 @@ async function listPath(given: JoinParameters, client: CloudClient): Promise<str
   return `${base}/resourceGroups/${encodeURIComponent(group)}/providers/${ofSet}/networkInterfaces?api-version=2018-10-01`;
 }
 
-/** The request for an access token: by a secret, by the workload identity of a pod, or by a managed identity. */
+/**
+ * Builds the request for an access token. It authenticates by the first that is available: a client
+ * secret, the workload identity of a pod, or the machine's managed identity.
+ */
 async function tokenCall(
   given: JoinParameters,
   client: CloudClient,

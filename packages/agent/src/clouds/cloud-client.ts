@@ -79,7 +79,7 @@ export class CloudClient {
     return this.#machine.readFile(path);
   }
 
-  /** Reads a file that may be missing. */
+  /** Reads a file. Returns undefined if it is missing, and rejects for other errors. */
   async fileIfAny(path: string): Promise<string | undefined> {
     return await this.file(path).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined;
@@ -87,7 +87,9 @@ export class CloudClient {
     });
   }
 
-  /** Sends a request. Rejects unless the status is 200. */
+  /**
+   * Sends a request, and resolves with the body of the response. Rejects unless the status is 200.
+   */
   async text(call: CloudCall): Promise<string> {
     const { origin, pathname } = new URL(call.url);
     const place = `${call.isMetadata ? 'the metadata service ' : ''}${origin}${pathname}`;
@@ -129,7 +131,10 @@ export function jsonOf<T>(text: string, name: string): T {
   }
 }
 
-/** A URL without its last slash. As in the clouds' own tools, a missing scheme means `https`. */
+/**
+ * Normalizes a URL: removes slashes at its end, and adds `scheme` if it has none. The default is
+ * `https`, as in the clouds' own tools.
+ */
 export function baseUrl(given: string, scheme: string = 'https'): string {
   return (given.includes('://') ? given : `${scheme}://${given}`).replace(/\/+$/, '');
 }

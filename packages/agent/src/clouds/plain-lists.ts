@@ -25,7 +25,10 @@ export async function findInDns(
   );
 }
 
-/** Concatenates the lists that could be read. Rejects only if none could be read. */
+/**
+ * Concatenates the results of the lookups that succeeded. Rejects with the first error if a lookup
+ * failed and the others found nothing.
+ */
 async function anyOf(lists: readonly Promise<string[]>[]): Promise<string[]> {
   const results = await Promise.allSettled(lists);
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));

@@ -1,7 +1,10 @@
 import type { Clock } from '@konsul/runtime';
 import { RequestError } from '../request/request-error.js';
 
-/** Sends a request, and rejects with RequestError CANCELLED if there is no answer in time. */
+/**
+ * Calls `ask`, and returns its result. If that takes longer than `durationMs`, aborts the signal of
+ * `ask` and rejects with RequestError CANCELLED.
+ */
 export async function answerWithin<Value>(
   durationMs: number,
   clock: Pick<Clock, 'nowMs' | 'schedule'>,

@@ -16,8 +16,8 @@ export type BootstrapDecision =
       readonly type: 'found';
       readonly servers: readonly FoundingServer[];
       /**
-       * Names of servers that cannot be reached. Until they answer, no server may bootstrap the
-       * cluster.
+       * The names of those servers that gossip reports as failed. The cluster is bootstrapped only
+       * once this list is empty.
        */
       readonly lostNames: readonly string[];
     }
@@ -63,7 +63,10 @@ export function decideBootstrap(
   return { type: 'found', servers: founders, lostNames: lostNames.sort() };
 }
 
-/** Says what a server without a cluster is waiting for, according to its configuration. */
+/**
+ * Describes what a server without a cluster is waiting for, according to its configuration.
+ * `isStuck` is true if it is configured neither to bootstrap a cluster nor to join one.
+ */
 export function awaitedBeginning(
   config: Pick<AgentConfig, 'bootstrapExpect' | 'startJoin' | 'retryJoin'>,
 ): { readonly isStuck: boolean; readonly text: string } {

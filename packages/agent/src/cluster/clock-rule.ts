@@ -10,14 +10,15 @@ export interface DeviantClock {
   /** How far the clock is ahead. Negative if it is behind. */
   readonly aheadMs: number;
   /**
-   * Whether the majority of clocks disagrees with this one. With only two clocks, it is unknown
-   * which one is wrong.
+   * Whether a majority of the clocks agrees on another time than this clock. It is false if there
+   * are only two clocks, since it is then unknown which one is wrong.
    */
   readonly isOutvoted: boolean;
 }
 
 /**
- * Finds clocks that are wrong.
+ * Finds the clocks that differ from the median clock by at least `APART_MS_MIN`. With only two
+ * clocks, a difference is attributed to the other server.
  *
  * @param ownNode - the node whose clock the differences are measured against.
  * @param aheadMs - how far the clock of each server is ahead of that clock, by server name.

@@ -144,7 +144,7 @@ export class Consensus {
 
   /**
    * Stops the leader's duties, and transfers the leadership to another server. If the transfer
-   * fails, waits before the next attempt.
+   * fails, waits `RETRY_DELAY_MS`, after which the caller tries to start the duties again.
    */
   async #stepBack(): Promise<void> {
     const wasReady = this.#isReady;

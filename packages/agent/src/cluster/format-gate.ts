@@ -41,7 +41,8 @@ export interface LogReaders {
 }
 
 /**
- * The reason why an entry must not be written yet: some server of the Raft group could not read it.
+ * Returns the reason why an entry must not be written yet: some server of the Raft group may be
+ * unable to read its format. Returns undefined if it may be written.
  */
 export function entryObjection(entry: Uint8Array, readers: LogReaders): string | undefined {
   return formatObjection(formatOfEntry(entry), readers);
@@ -73,8 +74,8 @@ export function formatObjection(
 }
 
 /**
- * The reason why a server may not join the Raft group: it could not read the entries that are
- * already written.
+ * Returns the reason why a server may not join the Raft group: it could not read the entries that
+ * are already written. Returns undefined if it may join.
  */
 export function admissionObjection(
   member: { readonly name: string; readonly format: number },

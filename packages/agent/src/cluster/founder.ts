@@ -58,8 +58,9 @@ export class Founder {
   }
 
   /**
-   * Bootstraps the group with this server alone, if the configuration says so. Call it once, when
-   * Raft has started.
+   * Bootstraps the group with this server alone, if the configuration says so and the log is empty.
+   * Any other server with an empty log only logs what it is waiting for. Call it once, when Raft
+   * has started.
    */
   async foundAlone(): Promise<void> {
     const { config, raft, address, logger } = this.#options;

@@ -54,9 +54,11 @@ export class LeaderContact {
   }
 
   /**
-   * Reads the time of the last contact with a leader from disk.
+   * Reads the stored time of the last contact with a leader, and starts to keep it up to date on
+   * disk.
    *
-   * @param hasState - whether an earlier process had a leader, even if it stored no time.
+   * @param hasState - whether an earlier process had a leader. If it had one but stored no time,
+   * the current time is used.
    */
   async start(hasState: boolean): Promise<void> {
     const { clock, rng, logger } = this.#options;

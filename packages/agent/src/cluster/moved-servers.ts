@@ -6,8 +6,9 @@ import type { PoolMember } from './gossip/pool-member.js';
 
 /**
  * Translates a server's address in the Raft configuration to its current address, as gossip reports
- * it for alive servers. Only a leader can store new addresses in the configuration. If all servers
- * move at once, as containers do, they need this translation to elect a leader.
+ * it for alive servers. Returns the address unchanged if gossip reports no other. Only a leader can
+ * store new addresses in the configuration. If all servers move at once, as containers do, they
+ * need this translation to elect a leader.
  */
 export function presentEndpoint(
   endpoint: Endpoint,

@@ -19,8 +19,9 @@ import { StateTransaction } from '../store/state-transaction.js';
 import type { RestartCost } from './snapshot-schedule.js';
 
 /**
- * Maximum number of steps in one turn of the event loop. A step applies an entry, or ends one of
- * the locks or sessions that an entry affects. Ordinary batches have fewer.
+ * Maximum number of steps in one turn of the event loop. A step applies a log entry, or ends one of
+ * the locks or sessions that an entry affects. An ordinary batch of entries needs fewer steps, so
+ * it is applied in one turn.
  */
 export const STEPS_PER_TURN = 128;
 
@@ -145,8 +146,8 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   }
 
   /**
-   * Runs as many steps as one turn of the event loop allows. @returns the outcome if all steps are
-   * done.
+   * Runs as many steps as one turn of the event loop allows.
+   * @returns the generator's result, or undefined if steps remain.
    */
   #stepOn<Outcome>(steps: Generator<Step, Outcome>): Outcome | undefined {
     const startedAtMs = this.#nowMs();

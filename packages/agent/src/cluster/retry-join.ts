@@ -30,8 +30,9 @@ export interface RetryJoinOptions {
 }
 
 /**
- * Tries to join until one address answers: again after half a second, then after 1 s, 2 s and so on
- * up to the interval. Pauses below the interval are shortened at random by up to half.
+ * Tries to join until one address answers, or until `attemptCountMax` is reached. It retries after
+ * half a second, then after 1 s, 2 s and so on up to the interval. Pauses below the interval are
+ * shortened at random by up to half.
  *
  * @returns a function that stops the attempts.
  */

@@ -35,11 +35,15 @@ export interface ServerParts {
   readonly widePools: () => readonly Serf[];
   /** Members of the LAN pool and of all segments, without duplicates. */
   readonly lanMembers: () => readonly PoolMember[];
-  /** The members that an operator has just pruned. `lanMembers` does not list them. */
+  /**
+   * The members that an operator has pruned in the last two minutes. `lanMembers` does not list
+   * them.
+   */
   readonly pruned: Pick<PrunedMembers, 'missingFrom'>;
   /**
-   * Whether to trust a member's claim to be a server. False for a living member that has not proven
-   * its identity.
+   * Whether to trust a member's claim to be a server. If agents use TLS, it is false for a living
+   * member that has not proven its identity by its certificate. Failed and left members are always
+   * trusted.
    */
   readonly isBelieved: (member: PoolMember) => boolean;
   /** The id of this server's cluster; undefined until the server belongs to one. */
@@ -76,7 +80,7 @@ export interface ServerHalf {
   readonly methods?: readonly (readonly [name: string, handler: RpcHandler])[];
   /** Called once the feature can send and receive requests, before the gossip pools run. */
   connect?(requests: RequestPath): void;
-  /** Called when the gossip pools run. */
+  /** Called once during the server's start, after Raft and the gossip pools have started. */
   start?(): Promise<void> | void;
   /** Called when this server has become the leader. */
   begin?(): void;
@@ -100,7 +104,10 @@ export interface ServerHalf {
    * refuse the caller, or undefined to accept it.
    */
   strangerObjection?(shown: readonly Uint8Array[]): string | undefined;
-  /** Has the primary datacenter write global data, which all datacenters share. */
+  /**
+   * Writes global data, which all datacenters share. The write is executed by the primary
+   * datacenter.
+   */
   write?(operations: readonly WriteOperation[], token?: string): Promise<GlobalWriteReceipt>;
   /** Applies the limits on global data to a write that does not go through `write`. */
   readonly withinBounds?: ServerRole['withinBounds'];

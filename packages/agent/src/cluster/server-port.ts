@@ -17,7 +17,10 @@ import { toMethodError } from '../request/remote-failure.js';
 import type { RequestPath } from '../request/request-path.js';
 import type { PoolContext } from './gossip/pools.js';
 
-/** Opens the single port of a server, which is used for calls, Raft and the gossip of areas. */
+/**
+ * Creates the listener for the single port of a server, which is used for calls, Raft and the
+ * gossip of areas. It does not listen yet.
+ */
 export function createServerPort(
   { config, nodeId, clock, logger, metrics }: PoolContext,
   tls: TlsCredentials | undefined,

@@ -6,8 +6,8 @@ import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolMember } from './gossip/pool-member.js';
 
 /**
- * The wait before a server that failed to prove its identity is tested again. It is shorter than
- * the time needed to restart that server with the right certificates.
+ * The wait before a server that failed to prove its identity is tested again. It is short, so that
+ * the server is accepted soon after it is restarted with the right certificates.
  */
 const RETRY_MS = 5000;
 const DIAL_TIMEOUT_MS = 5000;
@@ -51,8 +51,10 @@ export class ServerProofs {
   }
 
   /**
-   * Whether a server has proven its identity. False also for a server that was not tested yet: the
-   * test then begins, and `onProven` is called if the server passes.
+   * Whether a member's claim to be a server is trusted. True if the member has proven its identity,
+   * and also for a client, for this server itself, and if agents do not use TLS. For a server that
+   * was not tested yet, it returns false and starts the test; `onProven` is called if the server
+   * passes.
    */
   isCredible(member: PoolMember): boolean {
     const { config, nodeId } = this.#options;

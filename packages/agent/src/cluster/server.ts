@@ -250,7 +250,10 @@ export class Server {
     ]);
   }
 
-  /** Leaves every gossip pool, so that the other servers remove this one. */
+  /**
+   * Transfers the leadership if this server leads. Then leaves every gossip pool, so that the other
+   * servers remove this one.
+   */
   async leave(): Promise<void> {
     await this.#handOverLeadership();
     const goodbyes = [...this.#halves.values()].map(async (half) => half.leave?.());

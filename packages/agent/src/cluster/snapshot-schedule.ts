@@ -2,8 +2,8 @@ import { isRaftError, type Raft } from '@konsul/raft';
 import type { Clock, Logger } from '@konsul/runtime';
 
 /**
- * While the server runs, this schedule takes no snapshot as long as replaying the log would take
- * less than this time.
+ * The lower bound for snapshots while the server runs: this schedule takes none as long as
+ * replaying the log would take less than this time.
  */
 const REPLAY_MS_MIN = 500;
 
@@ -52,8 +52,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Takes a last snapshot, unless the previous one is nearly current. Never rejects: without the
-   * snapshot, the next start only takes longer.
+   * Takes a last snapshot, unless the previous one is nearly current. Waits for it at most
+   * `STOP_MS_MAX`. Never rejects: without the snapshot, the next start only takes longer.
    */
   async beforeStop(): Promise<void> {
     const { clock, logger } = this.#options;

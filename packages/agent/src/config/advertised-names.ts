@@ -32,8 +32,8 @@ export async function lookUpNames(
 }
 
 /**
- * Splits an advertised address into host and port. The port is given when other machines must use a
- * different one than the agent.
+ * Splits an advertised address into host and port; the port is 0 if the text has none. An address
+ * includes a port when other machines must dial another port than the agent listens on.
  */
 export function hostAndPort(text: string): { readonly host: string; readonly port: number } {
   return parseEndpoint(text, 0) ?? { host: text, port: 0 };

@@ -11,9 +11,10 @@ export const BACKUP_CHECK_ID: string = `service:${BACKUP_SERVICE}`;
 export const BACKUP_INTERVALS_MAX = 3;
 
 /**
- * The service that reports on backups. It is a service of its own because a critical check of the node,
- * or of the servers' service, would take healthy instances out of use. Its check also turns critical
- * when no report arrives in time.
+ * Returns the service that reports on backups, or an empty list on a client agent or if backups are
+ * off. The report has its own service, because a critical check of the node, or of the servers'
+ * service, would take healthy instances out of use. Its check also turns critical when no report
+ * arrives in time.
  */
 export function backupServices({
   backup,

@@ -33,7 +33,8 @@ export function reloadedConfig(running: AgentConfig, next: AgentConfig): AgentCo
     ...running,
     settings: running.settings,
     warnings: next.warnings,
-    // An agent without a security file needs a restart to use one.
+    // Take the new content of the security file only if the agent was started with one. Turning it
+    // on or off needs a restart.
     security: running.security && (next.security ?? running.security),
   };
   for (const { path, key } of settingKeys(agentKeys)) {
@@ -92,7 +93,10 @@ function valueAt(settings: unknown, path: readonly string[]): unknown {
   );
 }
 
-/** Puts a value at a path, and copies the objects on the way to it. */
+/**
+ * Sets the value at a path in `target`. The nested objects along the path are copied, so other
+ * holders of them see no change.
+ */
 function put(target: object, [head = '', ...rest]: readonly string[], value: unknown): void {
   const record = target as Record<string, unknown>;
   if (rest.length === 0) {

@@ -54,8 +54,9 @@ export class ClusterIdentity {
   }
 
   /**
-   * Sets the id after this server has bootstrapped the cluster, or when it leads a cluster whose
-   * members have no id yet.
+   * Computes the id from the given server ids, stores it and announces it, unless this server has
+   * an id already. Call it after bootstrapping the cluster, or when leading a cluster whose members
+   * have no id yet.
    */
   async found(founderIds: readonly string[]): Promise<void> {
     if (this.#id === undefined) await this.#settle(clusterIdOf(founderIds));

@@ -3,7 +3,10 @@ import { isSwimError, Keyring } from '@konsul/swim';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { AgentError } from '../../errors.js';
 
-/** The gossip keys of one kind of pool. Changes that members make to these keys are stored. */
+/**
+ * The gossip keys of the LAN pool or of the WAN pool. `keep` writes changed keys to the data
+ * directory, unless there is none or `disable_keyring_file` is set.
+ */
 export interface KeptKeyring {
   /** The keys; undefined if gossip in the pool is not encrypted. */
   readonly keyring: Keyring | undefined;

@@ -156,7 +156,10 @@ export function buildOf(tags: Readonly<Record<string, string>>): string {
   return (tags['build'] ?? '').split(':')[0] ?? '';
 }
 
-/** The address at which a server can be reached in the pool of a segment, from its tags. */
+/**
+ * Reads from a server's tags the address at which it gossips in the pool of a segment; undefined if
+ * the server is not in that segment.
+ */
 export function segmentEndpoint(
   tags: Readonly<Record<string, string>>,
   segment: string,
