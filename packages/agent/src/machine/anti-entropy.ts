@@ -74,7 +74,10 @@ export class AntiEntropy {
     await this.#running;
   }
 
-  /** Sends the changes of the local services and checks soon. */
+  /**
+   * Sends the changes of the local services and checks soon. Before the first comparison with the
+   * catalogue, they wait for that comparison.
+   */
   changed(): void {
     this.#armOutputTimer();
     if (this.#options.state.isCompared) this.#want('changes');

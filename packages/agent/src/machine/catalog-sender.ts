@@ -49,6 +49,8 @@ export class CatalogSender {
   /**
    * Sends one operation.
    *
+   * @returns `done`, `denied` if the token lacks a right, or `refused` for any other error that
+   * concerns only this operation.
    * @throws an error that is not specific to this operation, since further operations would fail as
    * well.
    */

@@ -36,7 +36,8 @@ export class CheckSupervisor {
     const before = this.#supervised.get(checkId);
     const isUnchanged = before !== undefined && isSame(before.registration, registration);
     // Keep the runner of an unchanged check. A new runner would restart the interval, so a check
-    // that is registered again and again would never run.
+    // that is registered again and again would never run. A TTL check does get a new runner, which
+    // restarts its TTL.
     if (isUnchanged && !(before.runner instanceof TtlCheck)) return;
     this.end(checkId);
     const runner = this.#createRunner(record, remainingMs);

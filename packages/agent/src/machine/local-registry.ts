@@ -116,7 +116,7 @@ export class LocalRegistry {
 
   /**
    * Services to remove, because one of their checks has been critical for longer than its
-   * `DeregisterCriticalServiceAfter`.
+   * `DeregisterCriticalServiceAfter`, and for at least a minute.
    */
   overdueServices(): readonly { readonly serviceId: string; readonly checkId: string }[] {
     const { state, clock } = this.#options;

@@ -115,7 +115,7 @@ export function createDiskStore(
   };
 }
 
-/** The file name for an id. The id may contain characters that file names cannot. */
+/** The file name for an id: its hash, since an id may contain characters that file names cannot. */
 function fileName(id: string): string {
   return `${createHash('sha256').update(id).digest('hex')}.json`;
 }

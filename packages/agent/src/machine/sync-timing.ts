@@ -9,8 +9,8 @@ const UNSCALED_NODE_COUNT = 128;
  * The pauses of anti-entropy. They have random lengths, so that the agents of a large cluster do
  * not all send at the same time.
  *
- * Source: Consul's documentation of anti-entropy. The range grows by one unit with each doubling of
- * the cluster beyond 128 nodes.
+ * Source: Consul's documentation of anti-entropy. Beyond 128 nodes, the random delay before a
+ * comparison grows with the cluster; see {@link scaleFactor}.
  */
 export interface SyncTiming {
   /** Time from one full comparison to the next. */
@@ -44,8 +44,8 @@ export function createSyncTiming(options: {
 }
 
 /**
- * The factor by which pauses grow with the cluster: 1 for up to 128 nodes, 2 for up to 256, and one
- * more for each further doubling.
+ * The factor by which the random part of a pause grows with the cluster: 1 for up to 128 nodes, 2
+ * for up to 256, and one more for each further doubling.
  */
 export function scaleFactor(nodeCount: number): number {
   if (nodeCount <= UNSCALED_NODE_COUNT) return 1;

@@ -4,7 +4,8 @@ import type { LocalServicesRuntime } from './local-services-options.js';
 /**
  * Wraps the services and checks of this machine for callers of the API. The promise of a change
  * resolves once the catalogue has the change, so that the caller finds the service or check there
- * at once. If there is no leader, it resolves anyway, and the catalogue gets the change later.
+ * at once. If the update fails or is slow, for example without a leader, it resolves anyway, and
+ * the catalogue gets the change later.
  *
  * Source: Consul's agent, which updates the catalogue before it answers.
  */

@@ -42,7 +42,10 @@ export function createMachineTrust(
   };
 }
 
-/** The same trusted authorities, with a client certificate to send. */
+/**
+ * Creates a TLS context that trusts this machine's authorities, as {@link createMachineTrust}
+ * describes. `identity` is an optional client certificate to send.
+ */
 export function machineContext(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,

@@ -64,7 +64,8 @@ export class ClientCertificate {
   }
 
   /**
-   * Makes sure that the HTTPS API has a certificate: if there is none yet, makes a self-signed one.
+   * Loads the stored roots before the agent starts. If no usable certificate from the servers is
+   * stored, makes calls wait for one, and stores a self-signed one so that the HTTPS API can start.
    */
   async prepare(config: AgentConfig): Promise<void> {
     await this.#roots.load();

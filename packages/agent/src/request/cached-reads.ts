@@ -56,8 +56,9 @@ export class CachedReads {
   }
 
   /**
-   * Reads through the cache. If no cached answer is fresh enough, it asks the gateway and rejects
-   * with the gateway's errors.
+   * Reads through the cache. If no cached answer is fresh enough, it asks the gateway. If that
+   * fails, it returns an older cached answer within `staleIfErrorMs`, unless access was denied.
+   * Otherwise it rejects with the gateway's error.
    */
   async read<Request, Response>(
     endpoint: ReadEndpoint<Request, Response, unknown>,

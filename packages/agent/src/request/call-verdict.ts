@@ -22,7 +22,8 @@ export function isCertificateRefused(error: unknown): boolean {
 
 /**
  * Classifies a failed call: it was answered, did not run, or may have run. A server that answers is
- * healthy, even if it answers with an error.
+ * healthy, even if it answers with an error. Failures that are not the server's fault, such as a
+ * cancellation, also count as `answered`.
  */
 export function verdictOf(error: unknown): AttemptVerdict {
   if (!isRpcError(error)) return 'may-have-run';

@@ -49,8 +49,8 @@ export interface ServerFacts {
 /** The result of a write of global data. */
 export interface GlobalOutcome {
   /**
-   * `before` is this datacenter's state when the write was decided. `after` is its state once it
-   * holds the write.
+   * `before` is this datacenter's state when the write was decided. `after` is its state after
+   * waiting for the write to be replicated here; it lacks the write if that wait timed out.
    */
   readonly before: State;
   readonly after: State;
@@ -105,12 +105,12 @@ export interface ServerEndpoint<Request, Response> {
   readonly rule: AccessRule<Request, Response>;
   readonly request: Codec<Request>;
   readonly response: Codec<Response>;
-  /** Whether only the leader can answer. */
+  /** Whether only the leader can answer. `standsIn` and `freshness` can make exceptions. */
   readonly isLeaderOnly: boolean;
   /**
    * Says when a follower may answer instead of the leader, although it knows less. `no-leader`:
-   * only while there is no leader. `stale`: if the caller accepts a stale answer. A follower never
-   * answers a `?consistent` request, or if this field is absent.
+   * only while the leader is unknown or does not answer. `stale`: if the caller accepts a stale
+   * answer. Neither applies to a `?consistent` request.
    */
   readonly standsIn?: 'no-leader' | 'stale';
   /**

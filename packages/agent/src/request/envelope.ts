@@ -14,8 +14,8 @@ export interface RequestEnvelope {
   readonly maxStaleMs: number;
   readonly body: Uint8Array;
   /**
-   * Whether the caller can fetch a long answer in parts. If so, the reply to this request only says
-   * that the answer is long.
+   * Whether the caller can fetch a long answer in parts. If so, a long answer is not sent in reply
+   * to this request; the reply only says that it is long.
    */
   readonly takesLong?: boolean;
   /** The other datacenters that passed the call on, the nearest one last; absent: none. */

@@ -165,8 +165,9 @@ export class Forwarder {
   }
 
   /**
-   * Sends a call directly to another datacenter after no local server accepted it. Returns
-   * undefined if no server of that datacenter is known.
+   * Sends a call directly to another datacenter after it failed at the local servers. Returns
+   * undefined if the call is not for another datacenter, must not be retried, or no server of that
+   * datacenter is known.
    */
   async #byDetour(call: Call, error: unknown): Promise<Answer | undefined> {
     const { datacenter: own, detour } = this.#options;

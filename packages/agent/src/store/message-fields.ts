@@ -84,8 +84,8 @@ export function maybeDecimal(number: number): Field<number | undefined> {
 }
 
 /**
- * An unsigned 64-bit number in two fields, because JavaScript reads two halves faster than one
- * large number.
+ * An unsigned 64-bit number, stored as its low and its high 32 bits in two fields. JavaScript reads
+ * two 32-bit numbers faster than one 64-bit number.
  */
 export function wide(lowNumber: number, highNumber: number): Field<bigint> {
   const half = (number: number, shift: bigint): Field<bigint> => ({

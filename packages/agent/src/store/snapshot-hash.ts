@@ -3,7 +3,8 @@
  * state, and whether a snapshot is damaged. It does not protect against attackers; encrypted
  * connections do.
  *
- * Source: FNV-1a (Fowler, Noll, Vo), 32 bits, and a second half with another prime and offset.
+ * Source: the low 32 bits are FNV-1a (Fowler, Noll, Vo). The high 32 bits are a variant with
+ * another multiplier and start value.
  */
 export class SnapshotHash {
   #low = 0x811c9dc5;
@@ -22,7 +23,7 @@ export class SnapshotHash {
     this.#high = high;
   }
 
-  /** The two halves of the hash so far, each an unsigned 32-bit number. */
+  /** The low and the high 32 bits of the hash so far, as unsigned numbers. */
   halves(): { readonly hashLow: number; readonly hashHigh: number } {
     return { hashLow: this.#low >>> 0, hashHigh: this.#high >>> 0 };
   }

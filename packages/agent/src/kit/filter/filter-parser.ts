@@ -160,7 +160,10 @@ class FilterParser {
   }
 }
 
-/** Splits a JSON pointer (RFC 6901) into its names. */
+/**
+ * Splits a JSON pointer (RFC 6901) into its names. Returns undefined if the text does not begin
+ * with a slash.
+ */
 function readPointer(text: string): readonly string[] | undefined {
   if (!text.startsWith('/')) return undefined;
   const names = text.slice(1).split('/');

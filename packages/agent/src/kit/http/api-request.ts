@@ -156,8 +156,10 @@ export class ApiRequest {
   }
 
   /**
-   * The items that the caller may see. For a long list, call this for a few items at a time. A
-   * header of the answer says if items are missing.
+   * The items that the caller may see. For a long list, call this for a few items at a time. If
+   * items are left out, a header of the answer says so, but only to a caller with a token.
+   *
+   * @throws RequestError DENIED if items would be left out while the caller's rights are unknown.
    */
   async visible<Item>(
     items: readonly Item[],

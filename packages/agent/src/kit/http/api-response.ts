@@ -119,7 +119,7 @@ export function text(status: number, body: string, headers: HttpHeaders = {}): A
   return { type: 'bytes', bytes, contentType: TEXT_CONTENT_TYPE, status, headers };
 }
 
-/** The same answer with more headers. */
+/** The same answer with more headers. A header that the answer already has keeps its value. */
 export function withHeaders(response: ApiResponse, headers: HttpHeaders): ApiResponse {
   return { ...response, headers: { ...headers, ...response.headers } };
 }

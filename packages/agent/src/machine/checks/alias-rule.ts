@@ -12,7 +12,7 @@ export interface AliasSubject {
 
 /**
  * The worst status among the node's own checks and, if a service is given, the checks of that
- * service.
+ * service. Critical if that service is not registered.
  *
  * @param checks - all checks of the node, except the alias check itself.
  */

@@ -88,8 +88,8 @@ export class PeriodicCheck implements CheckRunner {
 }
 
 /**
- * How many equal results in a row change the status of a check. 0 and 1 both mean that one result
- * is enough.
+ * How many successes or failures in a row change the status of a check. Only a critical result is a
+ * failure. 0 and 1 both mean that one result is enough.
  */
 export interface StatusThresholds {
   readonly successBeforePassing: number;

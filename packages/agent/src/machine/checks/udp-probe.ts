@@ -38,8 +38,8 @@ function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
 }
 
 /**
- * Sends a datagram. Rejects if it is refused or cannot be sent. Resolves if nothing arrives until
- * the signal aborts.
+ * Sends a datagram. Rejects if it is refused or cannot be sent. Resolves when a reply arrives, or
+ * when the signal aborts without one.
  */
 function ping(
   { host, port, isIpv6 }: { host: string; port: number; isIpv6: boolean },

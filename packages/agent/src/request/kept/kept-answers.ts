@@ -37,8 +37,9 @@ export class KeptAnswers<Answer extends Keepable> {
   }
 
   /**
-   * Whether a key was requested before. An answer is cached only from the second request on, so
-   * that a program that reads many keys once each does not evict useful answers.
+   * Notes a request for a key, and returns whether the key was requested before. An answer is
+   * cached only from the second request on, so that a program that reads many keys once each does
+   * not evict useful answers.
    */
   isRepeated(key: string): boolean {
     let hash = 0;
