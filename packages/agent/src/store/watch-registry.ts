@@ -119,7 +119,9 @@ export class WatchRegistry {
     });
   }
 
-  /** Wakes the requests that watch one of these keys. Call it after the state was replaced. */
+  /**
+   * Wakes the requests that watch one of these keys. Call it once the changed state is in place.
+   */
   fire(touched: readonly TouchedKeys[]): void {
     if (touched.length === 0) return;
     this.#version += 1;

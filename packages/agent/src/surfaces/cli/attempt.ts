@@ -2,7 +2,10 @@ import { AgentError } from '../../errors.js';
 import type { ApiCall, ApiClient } from './http-client.js';
 import { JsonView } from './json-view.js';
 
-/** Awaits a call. If the call fails, its error text is prefixed with `words` and a colon. */
+/**
+ * Awaits a call. If it fails with an `AgentError` other than `INVALID_USAGE`, the error text is
+ * prefixed with `words` and a colon.
+ */
 export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
   try {
     return await work;

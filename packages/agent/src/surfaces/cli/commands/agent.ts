@@ -130,8 +130,9 @@ interface Running {
 }
 
 /**
- * Waits until the agent stops by itself or a signal stops it. A second signal stops it at once,
- * without waiting until it has left the cluster.
+ * Waits until the agent has stopped, and returns the exit code. SIGHUP reloads the configuration.
+ * Other signals stop the agent, which first leaves the cluster if its configuration says so. A
+ * second such signal stops it at once.
  */
 async function untilStopped(context: CommandContext, running: Running): Promise<number> {
   const { agent, config } = running;

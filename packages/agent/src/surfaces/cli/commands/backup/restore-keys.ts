@@ -16,7 +16,12 @@ import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
 import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
 
-/** Restores the keys below a prefix from a backup. Keys that were created since then stay. */
+/**
+ * Restores the keys below a prefix from a backup, after the user has confirmed. Keys that the
+ * backup does not have stay.
+ * @returns the exit code: 1 if some keys were skipped because they changed meanwhile, 2 if the user
+ * did not confirm.
+ */
 export async function restoreKeys(
   context: CommandContext,
   { origin, state }: Image,

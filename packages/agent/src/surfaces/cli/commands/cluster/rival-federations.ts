@@ -44,9 +44,10 @@ function federationsOf(all: readonly Member[]): readonly Federation[] {
 }
 
 /**
- * Compares how much data each of two federations would lose by joining the other. A datacenter that
- * lost its data creates a new federation with one member, in the first epoch and with few items.
- * That federation must be the one that joins.
+ * Compares how much two federations would lose by joining each other: by their number of members,
+ * then their epoch, then their number of items. A datacenter that lost its data creates a new
+ * federation with one member, in the first epoch and with few items. That federation must be the
+ * one that joins.
  */
 function compareWeights(one: Member, other: Member): number {
   return (

@@ -76,7 +76,8 @@ function given(query: ChangeQuery): ChangeQuery {
 const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
 
 /**
- * Asks the servers whether they would refuse a {@link change}. Changes nothing.
+ * Asks the servers whether they would refuse a {@link change}. Changes nothing. If the servers run
+ * an older release without this check, it counts as passed.
  *
  * @param isAboutRights ignore every reason except missing rights.
  * @throws AgentError with the reason.

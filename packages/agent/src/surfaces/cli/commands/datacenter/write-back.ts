@@ -30,7 +30,10 @@ export function previewWriteBack(
   return ask(context, items, { plan: true });
 }
 
-/** Writes set-aside items again, with the values that they had. */
+/**
+ * Writes set-aside items again, with the values that they had. Without `-overwrite`, skips keys
+ * that somebody has written since.
+ */
 export function writeBack(context: CommandContext, items: readonly JsonView[]): Promise<Fates> {
   return ask(context, items, {});
 }

@@ -10,7 +10,10 @@ const nodes = datacenter('dc1', 1, {
   'reports-1': 'reports',
 });
 const [server, vault, payments, reports] = nodes as [DemoNode, DemoNode, DemoNode, DemoNode];
-/** One query for every service: it finds the instances in the segment of the agent that asks. */
+/**
+ * A query template that works for any service: it finds the instances in the segment of the agent
+ * that asks.
+ */
 const LOCAL_QUERY = JSON.stringify({
   Name: 'local-',
   Template: { Type: 'name_prefix_match' },
