@@ -55,10 +55,11 @@ export interface DataDirectoryOptions {
 }
 
 /**
- * Opens a data directory, or creates it.
+ * Opens and locks a data directory, or creates it.
  *
- * @throws AgentError DATA_DIRECTORY when it cannot be written, is in use, belongs to another node or
- * datacenter, was written by a later release, or its identity is damaged. Nothing in it is changed.
+ * @throws AgentError DATA_DIRECTORY when it cannot be written, is in use, holds foreign files but
+ * no identity file, belongs to another node or datacenter, was written by a later release, or its
+ * identity is damaged. Its data is then left unchanged.
  */
 export async function openDataDirectory(options: DataDirectoryOptions): Promise<DataDirectory> {
   const { path, disk = nodeDisk } = options;
@@ -209,8 +210,8 @@ function changesOf(
 }
 
 /**
- * Finds files that similar programs read but this agent does not. They cause a warning, because an
- * operator who puts such a file here expects an effect.
+ * Returns a warning if a server's directory holds `raft/peers.json`. Consul reads that file to
+ * recover a cluster, so an operator who puts it here expects an effect, but this agent ignores it.
  */
 async function unreadFiles(
   disk: Disk,

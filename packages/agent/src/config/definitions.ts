@@ -55,7 +55,7 @@ export interface ConfiguredServiceAddress {
   readonly port?: number;
 }
 
-/** The status of a check's subject. */
+/** The status of a health check. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
 /**

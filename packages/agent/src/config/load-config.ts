@@ -70,7 +70,8 @@ export async function loadConfig(
   const names = await lookUpNames(settings, host);
   const config = resolveConfig(settings, { host, names, findings, security });
   for (const rule of options.rules ?? []) rule(config, findings);
-  // Report contradictions only when each source is valid by itself.
+  // If a file or flag is invalid by itself, report only those errors. Otherwise report the errors
+  // of the merged settings, such as contradictions.
   const told = problems.length > 0 ? problems : findings.problems;
   // Make the data directory only for a valid configuration.
   if (told.length === 0 && options.preparesDataDirectory !== false) {
@@ -150,7 +151,10 @@ async function readFlags(sources: ConfigSources): Promise<SourceRead[]> {
   return reads;
 }
 
-/** Reads the security file. Its settings come first, so that all other sources may override them. */
+/**
+ * Reads the security file, if `security_file` is set. The settings that it implies are merged
+ * first, so that all other sources may override them.
+ */
 async function readSecurity(
   given: readonly SourceRead[],
   host: ConfigHost,

@@ -10,11 +10,11 @@ export interface PemBlocks {
 }
 
 /**
- * Reads a file of certificates and keys in the forms that people have: with comments in any encoding,
- * as UTF-16, with missing line ends or with line ends written as `\n`. The result is PEM that TLS can
- * read.
+ * Reads a file of certificates and keys, and returns them as PEM that TLS can read. It tolerates
+ * comments in any encoding, UTF-16, missing line ends, and line ends written as `\n`.
  *
- * @throws Error that names the file's actual content.
+ * @throws Error that says why the file is unusable: it is empty or binary, its key has a password,
+ * or it holds no certificate and no key.
  */
 export function readPem(bytes: Uint8Array): PemBlocks {
   if (bytes.length === 0) throw new Error('the file is empty');

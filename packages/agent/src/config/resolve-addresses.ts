@@ -96,7 +96,10 @@ export function resolveAddresses(context: Context): ResolvedAddresses {
   return resolved;
 }
 
-/** Fills in the templates of a text, and splits the result at spaces. */
+/**
+ * Fills in the address templates of a text, and splits the result at spaces. If a template fails,
+ * records the error and returns an empty list.
+ */
 function filled(context: Context, [blamed, key]: Blamed, text: string): readonly string[] {
   const result = fillAddressTemplate(text, context.host);
   if ('text' in result) return result.text.split(/\s+/);
@@ -119,7 +122,7 @@ function plain(address: string): string {
 
 /**
  * Takes the first of these settings that is set, and resolves it to an address that other machines
- * can reach.
+ * can reach. Returns undefined if none is set.
  */
 function firstGiven(context: Context, keys: readonly Blamed[]): string | undefined {
   const blamed = keys.find(([setting]) => context.settings[setting] !== undefined);
@@ -127,7 +130,10 @@ function firstGiven(context: Context, keys: readonly Blamed[]): string | undefin
   return reachable(context, blamed, String(context.settings[blamed[0]]));
 }
 
-/** An address that other machines can reach, given directly or as a host name. */
+/**
+ * Resolves an advertised IP address or host name to an IP address. An invalid text, a failed lookup
+ * or a wildcard address such as `0.0.0.0` is recorded as an error.
+ */
 function reachable(context: Context, blamed: Blamed, text: string): string {
   const named = context.names.get(text);
   if (named === undefined) {

@@ -99,7 +99,10 @@ function checkDataDirectory({ dataDirectory, isDev }: AgentSettings, findings: F
 
 type Addresses = Pick<ResolvedAddresses, 'advertiseAddress' | 'advertiseAddressWan'>;
 
-/** Checks that this agent's own addresses are in the allowed networks: a pool refuses all others. */
+/**
+ * Checks that the addresses which this agent advertises are in `serf_lan_allowed_cidrs` and
+ * `serf_wan_allowed_cidrs`, if those are set. A gossip pool refuses members outside these networks.
+ */
 export function checkGossipNetworks(
   settings: AgentSettings,
   { advertiseAddress, advertiseAddressWan }: Addresses,

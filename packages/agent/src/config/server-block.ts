@@ -12,7 +12,10 @@ export interface OpenedDocument {
   readonly problems: readonly string[];
 }
 
-/** Expands the value of one key of the `server` block into the ordinary keys that it stands for. */
+/**
+ * Expands the value of one key of the `server` block into the ordinary keys that it stands for.
+ * Returns an error text if the value is invalid.
+ */
 type Opener = (value: unknown) => Document | string;
 
 const openers: Readonly<Record<string, Opener>> = {

@@ -10,7 +10,10 @@ export interface TidyDocument {
   readonly document: Readonly<Record<string, unknown>>;
   /** Warnings about keys without effect. Each begins with its key. */
   readonly warnings: readonly string[];
-  /** Errors about keys that are on and must not be ignored. Each begins with its key. */
+  /**
+   * Errors about keys that turn on an unsupported feature which cannot safely be ignored. Each
+   * begins with its key.
+   */
   readonly problems: readonly string[];
 }
 
@@ -54,7 +57,10 @@ class Tidier {
     return Object.fromEntries(tidied);
   }
 
-  /** @returns undefined for a value that counts as not given. */
+  /**
+   * Converts the value of one key, and records a warning or an error if the key is unsupported.
+   * @returns undefined for a value that counts as not given, and for a key that sets no setting.
+   */
   #value(value: unknown, key: Key, path: string): unknown {
     const { name, to, kind, idle, refused } = key;
     const at = path === '' ? name : `${path}.${name}`;

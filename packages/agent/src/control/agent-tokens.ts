@@ -86,7 +86,8 @@ export class KeptTokens implements AgentTokens {
 
   /**
    * Returns the configuration with the tokens that were set over the API in place of the configured
-   * ones.
+   * ones. If `next` changes a configured token and tokens are not stored on disk, the API's token
+   * of that name is forgotten instead.
    */
   over(next: AgentConfig): AgentConfig {
     const { config, logger } = this.#options;

@@ -92,8 +92,9 @@ export class RemoteAuthorizer implements AgentAuthorizer {
   }
 
   /**
-   * Returns the stored answer if no server has answered within a short time. The call's own time
-   * limit would be much longer.
+   * Waits for the servers' answer for at most `PATIENCE_MS`, and then decides by the cached answer,
+   * as if the call had failed. The call continues, and still updates the cache. Its own time limit
+   * would be much longer.
    */
   #withPatience(secretId: string, answered: Promise<Judgement>): Promise<Judgement> {
     const { clock } = this.#options;

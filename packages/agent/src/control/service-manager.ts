@@ -81,7 +81,10 @@ export class ReloadAnswers {
     this.#tell(phase);
   };
 
-  /** Runs a reload. Rejects when the reload rejects. */
+  /**
+   * Runs a reload, and rejects if it fails. If it failed without reporting a phase while the agent
+   * was ready, first reports `reloading` and `ready`, so that the service manager stops waiting.
+   */
   async answer(reload: () => Promise<void>): Promise<void> {
     const countBefore = this.#toldCount;
     try {

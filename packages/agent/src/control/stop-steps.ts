@@ -54,8 +54,8 @@ export async function stopInSteps(
 }
 
 /**
- * Leaves the gossip pools. Never rejects, since the agent stops even if no other agent has received
- * the leave.
+ * Leaves the gossip pools, and waits for that at most `LEAVE_MS_MAX`. Never rejects, since the
+ * agent stops even if no other agent has received the leave.
  */
 export async function leaveInTime(
   leave: () => Promise<void>,

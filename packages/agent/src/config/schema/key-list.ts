@@ -18,7 +18,10 @@ export interface ValueKind<T> {
 
 /** Notes on a key besides its meaning. */
 export interface KeyNotes {
-  /** The reason why the key has no effect; completes "has no effect here, because ...". */
+  /**
+   * Set for a key that is accepted but has no effect. The text gives the reason, and completes the
+   * warning "has no effect here, because ...".
+   */
   readonly idle?: string;
   /**
    * Set for a key that is refused when it is turned on, because ignoring it would do harm. The text

@@ -9,7 +9,10 @@ export interface ValueRule<T> {
   /** Describes the allowed values, for error messages of the form "must be ...". */
   readonly expected: string;
   readonly read: (input: unknown) => T | undefined;
-  /** Guesses the mistake in a value that is not allowed. */
+  /**
+   * Returns a hint at the likely mistake in a refused value, which is appended to the error
+   * message.
+   */
   readonly hint?: (input: unknown) => string | undefined;
   /** Keep the value out of error messages. Default false. */
   readonly isSecret?: boolean;
@@ -94,7 +97,7 @@ export function whole(min: number, max: number = Number.MAX_SAFE_INTEGER): Value
   });
 }
 
-/** A rate: -1 or a number above 0. */
+/** A rate: a number above 0, or -1 for no limit. */
 export function rate(): ValueKind<number> {
   return value({
     expected: '-1 (unlimited) or a number above 0',

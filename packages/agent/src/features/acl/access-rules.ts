@@ -35,7 +35,10 @@ export const anybody: AccessRule<unknown, never> = whileOn(demandAll(() => []));
 export const reader: AccessRule<unknown, never> = whileOn(demandAll(() => [aclRead]));
 /** Allows callers who may change access control. */
 export const writer: AccessRule<unknown, never> = whileOn(demandAll(() => [aclWrite]));
-/** Like {@link reader}, for answers with tokens. */
+/**
+ * Like {@link reader}, for answers with tokens. It also hides the secrets that the caller may not
+ * see.
+ */
 export const tokenReader: AccessRule<unknown, readonly AclToken[]> = {
   authorise: reader.authorise,
   show: (tokens, may) => ({ value: hideSecrets(tokens, may), isTrimmed: false }),

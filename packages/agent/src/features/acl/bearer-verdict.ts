@@ -4,8 +4,9 @@ import type { AclToken } from './model.js';
 import type { RuleSet } from './rules/rule-set.js';
 
 /**
- * Makes a function that decides whether a set of rules allows a request. If `rules` is undefined,
- * because they could not be read, nothing is allowed.
+ * Makes a function that decides whether a request is allowed: by the rules, or by the default
+ * policy if no rule matches. Rights over access control itself always need a rule. If `rules` is
+ * undefined, because they could not be read, nothing is allowed.
  */
 export function verdictFrom(parts: {
   readonly rules: RuleSet | undefined;

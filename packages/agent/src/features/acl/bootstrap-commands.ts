@@ -94,7 +94,9 @@ export interface BootstrapInput {
 }
 
 /**
- * The first management token, or the log index that a reset file must contain to get another one.
+ * The result of a bootstrap: the new management token. If the bootstrap was refused because there
+ * has been one before, `token` is undefined, and `resetIndex` is the log index that a reset file
+ * must contain to allow another.
  */
 export interface BootstrapResult {
   readonly token: AclToken | undefined;

@@ -49,7 +49,7 @@ export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
   },
 };
 
-/** Every policy, by id. The request's fields are ignored. */
+/** Lists all policies, sorted by id. The request's fields are ignored. */
 export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Sifted<AclPolicy>> = {
   name: 'ACL.PolicyList',
   kind: 'read',
@@ -77,7 +77,7 @@ export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
   },
 };
 
-/** Every role, by id. The request's fields are ignored. */
+/** Lists all roles, sorted by id. The request's fields are ignored. */
 export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Sifted<AclRole>> = {
   name: 'ACL.RoleList',
   kind: 'read',
@@ -123,7 +123,7 @@ export const tokenSelf: ReadEndpoint<SecretInput, readonly AclToken[]> = {
   },
 };
 
-/** Every token, by accessor. The request's fields are ignored. */
+/** Lists all local and global tokens. The request's fields are ignored. */
 export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Sifted<AclToken>> = {
   name: 'ACL.TokenList',
   kind: 'read',

@@ -22,7 +22,10 @@ export interface GrantOwner {
   readonly isLocal: boolean;
 }
 
-/** Resolves links given by id or by name into links by id, without duplicates. */
+/**
+ * Resolves links given by id or by name into links by id, without duplicates. Returns a failure if
+ * a linked policy or role does not exist.
+ */
 export function resolveLinks(
   kind: 'policy' | 'role',
   links: readonly AclLink[],
@@ -40,7 +43,10 @@ export function resolveLinks(
   return Array.from(ids, (id) => ({ id, name: '' }));
 }
 
-/** Checks the rights of a token or role, and converts them into their stored form. */
+/**
+ * Checks the rights of a token or role, and converts them into their stored form. Returns a failure
+ * for an invalid identity or template, or an unknown policy.
+ */
 export function resolveGrants(
   transaction: StateTransaction,
   owner: GrantOwner,

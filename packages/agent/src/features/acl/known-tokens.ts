@@ -32,7 +32,7 @@ export type LookupResult =
   /** No server could answer. `isBusy` is true if the cause was a rate limit. */
   | { readonly type: 'failed'; readonly reason: string; readonly isBusy: boolean };
 
-/** The rights of a caller. */
+/** The decision about a caller's token, after a lookup at the servers or in the cache. */
 export type Judgement =
   | { readonly type: 'everything' }
   | { readonly type: 'rights'; readonly rights: TokenRights }

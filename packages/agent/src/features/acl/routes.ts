@@ -10,7 +10,7 @@ import { tokenRoutes } from './token-routes.js';
 
 const disabled: RouteHandler = () => text(401, 'ACL support disabled');
 
-/** The routes of access control, or routes that answer that it is off. */
+/** The routes of access control. While it is off, they are replaced by routes that answer 401. */
 export function aclRoutes(context: RouteContext): readonly Route[] {
   return context.config.acl.isEnabled === true
     ? [

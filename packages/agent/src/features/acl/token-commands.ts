@@ -18,7 +18,10 @@ import { lifetimeProblem } from './token-lifetime.js';
 
 const NUMBER = 32;
 
-/** Creates a token. `createTimeMs` is the current time. */
+/**
+ * Creates a token. The caller must set `createTimeMs` to the current time; the token's lifetime is
+ * checked against it.
+ */
 export const createToken: Command<'acl-token-create', TokenDefinition, AclToken> = defineCommand({
   type: 'acl-token-create',
   number: NUMBER,
@@ -121,7 +124,10 @@ export type TokenCommand = Tagged<
   typeof createToken | typeof updateToken | typeof deleteToken | typeof reapTokens
 >;
 
-/** Writes a token, with all its links resolved to ids. */
+/**
+ * Writes a token, with all its links resolved to ids, and returns it. If it equals `existing`,
+ * writes nothing. Returns a failure if a link, identity or template is invalid.
+ */
 export function putToken(
   transaction: StateTransaction,
   definition: TokenDefinition,

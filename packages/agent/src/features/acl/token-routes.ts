@@ -94,7 +94,10 @@ export function tokenRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-/** Whether a token matches the filters in the query. */
+/**
+ * Makes a function that says whether a token matches the filter in the query. Throws if the query
+ * has more than one filter.
+ */
 function tokenFilter(request: ApiRequest): (token: AclToken) => boolean {
   const [policy, role] = [request.text('policy'), request.text('role')];
   const method = request.text('authmethod').toLowerCase();

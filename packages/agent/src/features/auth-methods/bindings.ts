@@ -97,7 +97,10 @@ export interface FillProblem {
   readonly reason: string;
 }
 
-/** Replaces every `${...}` with the value of its variable. */
+/**
+ * Replaces every `${...}` with the value of its variable. Returns a problem instead if a variable
+ * is unknown.
+ */
 export function fillName(
   template: string,
   variables: ReadonlyMap<string, string>,

@@ -63,7 +63,10 @@ export interface MethodInput {
   readonly name: string;
 }
 
-/** Deletes an auth method with its rules and all tokens that it made; answers whether it existed. */
+/**
+ * Deletes an auth method with its rules and all tokens that it made; answers whether it existed. In
+ * a federation, it fails while global tokens of the method exist.
+ */
 export const deleteAuthMethod: Command<'acl-auth-method-delete', MethodInput, boolean> =
   defineCommand({
     type: 'acl-auth-method-delete',

@@ -49,8 +49,9 @@ export const activateRoot: Command<'authority-activate', NewRoot, boolean> = def
 });
 
 /**
- * Replaces the active root and its signer. Used both for a command in the datacenter's own log and
- * for a global write in a federation.
+ * Replaces the active root and its signer. Returns false and changes nothing if the active root is
+ * not `formerId`. Used both for a command in the datacenter's own log and for a global write in a
+ * federation.
  */
 export function applyRoot(
   transaction: StateTransaction,
@@ -69,7 +70,10 @@ export function applyRoot(
   return true;
 }
 
-/** Replaces the certificate and key that the datacenter signs with, under the same root. */
+/**
+ * Replaces the certificate and key that the datacenter signs with. Answers false and changes
+ * nothing if they do not belong to the active root.
+ */
 export const replaceSigner: Command<'authority-signer', SignerDefinition, boolean> = defineCommand({
   type: 'authority-signer',
   number: NUMBER,
@@ -84,7 +88,10 @@ export const replaceSigner: Command<'authority-signer', SignerDefinition, boolea
   },
 });
 
-/** Deletes former roots whose certificates have all expired. */
+/**
+ * Deletes the given former roots, and answers how many it deleted. The leader sends it once all
+ * certificates of these roots have expired.
+ */
 export const forgetRoots: Command<'authority-forget', { readonly ids: readonly string[] }, number> =
   defineCommand({
     type: 'authority-forget',

@@ -68,7 +68,10 @@ export interface ConfigurationBody {
   readonly ForceWithoutCrossSigning: boolean;
 }
 
-/** Converts a body into a change. Missing fields get their defaults. @throws HttpError 400 */
+/**
+ * Converts a body into a change. Missing fields get their defaults.
+ * @throws HttpError 400 for a provider other than `consul`.
+ */
 export function changeOf(body: ConfigurationBody, isRootWanted: boolean): AuthorityChange {
   const { Provider: provider, Config: given } = body;
   if (provider !== '' && provider !== 'consul') {

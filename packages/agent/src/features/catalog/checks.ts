@@ -11,7 +11,10 @@ import type { CheckDefinition, CheckStatus, HealthCheck, NodeService } from './m
 import { bumpSubject, putCheck } from './service-indexes.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** Registers a check on a node that is in the catalogue. */
+/**
+ * Adds or updates a check on a node that is in the catalogue. A check that turns critical ends the
+ * sessions that depend on it. Returns a failure if the check has no id or its service is unknown.
+ */
 export function ensureCheck(
   transaction: StateTransaction,
   node: string,
@@ -48,7 +51,7 @@ export function ensureCheck(
   return undefined;
 }
 
-/** Removes a check, if it exists. */
+/** Removes a check, if it exists, and ends the sessions that depend on it. */
 export function deleteCheck(transaction: StateTransaction, node: string, checkId: string): void {
   const existing = transaction.table(checkTable).get(tableKey(node, checkId));
   if (existing === undefined) return;
@@ -105,7 +108,8 @@ export function checksOfService(
   watch: WatchSet,
 ): QueryAnswer<Sifted<HealthCheck>> {
   const index = treeOf(state, serviceIndexTable).getWatched(tableKey(service), watch)?.index;
-  // Checks of nodes are indexed under the empty service name.
+  // Return no checks for the empty service name: the index holds the checks of nodes under that
+  // name.
   const entries =
     service === '' ? [] : treeOf(state, checkTable, 'service').entries(tableKey(service));
   return {
@@ -114,7 +118,7 @@ export function checksOfService(
   };
 }
 
-/** All checks with a given status. */
+/** All checks with a given status, or all checks if `status` is `any`. */
 export function checksInStatus(
   state: State,
   status: CheckStatus | 'any',

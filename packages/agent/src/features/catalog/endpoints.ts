@@ -88,7 +88,7 @@ export const catalogListNodes: ReadEndpoint<
   },
 };
 
-/** Every service with its tags, by name. */
+/** Lists all services with their tags, sorted by name. */
 export const catalogListServices: ReadEndpoint<
   NodesRequest,
   readonly ServiceTags[],
@@ -152,7 +152,7 @@ function* partsOfNode(
 
 /**
  * The parts of a node that the caller may see. Returns `dump` itself if the caller may see all of
- * it.
+ * it, and undefined if the caller may not read the node.
  */
 function visibleDump(dump: NodeDump, may: AclVerdict): NodeDump | undefined {
   if (!may(nodeRead(dump.node.node))) return undefined;

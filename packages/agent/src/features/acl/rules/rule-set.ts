@@ -107,7 +107,8 @@ function decideAny({ exact, prefixes }: Ruled, access: AclDemand['access']): boo
 
 /**
  * Whether the access is allowed on every name that begins with `prefix`: the rule that covers the
- * prefix must allow it, and no rule below the prefix may refuse it.
+ * prefix must allow it, and no rule below the prefix may refuse it. Returns undefined if no rule
+ * refuses it and none covers the prefix; the default policy then decides.
  */
 function decideTree(
   ruled: Ruled,

@@ -4,13 +4,16 @@
  */
 export type AccessLevel = 'deny' | 'read' | 'list' | 'write';
 
-/** Words of rules without a name, such as `operator = "read"`. */
+/** The resources whose rules have no name, such as `operator = "read"`. */
 export const scalarWords = ['acl', 'keyring', 'mesh', 'operator', 'peering'] as const;
 
-/** Words of rules with a name, such as `node "web-1" { ... }` or `node_prefix "web-" { ... }`. */
+/**
+ * The resources whose rules have a name, such as `node "web-1" { ... }` or `node_prefix "web-" {
+ * ... }`.
+ */
 export const namedWords = ['agent', 'event', 'key', 'node', 'query', 'service', 'session'] as const;
 
-/** The first word of a rule. */
+/** The resource that a rule is about: the rule's first word, without `_prefix`. */
 export type RuleWord = (typeof scalarWords)[number] | (typeof namedWords)[number];
 
 /** One rule of a policy. */

@@ -75,7 +75,8 @@ export class AclKeeper {
 
   /**
    * The primary datacenter whose global tokens apply here, even if this datacenter has not joined
-   * its federation yet. Undefined if this datacenter makes its own global tokens.
+   * its federation yet. It may be this datacenter itself. Undefined if this datacenter is in no
+   * federation and makes its own global tokens; see `primaryOfTokens`.
    */
   get #primary(): string | undefined {
     const { config, holder } = this.#options;

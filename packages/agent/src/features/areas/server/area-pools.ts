@@ -101,8 +101,9 @@ export class AreaPools {
   }
 
   /**
-   * Reports the result for each address; an unreachable address is a result, not an error. Waits
-   * for an area that was created a moment ago.
+   * Joins the servers at these addresses into an area, and returns the result for each; an
+   * unreachable address is a result, not an error. If the area was just created, waits for its pool
+   * to start. Rejects with `NOT_FOUND` if no pool runs after that wait.
    */
   async join(areaId: string, addresses: readonly string[]): Promise<readonly AreaJoinResult[]> {
     if (addresses.length > JOIN_ADDRESS_COUNT_MAX) {
@@ -300,8 +301,9 @@ export class AreaPools {
   }
 
   /**
-   * Finds a server of this datacenter at an address. Joining it would succeed without adding any
-   * member of the other datacenter, so callers refuse such an address.
+   * Returns the name of this datacenter's server at an address, or undefined if there is none.
+   * Joining that server would succeed without adding any member of the other datacenter, so callers
+   * refuse such an address.
    */
   #ownServerAt({ host, port }: Endpoint): string | undefined {
     const isThere = ({ endpoint, tags }: SerfMember): boolean =>

@@ -56,7 +56,11 @@ export class FirstJoins {
     this.#untilMs.delete(areaId);
   }
 
-  /** Whether a request for a datacenter without a route should wait. */
+  /**
+   * Whether a request for a datacenter without a route should wait instead of failing. It should
+   * for a short time while this server starts or first joins the area with that datacenter, but not
+   * after that join has failed.
+   */
   isAwaited(datacenter: string): boolean {
     const { clock, wantedAreas, log } = this.#options;
     if (this.#start === undefined) return true;

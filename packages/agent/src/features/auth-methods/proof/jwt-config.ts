@@ -87,8 +87,8 @@ const fields = record({
 type JwtFields = (typeof fields)['zero'];
 
 /**
- * Reads the configuration of the type `jwt`, or returns a text that says why it is invalid. @throws
- * HttpError
+ * Reads the configuration of the type `jwt`, or returns a text that says why it is invalid.
+ * @throws HttpError if a field cannot be decoded.
  */
 export function readJwtConfig(value: unknown): JwtConfig | string {
   const given = fields.read(value, 'Config');

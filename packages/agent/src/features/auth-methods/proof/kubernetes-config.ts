@@ -18,7 +18,7 @@ export const JWT_SHAPE: RegExp = /^[\w-]+\.[\w-]+\.[\w-]+$/;
 
 /**
  * Reads the configuration of the type `kubernetes`, or returns a text that says why it is invalid.
- * @throws HttpError
+ * @throws HttpError if a field cannot be decoded.
  */
 export function readKubernetesConfig(value: unknown): KubernetesConfig | string {
   const { Host: host, CACert: caCert, ServiceAccountJWT: given } = fields.read(value, 'Config');

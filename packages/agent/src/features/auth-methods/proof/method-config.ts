@@ -20,7 +20,7 @@ const readers: Readonly<Record<string, (value: unknown) => MethodConfig | string
 /** The types of auth methods. */
 export const METHOD_TYPES: readonly string[] = Object.keys(readers);
 
-/** Reads the configuration of an auth method. */
+/** Reads the configuration of an auth method, or returns a problem that says why it is invalid. */
 export function readMethodConfig({
   kind,
   config,

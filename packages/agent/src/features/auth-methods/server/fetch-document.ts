@@ -117,8 +117,8 @@ async function exchange(
 }
 
 /**
- * The target of a redirect, or undefined if the response is not a redirect. Refuses a redirect from
- * https to http.
+ * The target of a redirect, or undefined if the response is not a redirect. Throws a DocumentError
+ * for a redirect from https to http.
  */
 function redirectOf(from: URL, { statusCode = 0, headers }: IncomingMessage): URL | undefined {
   const isRedirect = [301, 302, 303, 307, 308].includes(statusCode);

@@ -25,7 +25,10 @@ export async function signedClaims(
   return newer === undefined ? claims : await claimsBy(newer, token, config);
 }
 
-/** Tries the keys that fit the token's header; there may be several. */
+/**
+ * Verifies a token with the keys that fit its header; there may be several. Returns its claims, or
+ * a text that says why it is refused.
+ */
 async function claimsBy(
   set: JSONWebKeySet,
   token: string,

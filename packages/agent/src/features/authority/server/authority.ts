@@ -111,7 +111,10 @@ export class Authority {
     this.#looks.stop();
   }
 
-  /** Creates the certificate authority if there is none. */
+  /**
+   * Creates the certificate authority if there is none; a secondary datacenter asks the primary to
+   * do so. Rejects with `NOT_READY` if this datacenter has yet to join its configured primary.
+   */
   async found(): Promise<Record<string, never>> {
     refuseDisabled(this.#options.config);
     const awaited = this.#awaitedPrimary();
@@ -322,7 +325,10 @@ export class Authority {
     await this.#activate({ trustDomain, settings, own: undefined, isForced: true });
   }
 
-  /** Writes a change of the roots to all datacenters. @returns false if there is no federation. */
+  /**
+   * Writes a change of the roots as global data, which reaches all datacenters.
+   * @returns false, without writing anything, if there is no federation.
+   */
   async #share(change: (transaction: StateTransaction) => unknown): Promise<boolean> {
     const writes = globalWritesOf(this.#options.state(), change);
     if (writes === undefined) return false;

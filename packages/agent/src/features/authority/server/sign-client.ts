@@ -11,8 +11,9 @@ export interface ClientSigningPlace extends SigningPlace {
 }
 
 /**
- * Issues the certificate that a client agent asks for, if the agent has a right to it. Rejects with
- * a RequestError.
+ * Issues the certificate that a client agent asks for. Rejects with RequestError `INVALID` if the
+ * request cannot be read, or names something that a client may not have. The endpoint has checked
+ * the caller's token before.
  */
 export async function signClientRequest(
   request: ClientSigningRequest,

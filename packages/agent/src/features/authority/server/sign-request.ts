@@ -18,8 +18,9 @@ export interface SigningPlace {
 }
 
 /**
- * Issues the certificate that a request asks for, if its sender has a right to it. Rejects with a
- * RequestError.
+ * Issues a certificate for the service `name`. Rejects with RequestError `INVALID` if the request
+ * cannot be read, or names anything but that service in this datacenter. The endpoint has checked
+ * the caller's token before.
  */
 export async function signRequest(
   { name, requestPem }: SigningRequest,

@@ -71,7 +71,11 @@ export class SigningDesk {
     };
   }
 
-  /** The signing key, and the certificates between it and the root. */
+  /**
+   * Prepares one signing: returns the signing key, and the certificates between it and the root.
+   * Creates the authority if there is none. Rejects if it is not ready, or if the limit of signings
+   * per second is reached.
+   */
   async #place(): Promise<{
     readonly state: State;
     readonly root: Root;
@@ -116,8 +120,8 @@ export function refuseDisabled({ connect }: Pick<AgentConfig, 'connect'>): void 
 }
 
 /**
- * The signing key and its root. Undefined before the authority is created, and while this
- * datacenter has the root but no signing certificate under it yet.
+ * The signing key and its root, which may be a former one. Undefined while this datacenter has no
+ * signing certificate under any trusted root, as before the authority is created.
  */
 function signingOf(state: State) {
   const signer = treeOf(state, signerTable).get('');

@@ -86,7 +86,8 @@ export function followHealth(
 
 /**
  * How long a server must have been healthy before it gets a vote. Returns 0 on a new leader, which
- * has not observed the servers long enough to judge them.
+ * has not observed the servers long enough to judge them, and so gives healthy ones a vote without
+ * a wait.
  */
 export function stabilizationMs(
   { serverStabilizationTimeMs }: AutopilotSettings,
