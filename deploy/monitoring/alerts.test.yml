@@ -139,6 +139,17 @@ tests:
     input_series:
       - series: 'konsul_agent_tls_cert_expiry_seconds{dc="dc1",node="a",file="tls.https.cert_file"}'
         values: "604860-60x20"
+      - series: 'konsul_agent_tls_cert_lifetime_seconds{dc="dc1",node="a",file="tls.https.cert_file"}'
+        values: "31536000x20"
+      # A certificate for 72 hours raises the alert only in the last fifth of that time.
+      - series: 'konsul_agent_tls_cert_expiry_seconds{dc="dc1",node="b",file="tls.internal_rpc.cert_file"}'
+        values: "86400-60x20"
+      - series: 'konsul_agent_tls_cert_expiry_seconds{dc="dc1",node="c",file="tls.internal_rpc.cert_file"}'
+        values: "51930-60x20"
+      - series: 'konsul_agent_tls_cert_lifetime_seconds{dc="dc1",node="b",file="tls.internal_rpc.cert_file"}'
+        values: "259200x20"
+      - series: 'konsul_agent_tls_cert_lifetime_seconds{dc="dc1",node="c",file="tls.internal_rpc.cert_file"}'
+        values: "259200x20"
       - series: 'konsul_mesh_active_signing_ca_expiry_seconds{dc="dc1",node="a"}'
         values: "9000000x20"
     alert_rule_test:
@@ -147,9 +158,11 @@ tests:
         eval_time: 12m
         exp_alerts:
           - exp_labels: { severity: warning, dc: dc1, node: a, file: tls.https.cert_file }
-            exp_annotations:
+            exp_annotations: &expiring
               summary: "A certificate in dc1 expires within a week."
               description: "Renew the file that the label `file` names. Without this label it is the authority of the services; read the checks of the leader."
+          - exp_labels: { severity: warning, dc: dc1, node: c, file: tls.internal_rpc.cert_file }
+            exp_annotations: *expiring
 
   - name: KonsulReplicationLag
     interval: 1m

@@ -58,9 +58,13 @@ groups:
           summary: "A backup of {{ $labels.node }} in {{ $labels.dc }} has failed."
           description: "Read the output of the check of the service konsul-backup."
 
+      # Certificates that agents renew themselves last only days, so a week alone would always match.
       - alert: KonsulCertificateExpires
         expr: >-
-          min by (dc, node, file) (konsul_agent_tls_cert_expiry_seconds) < 7 * 86400
+          min by (dc, node, file) (
+            konsul_agent_tls_cert_expiry_seconds < 7 * 86400
+            unless konsul_agent_tls_cert_expiry_seconds > konsul_agent_tls_cert_lifetime_seconds / 5
+          )
           or min by (dc) (konsul_mesh_active_signing_ca_expiry_seconds) < 7 * 86400
         for: 10m
         labels: { severity: warning }

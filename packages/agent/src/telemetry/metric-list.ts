@@ -63,6 +63,11 @@ const machine: readonly MetricDescription[] = [
       'file',
     ],
     [
+      'agent.tls.cert.lifetime',
+      'Whole period of validity of the certificates that this agent presents or trusts.',
+      'file',
+    ],
+    [
       'leaf-certs.cert_expiry',
       'Remaining life of the certificates that services get from this agent.',
       'service',

@@ -1,6 +1,7 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
+import { lifeFrom } from '../../../certificates/certificate-life.js';
 import type { AgentConfig } from '../../../config/agent-config.js';
 import { entryOf } from '../../../store/command-set.js';
 import { StateHolder } from '../../../store/state-holder.js';
@@ -77,11 +78,11 @@ describe('the check of the certificates', () => {
     const signer = { rootId: 'a', certificatePem: 'pem', privateKeyPem: '', keyId: '' };
     holder.apply(entryOf(activateRoot, { formerId: '', root, signer, atMs: startMs }), 1);
     role.state = holder.state;
-    const leaf = { service: 'web', notBeforeMs: startMs, notAfterMs: startMs + 70_000 };
+    const leaf = { service: 'web', notBeforeMs: startMs, notAfterMs: startMs + 63_000 };
     servedLeaves.note(leaf, clock.nowMs());
     await nextRound();
     expect(Object.fromEntries(gauges)).toEqual({
-      'leaf-certs.cert_expiry web': 10,
+      'leaf-certs.cert_expiry web': 3,
       'mesh.active-root-ca.expiry': 940,
       'mesh.active-signing-ca.expiry': 940,
     });
@@ -89,6 +90,14 @@ describe('the check of the certificates', () => {
     expect(reports.at(-1)?.output).toMatch(
       /^root of services expires on .*\ncertificate of service web expires soon, on [^\n]*$/,
     );
+
+    // A service's certificate may be renewed as late as this, so the check must still pass.
+    const wallMs = clock.wallMs() + 30_000;
+    const due = { service: 'web', ...lifeFrom(wallMs - 900_000, 1_000_000) };
+    servedLeaves.note(due, clock.nowMs());
+    await nextRound();
+    expect(gauges.get('leaf-certs.cert_expiry web')).toBe(100);
+    expect(reports.at(-1)?.status).toBe('passing');
 
     // Simulate that another server has become the leader, and that the service has stopped asking
     // for its certificate.

@@ -16,6 +16,8 @@ const REPORT_INTERVAL_MS = 30_000;
 const TTL_MS = 600_000;
 /** A certificate with less than this fraction of its lifetime left is overdue for renewal. */
 const LIFE_LEFT_RATIO_MIN = 0.2;
+/** Lower for the certificates of services, whose regular renewal may come with a tenth left. */
+const LEAF_LIFE_LEFT_RATIO_MIN = 0.05;
 
 interface Life {
   readonly notBeforeMs: number;
@@ -29,6 +31,8 @@ interface Life {
 export interface UsedCertificate extends Life {
   /** The configuration key that names the certificate's file, or a description. */
   readonly name: string;
+  /** The check warns below this fraction of the lifetime. Default: a fifth. */
+  readonly leftRatioMin?: number;
   readonly tell: (metrics: Metrics, secondsLeft: number) => void;
 }
 
@@ -37,11 +41,12 @@ export interface UsedCertificate extends Life {
  * machine's services yet.
  */
 export function certificateHealth(
-  certificates: readonly Pick<UsedCertificate, 'name' | keyof Life>[],
+  certificates: readonly Omit<UsedCertificate, 'tell'>[],
   nowMs: number,
 ): TtlReport {
-  const lines = certificates.map(({ name, notBeforeMs, notAfterMs }) => {
-    const isLate = notAfterMs - nowMs < LIFE_LEFT_RATIO_MIN * (notAfterMs - notBeforeMs);
+  const lines = certificates.map((certificate) => {
+    const { name, notBeforeMs, notAfterMs, leftRatioMin = LIFE_LEFT_RATIO_MIN } = certificate;
+    const isLate = notAfterMs - nowMs < leftRatioMin * (notAfterMs - notBeforeMs);
     const verb =
       notAfterMs <= nowMs ? 'has expired on' : isLate ? 'expires soon, on' : 'expires on';
     return { isLate, text: `${name} ${verb} ${new Date(notAfterMs).toISOString()}` };
@@ -67,8 +72,12 @@ function filesInUse({ tls, listeners }: AgentConfig): readonly UsedCertificate[]
     const [first, ...others] = certificates.filter(isSound).map(lifeOf);
     if (first === undefined) return [];
     const ended = name.endsWith('ca_file') ? others.reduce(sooner, first) : first;
-    const tell: UsedCertificate['tell'] = (metrics, secondsLeft) =>
+    const lifetimeSeconds = (ended.notAfterMs - ended.notBeforeMs) / 1000;
+    const tell: UsedCertificate['tell'] = (metrics, secondsLeft) => {
       metrics.gauge('agent.tls.cert.expiry', secondsLeft, { file: name });
+      const lifetime = Number.isNaN(secondsLeft) ? Number.NaN : lifetimeSeconds;
+      metrics.gauge('agent.tls.cert.lifetime', lifetime, { file: name });
+    };
     return [{ name, tell, ...ended }];
   });
 }
@@ -106,6 +115,7 @@ function authorityInUse(state: State): readonly UsedCertificate[] {
 function leavesInUse(leaves: readonly ServedLeaf[]): readonly UsedCertificate[] {
   return leaves.map(({ service, ...life }) => ({
     name: `certificate of service ${service}`,
+    leftRatioMin: LEAF_LIFE_LEFT_RATIO_MIN,
     tell: (metrics, secondsLeft) =>
       metrics.gauge('leaf-certs.cert_expiry', secondsLeft, { service }),
     ...life,
