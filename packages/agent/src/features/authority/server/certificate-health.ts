@@ -37,8 +37,9 @@ export interface UsedCertificate extends Life {
 }
 
 /**
- * The status and output of the check. Never critical: an expiring certificate does not harm the
- * machine's services yet.
+ * The status and output of the certificates' health check: `warning` if any certificate is overdue
+ * for renewal or has expired, and otherwise `passing`. It is never critical, since that would take
+ * the machine's services out of use.
  */
 export function certificateHealth(
   certificates: readonly Omit<UsedCertificate, 'tell'>[],
