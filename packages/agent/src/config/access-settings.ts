@@ -9,12 +9,12 @@ export const aclFields = {
   ],
   defaultPolicy: [
     'text',
-    'Applies to requests that no rule covers.',
+    'Applies to requests that no rule covers. `allow` never grants the rights to read or manage access control itself.',
     { default: 'allow', words: ['allow', 'deny'] },
   ],
   downPolicy: [
     'text',
-    'How a client treats tokens while it can reach no server to check them.',
+    'How a client agent treats a token whose cached rights are outdated or missing while no server answers. `allow` and `deny` decide all such requests. `extend-cache` keeps using cached rights, and applies `default_policy` to other tokens. `async-cache` does the same, and never waits for the refresh of cached rights.',
     { default: 'extend-cache', words: ['allow', 'deny', 'extend-cache', 'async-cache'] },
   ],
   enableTokenReplication: [
@@ -22,15 +22,26 @@ export const aclFields = {
     'Copies tokens from the primary.',
     { idle: 'every datacenter of a federation has all tokens that are not local' },
   ],
-  enableTokenPersistence: ['flag', 'Keeps tokens that are set by the API across restarts.'],
+  enableTokenPersistence: [
+    'flag',
+    'Stores the tokens that `konsul acl set-agent-token` gives to this agent in the data directory, so that they survive a restart.',
+  ],
   enableKeyListPolicy: ['flag', 'Requires the right `list` for lists of keys.'],
   tokenTtlMs: [
     'duration',
     'How long a client caches the rights of a token. The shortest of `token_ttl`, `policy_ttl` and `role_ttl` applies.',
     { default: '30s' },
   ],
-  policyTtlMs: ['duration', 'The same for a policy.', { default: '30s' }],
-  roleTtlMs: ['duration', 'The same for a role.', { default: '30s' }],
+  policyTtlMs: [
+    'duration',
+    'Acts like `token_ttl`: the shortest of the three applies.',
+    { default: '30s' },
+  ],
+  roleTtlMs: [
+    'duration',
+    'Acts like `token_ttl`: the shortest of the three applies.',
+    { default: '30s' },
+  ],
 } as const;
 
 export interface AclSettings extends SettingsOf<typeof aclFields> {
@@ -127,7 +138,7 @@ export const aclTokenFields = {
   ],
   configFileServiceRegistration: [
     'text',
-    'Used to register services and checks from configuration files, if they name no token.',
+    'Used to register the services in configuration files and their checks, if they name no token. Checks of the node use `agent`.',
     { rule: 'secret', isReloaded: true },
   ],
 } as const;

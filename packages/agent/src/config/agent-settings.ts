@@ -7,7 +7,7 @@ export const identityFields = {
   ],
   primaryDatacenter: [
     'text',
-    'Datacenter that owns the global data of a federation.',
+    'The primary datacenter of the federation, which accepts the writes of global data. If the key is set, that datacenter creates the federation, and the others join it unless they have global data of their own. The key does not change the primary of an existing federation.',
     { rule: 'datacenterName', otherwise: 'this one' },
   ],
   nodeName: [
@@ -22,7 +22,7 @@ export const identityFields = {
   ],
   isServer: [
     'flag',
-    'Run as a server, which takes part in consensus. If given as a block, it also holds WAN settings.',
+    'Run as a server, which holds the replicated state and takes part in Raft. The key may also be a block with WAN settings.',
     { key: 'server' },
   ],
   isBootstrap: [
@@ -32,7 +32,7 @@ export const identityFields = {
   ],
   bootstrapExpect: [
     'count',
-    'Number of servers to wait for before the cluster is created; 0 waits for none.',
+    'Number of servers that must know each other before they create a new cluster. With 0, this server creates no cluster (unless `bootstrap` is set) and waits to be added to one.',
     { max: 255 },
   ],
   isReadReplica: ['flag', 'A server that never votes.', { key: 'read_replica' }],
@@ -147,15 +147,18 @@ export const poolFields = {
     { default: '30s', min: '1s' },
   ],
   retryIntervalWanMs: ['duration', 'The same for `retry_join_wan`.', { default: '30s', min: '1s' }],
-  retryMax: ['count', 'Attempts to join before the agent exits; with 0 it never gives up.'],
+  retryMax: [
+    'count',
+    'Number of failed attempts of `retry_join` after which the agent exits; with 0 it never gives up. The quick retries at the start, with pauses shorter than `retry_interval`, do not count.',
+  ],
   retryMaxWan: ['count', 'The same for `retry_join_wan`.'],
   rejoinAfterLeave: [
     'flag',
-    'Join the cluster again after a restart, even if the agent had left it.',
+    'After a restart, contact the members that the agent knew before, even if it had left the cluster.',
   ],
   encryptKey: [
     'text',
-    'Encrypts gossip; the same on all members. `konsul keygen` makes one.',
+    'The key that encrypts gossip, the same on all members; `konsul keygen` makes one. Once the agent has used its keys with other members, the keys stored in the data directory take precedence.',
     { key: 'encrypt', rule: 'gossipKey' },
   ],
   encryptVerifyIncoming: ['flag', 'Refuse unencrypted gossip.', { default: true }],
@@ -224,7 +227,7 @@ export const serverFields = {
   ],
   discoveryMaxStaleMs: [
     'duration',
-    'Lets any server answer reads of the catalogue if it has heard from the leader within this time; 0 asks the leader.',
+    'Lets any server answer HTTP reads for service discovery if it has heard from the leader within this time; with 0, the leader answers. Applies only to requests that name no consistency mode.',
   ],
   failoverReturnMs: [
     'duration',
@@ -300,7 +303,7 @@ export const machineFields = {
   ],
   skipLeaveOnInterrupt: [
     'flag',
-    'Stay a member on SIGINT.',
+    'On SIGINT, stop without leaving the cluster, so that the others see this agent as failed.',
     { default: null, otherwise: 'true on servers' },
   ],
   disableRemoteExec: [

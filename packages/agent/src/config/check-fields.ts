@@ -41,7 +41,10 @@ export const checkFields = {
   ],
   aliasNode: ['text', 'Copies the health of this node.'],
   aliasService: ['text', 'Copies the health of this service.'],
-  intervalMs: ['duration', 'Time between two runs of the check.'],
+  intervalMs: [
+    'duration',
+    'Time from the end of one run of the check to the start of the next; less than 1s counts as 1s.',
+  ],
   timeoutMs: ['duration', 'Time limit of one run.', { otherwise: '10s, and 30s for programs' }],
   successBeforePassing: [
     'count',

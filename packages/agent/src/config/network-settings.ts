@@ -91,29 +91,36 @@ export type GossipSettings = SettingsOf<typeof gossipFields>;
 
 /** `dns_config`: settings of DNS answers. */
 export const dnsFields = {
-  allowStale: ['flag', 'Let any server answer.', { default: true }],
+  allowStale: [
+    'flag',
+    'Let any server answer DNS queries, not only the leader. Answers may then be slightly out of date.',
+    { default: true },
+  ],
   maxStaleMs: [
     'duration',
-    'A server answers a stale DNS query only if it has heard from the leader within this time.',
+    'With `allow_stale`, a follower answers a DNS query only if it has heard from the leader within this time.',
     { default: '87600h' },
   ],
   nodeTtlMs: ['duration', 'TTL of answers about nodes.'],
-  onlyPassing: ['flag', 'Leave out instances with warnings.'],
+  onlyPassing: [
+    'flag',
+    'Also leave out instances whose checks have a warning. Critical instances are always left out.',
+  ],
   enableTruncate: ['flag', 'Set the flag TC when answers were left out.'],
   udpAnswerLimit: [
     'count',
-    'Largest number of answers in a UDP response without EDNS0.',
+    'Largest number of answers in a UDP response without EDNS0; values above 8 act like 8.',
     { default: 3, min: 1, max: 1000 },
   ],
   aRecordLimit: [
     'count',
-    'Largest number of addresses in any response; 0 is no limit.',
+    'Largest number of A or AAAA records in the answer about a service; 0 is no limit. SRV answers are not affected.',
     { max: 4096 },
   ],
   disableCompression: ['flag', 'Do not compress repeated names in responses.'],
   nodeMetaTxt: [
     'flag',
-    'Add node metadata as TXT records.',
+    'Add node metadata as TXT records to the additional section of answers. Queries for TXT records get the metadata either way.',
     { key: 'enable_additional_node_meta_txt', default: true },
   ],
   recursorTimeoutMs: [
@@ -147,9 +154,21 @@ export interface DnsSettings extends SettingsOf<typeof dnsFields> {
 /** The zone's SOA record, in seconds. */
 export const soaFields = {
   // The maximum is 2^31 - 1, because a TTL in DNS has 31 bits.
-  refreshSeconds: ['count', 'Seconds.', { key: 'refresh', default: 3600, max: 2_147_483_647 }],
-  retrySeconds: ['count', 'Seconds.', { key: 'retry', default: 600, max: 2_147_483_647 }],
-  expireSeconds: ['count', 'Seconds.', { key: 'expire', default: 86_400, max: 2_147_483_647 }],
+  refreshSeconds: [
+    'count',
+    'The refresh interval in the SOA record, in seconds.',
+    { key: 'refresh', default: 3600, max: 2_147_483_647 },
+  ],
+  retrySeconds: [
+    'count',
+    'The retry interval in the SOA record, in seconds.',
+    { key: 'retry', default: 600, max: 2_147_483_647 },
+  ],
+  expireSeconds: [
+    'count',
+    'The expiry time in the SOA record, in seconds.',
+    { key: 'expire', default: 86_400, max: 2_147_483_647 },
+  ],
   minTtlSeconds: [
     'count',
     'Seconds for which negative answers are cached.',

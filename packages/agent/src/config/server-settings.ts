@@ -69,12 +69,12 @@ export type BackupSettings = SettingsOf<typeof backupFields>;
 export const globalDataFields = {
   maxBytes: [
     'count',
-    'Quota for the keys and values of all global data. With 0, no write is refused, but warnings are given as if the quota were 1 GiB.',
+    'Quota in bytes for the keys and values of all global data. Deletions, and writes that may revoke rights, are exempt. With 0 there is no quota, but the warning comes at 80 % of 1 GiB.',
     { isReloaded: true },
   ],
   maxItems: [
     'count',
-    'Quota for the number of global entries. With 0, no write is refused, but warnings are given as if the quota were a million.',
+    'Quota for the number of global entries. With 0 there is no quota, but the warning comes at 80 % of a million entries.',
     { isReloaded: true },
   ],
   writesPerSecond: [
@@ -84,7 +84,7 @@ export const globalDataFields = {
   ],
   history: [
     'text',
-    'Whether changes are recorded. `auto` records them unless that would prevent a downgrade of the servers to an older release.',
+    'Whether changes of global data are recorded. `auto` records them, except in an upgraded federation whose servers could still be downgraded. `off` also deletes the existing history.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
   ],
   historyBytes: [
@@ -125,7 +125,7 @@ export const limitFields = {
   ],
   rpcRate: [
     'count',
-    'Requests per second that a client agent sends to servers.',
+    'Largest number of requests per second that a client agent sends to servers.',
     { default: -1, rule: 'rate', isReloaded: true },
   ],
   rpcMaxBurst: [
@@ -136,12 +136,12 @@ export const limitFields = {
   // The upper bound is 64 MiB, because each value or transaction is a single entry of the Raft log.
   kvMaxValueBytes: [
     'count',
-    'Bytes of the largest value of a key. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',
+    'Largest size of the value of a key, in bytes; more than 15 MiB is never accepted. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',
     { key: 'kv_max_value_size', default: 524_288, min: 1, max: 67_108_864, isReloaded: true },
   ],
   txnMaxRequestBytes: [
     'count',
-    'Bytes of the largest transaction.',
+    'Largest size of the body of a transaction, in bytes. If `kv_max_value_size` is larger, that applies instead.',
     { key: 'txn_max_req_len', default: 524_288, min: 1, max: 67_108_864, isReloaded: true },
   ],
 } as const;
@@ -173,7 +173,7 @@ export type RequestLimitSettings = SettingsOf<typeof requestLimitFields>;
 
 /** Settings of measurements. */
 export const telemetryFields = {
-  disableHostname: ['flag', "Leave the host's name out of gauges."],
+  disableHostname: ['flag', "Leave the node's name out of the names of gauges."],
   prefixFilter: [
     'texts',
     'Prefixes of names: `+prefix` keeps the metrics, `-prefix` drops them. The longest matching prefix decides.',

@@ -127,7 +127,7 @@ const federation: readonly MetricDescription[] = [
       'federation.wan_gossip_health',
       'Share of servers that gossip considers alive, in the pools shared with other datacenters; from 0 to 1.',
     ],
-    ['rollouts.active', 'Rollouts of global data that are open or paused.'],
+    ['rollouts.active', 'Rollouts of global data that are running or paused.'],
     ['federation.connected_datacenters', 'Datacenters of the federation that answer.'],
     [
       'reach.hops',
@@ -180,7 +180,7 @@ const federation: readonly MetricDescription[] = [
     ['federation.replication.rejected', 'Messages of other datacenters refused.', 'from'],
     [
       'federation.replication.set_aside',
-      'Global items that were set aside because the primary had different values.',
+      'Global items that were set aside because the primary had another value or none.',
     ],
     [
       'federation.replication.unreadable',
@@ -231,7 +231,7 @@ const serviceTraffic: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['connect.open', 'Open connections of callers.', 'service'],
     ['connect.upstream.open', 'Open connections to a called service.', 'service', 'upstream'],
-    ['mesh_gateway.connections', 'Connections that the gateway passes on.', 'datacenter'],
+    ['mesh_gateway.connections', 'Open connections that the gateway forwards.', 'datacenter'],
   ]),
   ...metrics('counter', '', [
     [

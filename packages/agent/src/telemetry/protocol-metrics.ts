@@ -3,7 +3,10 @@ import { type MetricDescription, metrics } from './metric-description.js';
 const serverPort: readonly MetricDescription[] = [
   ...metrics('gauge', '', [
     ['rpc.pool.connections', 'Connections to other servers.'],
-    ['rpc.pool.return_ways', 'Idle connections of servers that cannot be dialled.'],
+    [
+      'rpc.pool.return_ways',
+      'Idle connections that servers with `dial_only` keep open to this server, so that it can call them.',
+    ],
     ['rpc.port.connections', 'Connections to the server port.'],
     ['rpc.server.connections', 'Connections to the server port that carry requests.'],
   ]),
@@ -64,7 +67,10 @@ const raft: readonly MetricDescription[] = [
     ['raft.state.candidate', 'Times that this server became a candidate.'],
     ['raft.state.follower', 'Times that this server became a follower.'],
     ['raft.state.leader', 'Times that this server became the leader.'],
-    ['raft.transition.heartbeat_timeout', 'Elections because the leader was silent.'],
+    [
+      'raft.transition.heartbeat_timeout',
+      'Times that this server began an election because it heard from no leader in time.',
+    ],
     [
       'raft.transition.leader_lease_timeout',
       'Times that this server stepped down as leader because it could not reach a majority.',

@@ -10,8 +10,9 @@ const INTRODUCTION = `# Commands of the agent
 
 Every command of \`konsul\`. \`npm run docs:reference\` generates this page from the program.
 
-Flags begin with one dash or two. Their value follows after \`=\` or as the next word. Boolean flags are off by
-default. \`konsul COMMAND -help\` shows the same text in the terminal. The exit code is 0 on success.
+Flags begin with one dash or two. A flag's value follows after \`=\` or as the next word. A boolean flag needs no
+value, and is off unless its description names another default; \`-flag=false\` turns it off.
+\`konsul COMMAND -help\` shows a command's description and flags in the terminal. The exit code is 0 on success.
 `;
 
 interface NamedCommand {
@@ -34,8 +35,9 @@ export async function commandsPage(): Promise<string> {
     '## Connection flags',
     '',
     ...flagTable(clientFlags),
-    'Without `-ca-file` and `-ca-path`, commands trust the authorities that the machine trusts. They use `HTTP_PROXY`,',
-    '`HTTPS_PROXY` and `NO_PROXY`, but always connect directly to an agent on the same machine.',
+    'Without `-ca-file` and `-ca-path` (or `CONSUL_CACERT` and `CONSUL_CAPATH`), commands trust the certificate authorities',
+    'that the machine trusts. Commands follow the proxy variables `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, but never',
+    'use a proxy for `localhost` or a loopback address.',
     '',
     '## Datacenter flags',
     '',
@@ -94,7 +96,7 @@ function keyTable(flags: readonly FlagSpec[]): readonly string[] {
     return [nameOf(flag), code(key), defaultOfKey(key), flag.help];
   });
   return [
-    'These flags set [keys of the configuration](agent-configuration.md), and override configuration files:',
+    'These flags set [keys of the configuration](agent-configuration.md). A flag overrides the value in configuration files, except that a repeatable flag adds to the values in the files:',
     '',
     ...table(['flag', 'key', 'default', 'meaning'], rows),
   ];

@@ -7,17 +7,24 @@ import { code, table } from './markdown.js';
 
 const INTRODUCTION = `# Configuration of the agent
 
-Every key of a configuration file. Each block is followed by the blocks inside it. \`npm run docs:reference\`
+This page lists every key of a configuration file. Each block of keys has its own table, after the table of the block
+that contains it. \`npm run docs:reference\`
 generates this page from the program's schema.
 
-Files are JSON or HCL. They are YAML if their name ends with \`.yaml\` or \`-config-format=yaml\` is given.
-\`-config-file\` and \`-config-dir\` are merged in the order given, files of a directory in the order of their
-names, and flags last. A later value replaces an earlier one, and lists are joined. Keys may be written in any
-letter case and without \`_\`. An empty text counts as not given. Addresses may be templates such as
+The ending of a file's name gives its format: \`.json\`, \`.hcl\`, or \`.yaml\` and \`.yml\`. \`-config-format\` sets one format
+for all files, whatever their names. In a directory, the agent reads only \`.json\` and \`.hcl\` files, unless
+\`-config-format\` is given.
+
+The agent reads \`-config-file\` and \`-config-dir\` in the order of the command line, the files of a directory in the
+order of their names, and all other flags last. A later value replaces an earlier one, but lists are concatenated, and
+blocks are merged key by key. Keys may be written in any letter case and without \`_\`. An empty string counts as not
+given, except for a few keys such as \`datacenter\`, \`bind_addr\` and \`telemetry.metrics_prefix\`. The addresses that the
+agent binds and advertises may be templates such as
 \`{{ GetInterfaceIP "eth0" }}\`. Durations have units: \`"90s"\`, \`"1h30m"\`.
 
-↻ marks keys that take effect on a reload: SIGHUP, \`konsul reload\` or \`PUT /v1/agent/reload\`. A reload names the
-changed keys that need a restart. \`konsul validate FILE\` checks files by the same rules as the start.
+↻ marks keys that take effect on a reload: SIGHUP, \`konsul reload\` or \`PUT /v1/agent/reload\`. All other keys need a
+restart; if one of them has changed, a reload names it in the agent's log. \`konsul validate FILE\` checks a configuration
+as a starting agent would, but does not test whether the data directory can be written or the ports are free.
 `;
 
 interface Block {
@@ -53,7 +60,7 @@ export function configurationPage(): string {
   lines.push(...table(['key', 'newer key'], olderRows(agentKeys, '')));
   lines.push('## Keys without effect', '');
   lines.push(
-    'Files may contain these keys of Consul. The agent and `konsul validate` warn that they have no effect.',
+    'Konsul accepts these keys of Consul so that existing files load, but ignores them. The agent and `konsul validate`\nwarn about such a key, unless its value asks for nothing or for what Konsul does anyway. The keys marked "refused"\nare an exception: turning one on makes the configuration invalid.',
     '',
   );
   lines.push(...table(['key', 'what it is', 'why it has no effect'], idleRows(agentKeys, '')));

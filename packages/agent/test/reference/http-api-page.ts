@@ -6,15 +6,17 @@ import { parametersOf, probeContext } from './route-probe.js';
 
 const INTRODUCTION = `# HTTP API of the agent
 
-Every route, with the parameters that it reads. \`npm run docs:reference\` generates this page from the program.
+This page lists every route with the query parameters that it reads. \`npm run docs:reference\` generates this page from the program.
 Requests and answers are those of Consul's API, with [these differences](coming-from-consul.md#http).
 
-\`:id\` stands for one part of the path, \`*\` for the rest of the path. \`?pretty\` indents JSON. Methods that are not
-listed get the answer 405. \`OPTIONS\` lists the methods of a route.
+In a route, a name with a colon such as \`:id\` stands for one segment of the path, and \`*\` for the rest of the path.
+\`?pretty\` indents the JSON of a response. Every route answers \`OPTIONS\` with its methods in the header \`Allow\`. Any
+other method that the table does not list for the route gets status 405.
 
-Without \`acl.enabled\`, everyone who can reach the API may use all of it. With \`acl.enabled\`, callers need
-[these rights](agent-http-rights.md). \`http_config.allow_write_http_from\` and \`http_config.block_endpoints\`
-[restrict the API](agent-configuration.md) for all callers.
+Without \`acl.enabled\`, the API needs no token: everyone who can reach it may read and write. With \`acl.enabled\`,
+callers need [these rights](agent-http-rights.md). [Two settings](agent-configuration.md) restrict all callers, whatever
+their token: \`http_config.allow_write_http_from\` accepts writes only from the listed networks, and
+\`http_config.block_endpoints\` refuses all requests to the listed path prefixes.
 `;
 
 interface DescribedRoute {
@@ -40,7 +42,7 @@ export async function httpApiPage(): Promise<string> {
     INTRODUCTION,
     '## Routes',
     '',
-    'A route that waits for `index` is a blocking query and takes the parameters of reads.',
+    'A route with `index` in the column "waits for" supports blocking queries: a GET with `?index=` waits until the data\nhas changed or the waiting time is over. Such a route also accepts the [parameters of reads](#parameters-of-reads).\nA route with `hash` in that column waits in the same way, but compares a hash of its response instead of an index.',
     '',
     ...table(['route', 'methods', 'what it does', 'parameters', 'waits for'], rows),
     '## Parameters of reads',

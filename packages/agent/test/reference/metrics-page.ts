@@ -4,38 +4,46 @@ import { code, table } from './markdown.js';
 
 const INTRODUCTION = `# Metrics of the agent
 
-Every metric that an agent emits. \`npm run docs:reference\` generates this page from the program's list of metrics,
+This page lists every metric that an agent, a proxy or a gateway emits. \`npm run docs:reference\` generates this page from the program's list of metrics,
 which a test compares with the source code.
 
-\`GET /v1/agent/metrics/prometheus\` is the address for Prometheus. It needs no setting, and its names are the same on
-every agent: the table has them in the column "in Prometheus". Each series has the labels \`dc\` and \`node\`, and timings
-are histograms in seconds. \`konsul_agent_info\` has the agent's \`role\` and \`version\` as labels.
+\`GET /v1/agent/metrics/prometheus\` is the route for Prometheus to scrape. It is always on; with access control, the
+token needs \`agent:read\`. Its metric names are the same on every agent, because they contain neither the configured
+prefix nor the node's name; the table lists them in the column "in Prometheus". Each series has the labels \`dc\` and
+\`node\`, and timings are histograms in seconds. The gauge \`konsul_agent_info\` is always 1, and has the agent's \`role\` and
+\`version\` as labels.
 
 ## Under Consul's names
 
-\`GET /v1/agent/metrics\` returns the last finished interval of 10 s. \`?format=prometheus\` returns totals since the
-start. It needs \`telemetry.prometheus_retention_time\`, and replaces each \`.\` and \`-\` in names by \`_\`.
+\`GET /v1/agent/metrics\` returns JSON: the counters and samples of the last finished 10-second interval, and the current
+value of each gauge. With \`?format=prometheus\`, it returns totals since the agent's start in Prometheus's text format,
+with \`_\` for each \`.\` and \`-\` in names. That response is empty unless \`telemetry.prometheus_retention_time\` is above 0.
 
-All names begin with \`telemetry.metrics_prefix\`, which is \`consul\` by default. In names of gauges, the node's name
-follows, unless \`telemetry.disable_hostname\` is set. A metric appears once it has been measured. Servers have more
-metrics than clients.
+On this route, a name consists of \`telemetry.metrics_prefix\` (\`consul\` by default) and the name in the column "metric".
+A gauge has the node's name between the two, unless \`telemetry.disable_hostname\` is set. A metric is missing until it
+has been measured for the first time. Client agents lack the metrics of servers, such as those of Raft.
 
-\`konsul connect proxy\` and \`konsul gateway\` emit the metrics that begin with \`connect.\` and \`mesh_gateway.\`. Give them
-\`-metrics\` with an address, at which Prometheus reads them. Their names begin with \`konsul\`.
+\`konsul connect proxy\` emits the metrics that begin with \`connect.\`, and \`konsul gateway\` those that begin with
+\`mesh_gateway.\`. Start these programs with \`-metrics=ADDRESS\`, and Prometheus can scrape them at that address, under the
+names in the column "in Prometheus". Proxies that run inside an agent (\`connect.run_proxies\`) add their metrics to
+those of the agent instead.
 
 ## Sent to statsd, statsite or DogStatsD
 
-\`telemetry.statsd_address\` (UDP), \`telemetry.statsite_address\` (TCP) and \`telemetry.dogstatsd_addr\` (UDP) send
-the same metrics under the same names: counters (\`|c\`) and samples (\`|ms\`) within 0.1 s, gauges (\`|g\`) every 5 s.
-Several can be set.
+\`telemetry.statsd_address\` (UDP), \`telemetry.statsite_address\` (TCP) and \`telemetry.dogstatsd_addr\` (UDP) each name
+a receiver to which the agent pushes its metrics, under the names of \`/v1/agent/metrics\`. The agent sends each count
+(\`|c\`) and each sample (\`|ms\`) within 0.1 s after it was measured, and all gauges (\`|g\`) every 5 s. If several of these
+keys are set, every receiver gets all metrics.
 
 | | statsd, statsite | DogStatsD |
 | --- | --- | --- |
 | labels | their values follow the name: \`consul.api.http.GET.v1_agent_self\` | tags, after \`telemetry.dogstatsd_tags\` |
 | names of gauges | with the node's name, as above | without the node's name, because DogStatsD knows the host |
 
-Datagrams stay below 1,400 bytes. If a receiver cannot be reached, the agent logs this once and tries again every
-5 s. Meanwhile it keeps the newest lines, up to 128 datagrams. Older lines are lost.
+The agent packs the measurements, one per line, into datagrams of less than 1,400 bytes. If a receiver cannot be
+reached, the agent logs this once and tries again every 5 s. Meanwhile it buffers the newest 128 datagrams for that
+receiver, and drops older ones. Over UDP, the agent notices a missing receiver only if sending fails or the receiver's
+host reports a closed port; otherwise the datagrams are lost unnoticed.
 
 ## All metrics
 `;

@@ -1,10 +1,12 @@
 /** Parameters of every read of the replicated state. */
 export const readParameters: Readonly<Record<string, string>> = {
-  index: 'Wait until the answer is newer than this index, which `X-Consul-Index` gave.',
+  index:
+    'The `X-Consul-Index` of an earlier response. The request waits until the data has a higher index, or until `wait` is over.',
   wait: 'The longest time to wait, such as `30s`.',
   consistent: 'Before it answers, the leader asks a majority whether it still leads.',
   stale: 'Any server may answer.',
-  max_stale: 'Any server may answer that has heard from the leader within this time.',
+  max_stale:
+    'Like `stale`, but a follower may answer only if it has heard from the leader within this time.',
   leader: 'The leader must answer, even if `discovery_max_stale` is set.',
   cached: 'The agent may answer from its cache; `Cache-Control` limits the age of the answer.',
 };
@@ -24,7 +26,8 @@ export const ownParameters: Readonly<Record<string, string>> = {
   pem: 'Return the certificates as a PEM file.',
   to: 'The number of the revision to restore.',
   rotate: 'Also make a new root certificate.',
-  acquire: 'Lock the key for this session. The answer is false if another session has the lock.',
+  acquire:
+    'Lock the key for this session. The answer is false if another session has the lock, or during the lock delay after the session of a former holder has ended.',
   action: '`found`, `join`, `remove`, `promote` or `switch`.',
   address: 'The address of a server.',
   by: '`source` or `destination`: the end of an intention that the names refer to.',
@@ -42,9 +45,9 @@ export const ownParameters: Readonly<Record<string, string>> = {
   force: 'Also accept a security file that would cut the agent off from its cluster.',
   format: '`text` or `json`; for metrics `prometheus`.',
   global: 'Include every datacenter that can be reached.',
-  hash: 'Wait until the answer has another `X-Consul-Contenthash`.',
+  hash: 'The `X-Consul-Contenthash` of an earlier response. The request waits until the hash differs, or until `wait` is over.',
   id: 'The id of a server.',
-  keys: 'Only the keys below the prefix.',
+  keys: 'Return only the names of the keys below the prefix, without values.',
   limit: 'The largest number of instances.',
   'local-only': 'Ask only the local datacenter.',
   logjson: 'Return each line as JSON.',
@@ -57,7 +60,7 @@ export const ownParameters: Readonly<Record<string, string>> = {
   'of-node': 'Only changes of the node with this name.',
   'of-service': 'Only changes of the service with this name.',
   passing: 'Only instances whose checks all pass.',
-  peer: 'A peer to ask; there are none, so the answer is empty.',
+  peer: 'A peered cluster to ask. Konsul has no cluster peering, so the answer is empty.',
   policy: 'Only objects with the policy of this id.',
   prune: 'Remove the member from the list at once.',
   raw: 'Return only the value, unencoded.',
@@ -79,5 +82,6 @@ export const ownParameters: Readonly<Record<string, string>> = {
   'up-to': 'Forget the set-aside items up to and including this index.',
   values: 'Search the first 512 KiB of each value, too.',
   wan: 'Use the WAN pool instead of the LAN pool.',
-  without: 'The members that the promotion need not wait for: `nobody`, `silent` or `unmerged`.',
+  without:
+    'The datacenters that a promotion does not wait for: `nobody` (default), `silent` (those that do not answer) or `unmerged` (also those that cannot send their data).',
 };

@@ -5,46 +5,60 @@ import { routeRights } from './route-rights.js';
 
 const INTRODUCTION = `# Rights that routes need
 
-The rights that a token needs when \`acl.enabled\` is set. A test calls every route with and without each right in
-this table.
+This page lists the rights that a token needs for each route when \`acl.enabled\` is set. A test calls every route with
+and without each right in the table.
 
 A right applies to the object that the request names: \`key:write\` to the key, \`service:read\` to the service,
-\`session:write\` to the session's node. The rules of the token's policies grant it, or \`acl.default_policy\` if no
-rule covers the object. Every route that needs a right refuses a token that does not exist.
+\`session:write\` to the session's node. The rules of the token's policies, roles and identities decide whether the token
+has the right. If no rule covers the object, \`acl.default_policy\` decides, except that \`acl:read\` and \`acl:write\` always
+need a rule. Every route that needs a right refuses a token that does not exist.
+
+The column "without them" says what happens to a caller that lacks the rights:
 
 - **refused**: the answer is 403, and its text names the missing right.
-- **shown less**: the answer leaves out everything that the caller may not see. It then has the header
-  \`X-Consul-Results-Filtered-By-ACLs\`, except for callers without a token.
-- **agent**: the agent that gets the request checks the rights itself. It shortens lists and refuses everything else.
-  If the table names a right on the service and one on the node, the first applies to everything that belongs to a
-  service, and the second to the rest.
+- **shown less**: the answer leaves out everything that the caller may not see. If anything was left out, the
+  answer has the header \`X-Consul-Results-Filtered-By-ACLs\`; anonymous callers never get this header.
+- **agent**: the agent that gets the request checks the rights itself, instead of a server. It removes from a list the
+  items that the caller may not see, and answers other requests with 403. Where the table names a \`service\` right "or" a
+  \`node\` right, services and their checks need the \`service\` right, and checks of the node itself need the \`node\` right.
 `;
 
 const NOTES = `## Rules that do not fit into the table
 
-- Deregistering needs \`node:write\`, or \`service:write\` on the service that is removed or that loses a check.
-- Registering a service needs \`service:write\` on its name, on the service that had its id before, and on the service
-  that it is a proxy for. Registering a check needs the right on its service, or on the node if it has no service.
-  A registration that changes the node also needs \`node:write\`.
-- Changing an intention by its id: a caller that may see some intentions, but not this one, is told that it does not
-  exist. \`PUT\` answers 404, and \`DELETE\` answers \`true\`.
-- Deleting a tree of keys needs a rule with \`write\` for the whole prefix, and no rule below it that allows less.
-  Reading a tree leaves out keys without \`key:read\`. With \`acl.enable_key_list_policy\`, reading a tree needs the
-  level \`list\` on the prefix.
-- In a transaction, the results of reads leave out everything that the caller may not see. Writes and checks need the same rights as single requests. If one is
-  refused, the answer is 409 with a list of the refused operations, and nothing is changed.
-- Every caller that knows the id of a prepared query without a name can use it. Lists show such a query only to
-  callers with \`acl:write\`. A query that has a token runs with the rights of that token.
-- In a federation, some requests need the right in the primary datacenter: writing data that all datacenters share,
-  \`/v1/snapshot\`, \`/v1/operator/federation\` except for reading, and seeing the secrets of tokens that are valid in
-  all datacenters.
+- \`/v1/catalog/deregister\` needs \`node:write\` on the node. To remove only a service or one of its checks,
+  \`service:write\` on that service is enough, too.
+- Registering a service needs \`service:write\` on its name. If it replaces a service with the same id, or is a proxy for
+  another service, it needs \`service:write\` on that service, too. Registering a check needs \`service:write\` on its
+  service, or \`node:write\` if it has no service; the same goes for an existing check that it replaces. A registration in
+  the catalogue that creates the node or changes its data also needs \`node:write\`.
+- The rights for a config entry depend on its kind; the table shows those for \`service-defaults\`, \`service-resolver\`,
+  \`service-router\` and \`service-splitter\`. \`service-intentions\` needs the \`intention\` rights. Writing any other kind
+  needs \`mesh:write\`, for which \`operator:write\` stands in if the token has no \`mesh\` rule.
+- If a caller changes or deletes an intention by its id, and may read some intentions but not this one, the agent acts
+  as if the intention did not exist: \`PUT\` answers 404, and \`DELETE\` answers \`true\` but deletes nothing.
+- Deleting all keys below a prefix needs \`key:write\` on the whole prefix. The request is refused if any rule of the
+  token for a name below the prefix allows less than \`write\`, even if no such key exists. Reading all keys below a
+  prefix leaves out those on which the caller lacks \`key:read\`. With \`acl.enable_key_list_policy\`, such a read is
+  refused unless the caller has \`list\` or \`write\` on the prefix.
+- In a transaction, the results of reads leave out everything that the caller may not see. Each write needs the same
+  right as outside a transaction. \`check-index\` and \`check-session\` need \`key:read\`, and \`check-not-exists\` needs
+  \`key:write\`. If the caller lacks the right for any operation, the answer is 409 with a list of the refused
+  operations, and nothing is changed.
+- A prepared query without a name is protected only by its id: every caller that knows the id can read, change and
+  delete the query without a \`query\` right. Lists show such a query only to callers with \`acl:write\`. Running a query
+  never needs a \`query\` right. The result has only the instances that the token stored in the query may read, or that
+  the caller may read if the query stores no token.
+- In a federation, some requests need a token that has the right in the primary datacenter, whichever datacenter gets
+  the request. A token that is local to a secondary, or a policy that is valid only there, does not count for them.
+  These requests are: writing global data, saving and restoring snapshots, changing the federation's members or primary
+  (also \`check\` and \`compare\`), listing and writing back set-aside items, and seeing the secrets of global tokens.
 - Starting a rollout needs the rights that writing each of its changes would need. The same rights, or
   \`operator:write\`, allow pausing, continuing and aborting an active rollout. Aborting a finished rollout restores
   the old values, so it needs the rights to write them, and \`operator:write\` is not enough.
-  Callers see a rollout if they have \`operator:read\` or may read all its items, and its values only if they
-  may read the items.
-- DNS uses the agent's token \`dns\`, or \`default\` if that is not set. For DNS, objects that the token may not see do
-  not exist.
+  A caller sees a rollout if it has \`operator:read\` or may read all items that the rollout changes. \`operator:read\`
+  alone does not show the old and new values: they need the right to read the items.
+- DNS queries carry no token, so the agent answers them with the rights of \`acl.tokens.dns\`, or of \`acl.tokens.default\`
+  if that is not set. Nodes and services that this token may not read are treated as if they did not exist.
 `;
 
 /** The page that lists the rights for every route. */
@@ -54,7 +68,12 @@ export function rightsPage(): string {
     return [path, method, listed(needs, ', '), without === 'nothing' ? '' : without];
   });
   const judgedByAgents = allRoutes(probeContext()).flatMap(({ path, rights = {} }) =>
-    Object.entries(rights).map(([method, needs]) => [path, method, listed(needs, ' or '), 'agent']),
+    Object.entries(rights).map(([method, needs]) => [
+      path,
+      method,
+      listed(needs, ' or '),
+      needs.length === 0 ? '' : 'agent',
+    ]),
   );
   const rows = [...judgedByServers, ...judgedByAgents]
     .sort(([left = ''], [right = '']) => (left < right ? -1 : left > right ? 1 : 0))

@@ -78,7 +78,11 @@ const gossipKeys: KeyTable<AgentSettings> = {
 const servers: KeyTable<AgentSettings> = {
   ...plainKeys(serverFields),
   performance: ['performance', performance, 'Settings for the speed of servers.'],
-  autopilot: ['autopilot', autopilot, 'Keeps the set of servers healthy.'],
+  autopilot: [
+    'autopilot',
+    autopilot,
+    'Removes dead servers from the Raft group, and gives new ones a vote once they are stable. Settings made by `konsul operator autopilot set-config` take precedence over this block.',
+  ],
   backup: [
     'backup',
     backup,

@@ -89,14 +89,23 @@ const locality: ValueKind<Fragment<Locality>> = section<Locality>({
 });
 
 const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
-  id: ['id', text(), 'Id, unique on this machine.', { otherwise: 'the name' }],
-  name: ['name', text(), 'Must be given. Instances of one service share it.'],
+  id: [
+    'id',
+    text(),
+    'Id, unique on this machine. A `sidecar_service` always gets the id of its service with `-sidecar-proxy` appended.',
+    { otherwise: 'the name' },
+  ],
+  name: [
+    'name',
+    text(),
+    'The name that all instances of the service share. Required, except in a `sidecar_service`, which by default gets the name of its service with `-sidecar-proxy` appended.',
+  ],
   tags: ['tags', texts(), 'Labels to select instances by.'],
   address: ['address', text(), 'Address of the service.', { otherwise: 'the address of the node' }],
   port: ['port', whole(0, 65_535), 'Port of the service.'],
   tagged_addresses: ['taggedAddresses', mapOf(taggedAddress), 'Further addresses, such as `wan`.'],
   meta: ['meta', meta, 'Names and values shown in the catalogue, at most 64.'],
-  weights: ['weights', weights, 'Weights of the instance in DNS answers.'],
+  weights: ['weights', weights, 'Weights of the instance in the SRV records of DNS answers.'],
   ...plainKeys(serviceFields),
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
   check: ['checks', blocks(check), 'A health check.'],

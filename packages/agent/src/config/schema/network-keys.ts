@@ -195,12 +195,20 @@ const tlsListener: ValueKind<Fragment<TlsListenerSource>> = section<TlsListenerS
     { isReloaded },
   ],
   key_file: ['keyFile', text(), 'Its private key.', { isReloaded }],
-  verify_incoming: ['verifyIncoming', flag(), 'Ask for a certificate, and check it.'],
-  verify_outgoing: ['verifyOutgoing', flag(), 'Dial with TLS, and check the certificate.'],
+  verify_incoming: [
+    'verifyIncoming',
+    flag(),
+    'Require a client certificate from callers, issued by a trusted authority.',
+  ],
+  verify_outgoing: [
+    'verifyOutgoing',
+    flag(),
+    'Connect to servers with TLS, and check their certificates.',
+  ],
   verify_server_hostname: [
     'verifyServerHostname',
     flag(),
-    'Also check that the certificate is for `server.<datacenter>.<domain>`.',
+    'Also check that the certificate of a server is for `server.<datacenter>.<domain>`. Implies `verify_outgoing`.',
   ],
   tls_min_version: [
     'minVersion',

@@ -5,13 +5,21 @@ import { blocks, flag, freeMap, text, type ValueKind, whole } from './values.js'
 const port = (): ValueKind<number> => whole(0, 65_535);
 
 const meshGateway: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
-  mode: ['Mode', text(), 'How other datacenters are reached.'],
+  mode: [
+    'Mode',
+    text(),
+    'Whether calls to other datacenters go through a gateway: `local`, `remote` or `none`.',
+  ],
 });
 
 const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   destination_type: ['DestinationType', text(), '`service` or `prepared_query`.'],
   destination_name: ['DestinationName', text(), 'Name of the service or query.'],
-  destination_peer: ['DestinationPeer', text(), 'The peer that it is imported from.'],
+  destination_peer: [
+    'DestinationPeer',
+    text(),
+    'A peered cluster. Konsul has no peering, so the built-in proxy refuses such an upstream.',
+  ],
   datacenter: ['Datacenter', text(), 'Datacenter of the upstream service.'],
   local_bind_address: [
     'LocalBindAddress',
@@ -29,7 +37,11 @@ const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
     'Where the proxy accepts calls for the upstream service.',
   ],
   local_bind_socket_mode: ['LocalBindSocketMode', text(), 'Permissions of that socket.'],
-  config: ['Config', freeMap(), 'Free-form proxy settings for this upstream.'],
+  config: [
+    'Config',
+    freeMap(),
+    'Free-form settings for this upstream. The built-in proxy reads only `connect_timeout_ms`.',
+  ],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
 });
 
@@ -41,7 +53,11 @@ const exposedPath: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
 });
 
 const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
-  checks: ['Checks', flag(), 'Expose the health checks of the service.'],
+  checks: [
+    'Checks',
+    flag(),
+    'Expose the health checks of the service. The built-in proxy ignores this.',
+  ],
   paths: ['Paths', blocks(exposedPath), 'Paths of the service.'],
 });
 
@@ -73,11 +89,27 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
     text(),
     'Where the proxy reaches the local service.',
   ],
-  mode: ['Mode', text(), '`direct` or `transparent`.'],
-  config: ['Config', freeMap(), 'Free-form settings for the proxy.'],
+  mode: ['Mode', text(), '`direct` or `transparent`. The built-in proxy ignores `transparent`.'],
+  config: [
+    'Config',
+    freeMap(),
+    'Free-form settings. The built-in proxy reads only `bind_address`, `bind_port` and `local_service_address`.',
+  ],
   upstreams: ['Upstreams', blocks(upstream), 'Other services that the proxy gives access to.'],
   mesh_gateway: ['MeshGateway', meshGateway, 'How other datacenters are reached.'],
-  expose: ['Expose', expose, 'Paths that can be called from outside the mesh.'],
-  transparent_proxy: ['TransparentProxy', transparentProxy, 'For the mode `transparent`.'],
-  access_logs: ['AccessLogs', freeMap(), 'Settings for the access logs of the proxy.'],
+  expose: [
+    'Expose',
+    expose,
+    'Paths that can be called from outside the mesh. The built-in proxy ignores this block.',
+  ],
+  transparent_proxy: [
+    'TransparentProxy',
+    transparentProxy,
+    'For the mode `transparent`. The built-in proxy ignores this block.',
+  ],
+  access_logs: [
+    'AccessLogs',
+    freeMap(),
+    'Settings for access logs. The built-in proxy ignores them.',
+  ],
 });

@@ -53,7 +53,11 @@ const requestLimits: ValueKind<Fragment<RequestLimitSettings>> = section<Request
 
 export const limits: ValueKind<Fragment<LimitSettings>> = section<LimitSettings>({
   ...plainKeys(limitFields),
-  request_limits: ['requestLimits', requestLimits, 'Limits on all requests to this server.'],
+  request_limits: [
+    'requestLimits',
+    requestLimits,
+    'Rate limits on the requests that reach this server, from all callers together. Requests for the status of servers, for Raft and for autopilot are exempt.',
+  ],
 });
 
 const NO_CIRCONUS =

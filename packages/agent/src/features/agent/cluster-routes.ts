@@ -23,7 +23,8 @@ export function agentClusterRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/agent/self',
-      summary: 'What the agent knows of itself: configuration, member, statistics.',
+      summary:
+        'The configuration of this agent, its record as a gossip member, and its statistics.',
       rights: { GET: ['agent:read'] },
       methods: {
         GET: async (request) => {

@@ -23,7 +23,7 @@ export function agentTelemetryRoutes(context: RouteContext): readonly Route[] {
     {
       path: '/v1/agent/metrics',
       summary:
-        'What the agent measured in the last finished interval, or its totals for Prometheus.',
+        'The metrics of the last finished 10-second interval or, with `format=prometheus`, the totals since the start.',
       rights: { GET: ['agent:read'] },
       methods: { GET: (request) => getMetrics(context, request) },
     },

@@ -41,7 +41,8 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: PATH,
-      summary: 'The datacenters of the federation, and how far each is behind the primary.',
+      summary:
+        'The role and state of this datacenter in its federation, the members, and its replication lag. The primary reports the lag of each secondary.',
       methods: {
         GET: async ({ serveOptions }) =>
           json(federationView(await context.gateway.serve(federationStatus, {}, serveOptions))),

@@ -46,7 +46,8 @@ export function healthRoutes(context: RouteContext): readonly Route[] {
     },
     {
       path: '/v1/health/ingress/*',
-      summary: 'Always empty: nothing tells a gateway which services are behind it.',
+      summary:
+        'Always empty: Konsul has no ingress gateways, and their config entries have no effect.',
       methods: { GET: (request) => listIngressGateways(context, request) },
     },
     {

@@ -17,7 +17,8 @@ export function snapshotRoutes(context: RouteContext): readonly Route[] {
   return [
     {
       path: '/v1/snapshot',
-      summary: 'Saves everything that is replicated as an archive; PUT restores one.',
+      summary:
+        'GET returns the replicated state of the datacenter as an archive; PUT replaces the state by such an archive.',
       methods: {
         GET: (request) => save(context, request),
         PUT: (request) => restore(context, request),

@@ -17,7 +17,7 @@ const INTERVAL_MS_MIN = 5000;
 /** `debug`. Source: Consul's command of that name. */
 export const debug: CliCommand = {
   usage: '[options]',
-  help: 'Collects diagnostic data of an agent for some minutes, and writes it to an archive. The archive holds names, addresses, settings and the log; look through it before you send it.',
+  help: 'Collects diagnostic data of an agent, for 5 minutes by default, and writes it to an archive. The archive holds node names, addresses, settings and the log, so look through it before you share it.',
   flags: [
     ...clientFlags,
     ...valueFlags({

@@ -5,7 +5,7 @@ import type { CliCommand } from '../command.js';
 /** `demo`: not a command of Consul. */
 export const demo: CliCommand = {
   usage: '[options]',
-  help: 'Runs two datacenters on this machine and walks through their federation, or shows one network model.',
+  help: 'Starts two datacenters on this machine and demonstrates their federation step by step. With -model, it demonstrates that network topology instead.',
   flags: [
     ...booleanFlags({
       once: 'Exit after the walkthrough; the exit code says whether every step succeeded.',

@@ -7,7 +7,7 @@ import type { CliCommand } from '../command.js';
 /** `event`. Source: Consul's command of that name. */
 export const event: CliCommand = {
   usage: '[options] [PAYLOAD]',
-  help: 'Sends an event to all agents of a datacenter, or to those that match the filters. Filters are regular expressions that match anywhere in a name.',
+  help: 'Sends a user event by gossip to all agents of a datacenter. With -node, -service or -tag, only the agents that match keep the event. These filters are regular expressions, and match any part of a name unless they are anchored with ^ and $.',
   flags: [
     ...serverFlags,
     ...valueFlags({

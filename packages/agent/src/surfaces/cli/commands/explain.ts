@@ -14,7 +14,7 @@ const TIMEOUT_MS = 8500;
 /** `explain`. */
 export const explain: CliCommand = {
   usage: '[options] [DATACENTER | SERVICE | NODE]',
-  help: 'Names the reason why a datacenter, a service or a node does not work, and the cure. Without a name it looks at the datacenter of the agent. It exits with 1 if it finds a fault.',
+  help: 'Finds out why a datacenter, a service or a node does not work, and says how to fix it. Without a name, the command examines the datacenter of the agent. It exits with 1 if it finds any fault, even one that does not stop the subject from working.',
   flags: [...serverFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 1);

@@ -17,7 +17,7 @@ const CHANGES = [
 /** `keyring`. Source: Consul's command of that name. */
 export const keyring: CliCommand = {
   usage: '[options]',
-  help: 'Lists or changes the keys that gossip is encrypted with, in every pool of every datacenter.',
+  help: 'Lists or changes the keys that encrypt gossip, in the WAN pool and in the LAN pools and segments of all known datacenters.',
   flags: [
     ...clientFlags,
     ...booleanFlags({

@@ -24,7 +24,7 @@ const CHILD_FAILED = 2;
 export const lock: CliCommand = {
   usage: '[options] PREFIX CHILD...',
   programAt: 1,
-  help: 'Acquires a lock, runs a program, and releases the lock when the program exits. If the lock is lost, the program is terminated.',
+  help: 'Acquires a lock on the key PREFIX/.lock, runs the program CHILD, and releases the lock when the program exits. If the lock is lost, the program gets SIGTERM, and SIGKILL 5 s later.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
@@ -36,7 +36,7 @@ export const lock: CliCommand = {
     }),
     ...valueFlags({
       'monitor-retry':
-        'How many reads of the lock may fail in a row before it counts as lost. Default 3.',
+        'How often a failed read of the lock is retried, a second apart, before the lock counts as lost. Default 3.',
       n: 'Number of holders that may have the lock at the same time. Default 1.',
       name: 'Name of the session.',
       timeout: 'Longest wait for the lock, such as 30s. Default: for ever.',

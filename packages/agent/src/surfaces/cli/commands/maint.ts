@@ -11,7 +11,7 @@ const SERVICE_CHECK = '_service_maintenance:';
 /** `maint`. Source: Consul's command of that name. */
 export const maint: CliCommand = {
   usage: '[options]',
-  help: 'Turns maintenance mode of a node or of one of its services on or off. The mode adds a critical check, which survives restarts. Without options, lists everything in maintenance.',
+  help: 'Turns maintenance mode of a node or of one of its services on or off. The mode adds a critical check, so that DNS and queries for healthy instances leave the node or service out. The mode survives a restart of the agent. Without -enable and -disable, the command lists what is in maintenance on this agent.',
   flags: [
     ...clientFlags,
     ...booleanFlags({ enable: 'Begin maintenance.', disable: 'End maintenance.' }),

@@ -22,7 +22,7 @@ export const members: CliCommand = {
     ...clientFlags,
     ...booleanFlags({
       detailed: 'Show all tags.',
-      wan: 'List the servers of all datacenters.',
+      wan: 'List the members of the WAN pool, which are servers. The agent must be a server.',
     }),
     ...valueFlags({
       filter: 'Filter expression that members must match.',

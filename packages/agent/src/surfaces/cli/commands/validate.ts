@@ -8,7 +8,7 @@ import { readFormat } from '../config-format.js';
 /** `validate`. Source: Consul's command of that name. */
 export const validate: CliCommand = {
   usage: '[options] FILE_OR_DIRECTORY...',
-  help: 'Checks configuration files without starting anything.',
+  help: 'Checks configuration files without starting an agent. The files are merged as the agent would merge them, so together they must form a complete configuration.',
   flags: [
     ...valueFlags({
       'config-format': 'Format of all files, whatever their names: json, hcl or yaml.',

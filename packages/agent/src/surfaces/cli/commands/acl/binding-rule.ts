@@ -60,7 +60,7 @@ function contentOf({ flags }: CommandContext): ApiFields {
 /** `acl binding-rule create`. Source: Consul's command of that name. */
 export const bindingRuleCreate: CliCommand = shownCommand({
   usage: '-method NAME -bind-name NAME [options]',
-  help: 'Creates a binding rule, which gives rights to those who log in by an auth method.',
+  help: 'Creates a binding rule, which decides what rights a token gets when a caller logs in by an auth method.',
   flags: [...valueFlags({ method: 'The auth method.' }), ...content],
   failure: 'Failed to create new binding rule',
   render: renderRule,
@@ -102,7 +102,7 @@ export const bindingRuleRead: CliCommand = readCommand(rules, 'Shows a binding r
 /** `acl binding-rule delete`. Source: Consul's command of that name. */
 export const bindingRuleDelete: CliCommand = deleteCommand(
   rules,
-  'Deletes a binding rule. Existing tokens keep the rights that they got from the rule.',
+  'Deletes a binding rule. Tokens from earlier logins keep the rights that they got from the rule.',
 );
 
 /** `acl binding-rule list`. Source: Consul's command of that name. */

@@ -34,7 +34,10 @@ const content: readonly FlagSpec[] = [
     description: 'Human-readable description.',
     rules: 'The rules: given directly, as @FILE, or as - for standard input.',
   }),
-  ...listFlags({ 'valid-datacenter': 'Datacenter in which the policy is valid. Repeatable.' }),
+  ...listFlags({
+    'valid-datacenter':
+      'Datacenter in which the policy is valid; a policy without any is valid in all. Repeatable.',
+  }),
 ];
 
 async function rulesOf({ flags, host }: CommandContext): Promise<string> {
@@ -54,7 +57,7 @@ function warnOfUnknown({ complain }: CommandContext, rules: string): void {
 /** `acl policy create`. Source: Consul's command of that name. */
 export const policyCreate: CliCommand = shownCommand({
   usage: '-name NAME [options]',
-  help: 'Creates a policy: rules that tokens and roles can have.',
+  help: 'Creates a policy: a named set of access rules that can be attached to tokens and roles.',
   flags: [...valueFlags({ name: 'Its name.' }), ...content],
   failure: 'Failed to create new policy',
   render: renderPolicy,
@@ -110,7 +113,7 @@ export const policyRead: CliCommand = readCommand(policies, 'Shows a policy with
 /** `acl policy delete`. Source: Consul's command of that name. */
 export const policyDelete: CliCommand = deleteCommand(
   policies,
-  'Deletes a policy. Tokens and roles that have it lose its rights.',
+  'Deletes a policy. Tokens and roles that refer to the policy stay, but its rules no longer apply to them.',
 );
 
 /** `acl policy list`. Source: Consul's command of that name. */

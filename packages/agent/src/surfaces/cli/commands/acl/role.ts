@@ -33,7 +33,7 @@ const content: readonly FlagSpec[] = [
 /** `acl role create`. Source: Consul's command of that name. */
 export const roleCreate: CliCommand = shownCommand({
   usage: '-name NAME [options]',
-  help: 'Creates a role: rights that several tokens share.',
+  help: 'Creates a role: a named set of policies and identities that can be attached to several tokens.',
   flags: [...valueFlags({ name: 'Its name.' }), ...content],
   failure: 'Failed to create new role',
   render: renderRole,
@@ -97,7 +97,7 @@ export const roleRead: CliCommand = readCommand(roles, 'Shows a role.');
 /** `acl role delete`. Source: Consul's command of that name. */
 export const roleDelete: CliCommand = deleteCommand(
   roles,
-  'Deletes a role. Tokens that have it lose its rights.',
+  'Deletes a role. Tokens that refer to the role stay, but lose the rights that they had through it.',
 );
 
 /** `acl role list`. Source: Consul's command of that name. */

@@ -1,8 +1,9 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
 import { attempt } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { isConfirmed } from '../../confirm.js';
+import { confirmFlags, isConfirmed } from '../../confirm.js';
 import type { ApiClient } from '../../http-client.js';
 import { readImage } from '../snapshot/read-image.js';
 import { snapshotRestore } from '../snapshot/restore.js';
@@ -15,14 +16,15 @@ import { restoreKeys } from './restore-keys.js';
 export const backupRestore: CliCommand = {
   ...snapshotRestore,
   usage: '[options] [FILE]',
+  help: `${snapshotRestore.help} Unlike \`snapshot restore\`, this command first says what it would replace, and needs a confirmation or -yes. With -prefix, it restores only the keys below that prefix.`,
   flags: [
-    ...snapshotRestore.flags,
+    ...clientFlags,
+    ...confirmFlags,
     ...valueFlags({
       datacenter: 'Datacenter to restore. Default: that of the agent.',
       file: 'File to read.',
-      format: 'pretty, or json for tools.',
       prefix:
-        'Restore only keys with this prefix, for example global/app/. All other data stays as it is.',
+        'Restore only the saved keys with this prefix, for example global/app/. Keys that were created since the backup, and all other data, stay as they are.',
     }),
   ],
   async run(context) {

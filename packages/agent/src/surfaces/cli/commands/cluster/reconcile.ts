@@ -26,7 +26,7 @@ const COLUMNS = ['Datacenter', 'Primary', 'Epoch', 'State', 'Proven', 'Set aside
 /** `cluster reconcile`. */
 export const clusterReconcile: CliCommand = {
   usage: '[options]',
-  help: 'Checks whether the datacenters of a federation have the same primary and the same global data, and makes them agree again, for example after a network failure or two promotions. Each datacenter compares all its global data with the primary.',
+  help: 'Checks whether the datacenters of a federation have the same primary and the same global data, and makes them agree again, for example after a network failure or two promotions. Each reachable secondary compares all its global data with that of the primary. The exit code is 1 if a datacenter does not answer, or if they do not agree within a minute.',
   flags: [
     ...changeFlags,
     ...booleanFlags({

@@ -14,10 +14,12 @@ const LOOK_INTERVAL_MS = 250;
 /** `cluster recover`. */
 export const clusterRecover: CliCommand = {
   usage: '[options]',
-  help: 'Makes the addressed server the only Raft member of its datacenter, when most of the others are gone for good and there is no leader. New servers are then added by starting them.',
+  help: 'Makes the server at -http-addr the only Raft member of its datacenter, so that it can lead again after the quorum was lost for good. Writes that this server never received are lost. The command is refused while there is a leader, or while a majority of the voters is alive. Afterwards, start new servers and let them join this one.',
   flags: [
     ...clientFlags,
-    ...booleanFlags({ yes: 'Proceed. Without this flag the command only says what it would do.' }),
+    ...booleanFlags({
+      yes: 'Proceed without asking. Otherwise the command says what it would do and, in a terminal, asks for confirmation.',
+    }),
     ...valueFlags({ format: 'pretty, or json for tools.' }),
   ],
   async run(context) {

@@ -17,7 +17,7 @@ interface Standing {
 /** `cluster status`. */
 export const clusterStatus: CliCommand = {
   usage: '[options]',
-  help: 'Shows whether the servers of a datacenter have a leader, are healthy, and how many more may fail.',
+  help: 'Shows the leader of a datacenter, whether its servers are healthy, and how many more of them may fail without a loss of the quorum. The exit code is 1 if a datacenter that is shown is unhealthy or does not answer.',
   flags: [
     ...serverFlags,
     ...booleanFlags({ 'all-datacenters': 'Show every known datacenter.' }),

@@ -10,7 +10,7 @@ const PATH = 'connect/ca/configuration';
 /** `connect ca get-config`. Source: Consul's command of that name. */
 export const caGetConfig: CliCommand = {
   usage: '[options]',
-  help: 'Prints how certificates are issued.',
+  help: 'Prints the configuration of the certificate authority of the service mesh as JSON, such as the key type and the lifetimes of certificates.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
@@ -24,7 +24,7 @@ export const caGetConfig: CliCommand = {
 /** `connect ca set-config`. Source: Consul's command of that name. */
 export const caSetConfig: CliCommand = {
   usage: '-config-file=FILE [options]',
-  help: 'Changes how certificates are issued. Settings that the file leaves out get their defaults.',
+  help: 'Replaces the configuration of the certificate authority of the service mesh. Settings that the file leaves out are reset to their defaults. In the primary datacenter, another type or size of key also makes a new root certificate.',
   flags: [
     ...serverFlags,
     ...valueFlags({
@@ -51,7 +51,7 @@ export const caSetConfig: CliCommand = {
  */
 export const caRotate: CliCommand = {
   usage: '[options]',
-  help: 'Makes a new root certificate. The former root cross-signs it, and stays trusted until every certificate is renewed.',
+  help: 'Makes a new root certificate for the service mesh. The former root cross-signs it, and stays trusted for twice the lifetime of service certificates (LeafCertTTL), so that the certificates issued under it can expire first. In a federation, only the primary datacenter makes roots.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);

@@ -24,7 +24,7 @@ type World = ReturnType<typeof meshWorldOf>;
 /** `connect proxy`. Source: Consul's command of that name. */
 export const connectProxy: CliCommand = {
   usage: '[options]',
-  help: 'Connects a service with others by mutual TLS. Intentions decide which callers are accepted. Each upstream service gets a port on this machine. With -sidecar-for or -proxy-id, the settings come from the registration. Otherwise give -service and the other flags.',
+  help: 'Runs a sidecar proxy, which connects one service with others by mutual TLS. The proxy passes an incoming connection on to its service only if the intentions allow the caller. For each upstream (a service that this service calls), the proxy listens on a local port and forwards the connections. With -sidecar-for or -proxy-id, the settings come from the proxy that is registered with the agent. Otherwise give -service, with -upstream or with -listen and -service-addr.',
   flags: [...clientFlags, ...meshFlags, ...proxyFlags],
   async run(context) {
     refuseMore(context.positionals, 0);

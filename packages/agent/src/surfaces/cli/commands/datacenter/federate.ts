@@ -11,7 +11,7 @@ import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
 /** `datacenter federate`. */
 export const datacenterFederate: CliCommand = {
   usage: '[options] -primary=DATACENTER',
-  help: 'Brings two datacenters into one federation, of which one is the primary. If only one of the two belongs to a federation, that federation keeps its global data. Naming the same datacenter as primary and as secondary creates a new federation.',
+  help: 'Brings two datacenters into one federation, in which they share global data. If only one of the two belongs to a federation, the other joins it: the joining datacenter takes over the global data, and sets aside its own global items that differ. If -primary and -secondary are the same datacenter, it creates a federation with itself as the only member.',
   flags: [
     ...changeFlags,
     ...valueFlags({

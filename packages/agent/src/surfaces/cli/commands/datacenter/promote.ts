@@ -26,7 +26,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
   usage: '[options] [DATACENTER]',
-  help: 'Makes a datacenter, by default that of the agent, the primary when the old one is gone. The new primary fetches missing data from all datacenters that answer, and does not wait for the others.',
+  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing.',
   flags: [
     ...changeFlags,
     ...valueFlags({

@@ -14,7 +14,7 @@ import {
 /** `datacenter remove`. */
 export const datacenterRemove: CliCommand = {
   usage: '[options] DATACENTER',
-  help: 'Takes a datacenter out of the federation. The primary must answer.',
+  help: 'Takes a secondary datacenter out of the federation. The primary datacenter must be reachable; the removed one need not be.',
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;

@@ -17,7 +17,7 @@ const KEYS_SHOWN_MAX = 10;
 /** `datacenter set-aside`. */
 export const datacenterSetAside: CliCommand = {
   usage: '[options]',
-  help: 'Lists global items that a datacenter set aside because the primary had different values. For example, a former primary that returns sets aside the writes that it had not replicated. Write back the items that you still need, then clear the list with -forget.',
+  help: 'Lists the global items that a datacenter set aside: replication replaced or removed them because the primary had another value or none, and kept a copy in this list. For example, a former primary that returns sets aside the writes that it had not replicated. Restore the items that you still need with -write-back, then clear the list with -forget.',
   flags: [
     ...changeFlags,
     ...booleanFlags({

@@ -26,7 +26,7 @@ const LOOK_INTERVAL_MS = 250;
 /** `datacenter switch`. */
 export const datacenterSwitch: CliCommand = {
   usage: '[options] DATACENTER',
-  help: 'Hands the primary role to another datacenter without any loss. The present primary must answer.',
+  help: 'Hands the primary role to another datacenter without losing a write. Both that datacenter and the current primary must be reachable. Global writes wait until the new primary has proven that it holds all global data; if that takes more than 10 s, the primary stays the same.',
   flags: changeFlags,
   async run(context) {
     const { client, positionals } = context;

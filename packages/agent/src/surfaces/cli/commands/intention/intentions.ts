@@ -243,7 +243,7 @@ export const intentionMatch: CliCommand = {
 /** `intention check`. Source: Consul's command of that name. */
 export const intentionCheck: CliCommand = {
   usage: '[options] SRC DST',
-  help: 'Tells whether a service may connect to another; the exit code is 2 if not.',
+  help: 'Tells whether the intentions allow the service SRC to connect to the service DST. The exit code is 0 if they do, and 2 if they do not.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     const call = { path: 'connect/intentions/check', query: endsOf(positionals) };

@@ -10,7 +10,7 @@ import { kvPath, readKey, requireKey, rolloutNote } from './pair.js';
 /** `kv delete`. Source: Consul's command of that name. */
 export const kvDelete: CliCommand = {
   usage: '[options] KEY_OR_PREFIX',
-  help: 'Removes a key, or all below a prefix.',
+  help: 'Removes a key or, with -recurse, all keys that begin with a prefix.',
   flags: [
     ...serverFlags,
     ...booleanFlags({

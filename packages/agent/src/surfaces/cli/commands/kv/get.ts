@@ -13,12 +13,12 @@ const DETAIL_GAP_WIDTH = 6;
 /** `kv get`. Source: Consul's command of that name. */
 export const kvGet: CliCommand = {
   usage: '[options] [KEY_OR_PREFIX]',
-  help: 'Prints the value of a key, or all below a prefix. If this datacenter does not have the key, the global keys are searched.',
+  help: 'Prints the value of a key or, with -recurse, all keys below a prefix with their values. If a single KEY does not exist or may not be read, the command prints global/KEY instead, if that exists; -recurse and -keys have no such fallback.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
       base64: 'Print the value in base64.',
-      detailed: 'Print all facts about the key besides its value.',
+      detailed: 'Also print the flags, the indexes and the session of the key.',
       keys: 'Print keys below the prefix without values.',
       recurse: 'Print everything below the prefix.',
     }),

@@ -13,7 +13,7 @@ import { letterCaseWarning } from './pair.js';
 /** `kv import`. Source: Consul's command of that name. */
 export const kvImport: CliCommand = {
   usage: '[options] DATA',
-  help: 'Writes keys from the output of export: as given, from a file as @FILE, or from standard input as -. Keys are written in the order given, up to 128 at once. When one fails, the keys written before it stay.',
+  help: 'Writes the keys in the JSON that `kv export` prints. DATA is the JSON itself, @FILE to read it from a file, or - to read it from standard input. The keys are written in their order, in transactions of up to 128 keys. If a key cannot be written, the import stops, and the keys written before it stay.',
   flags: [...serverFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
   async run({ client, flags, host, positionals, say, complain }) {
     refuseMore(positionals, 1);

@@ -16,7 +16,7 @@ function prefixOf(positionals: readonly string[]): { prefix: string; path: strin
 /** `rollout prefix set`. */
 export const prefixSet: CliCommand = {
   usage: '-wave=DATACENTERS [options] PREFIX',
-  help: 'Turns every plain write of a key below a global prefix into a rollout with these waves. Such keys cannot be locked.',
+  help: 'Turns every later write or deletion of a key below PREFIX, such as by `kv put`, into a rollout with the waves of -wave. PREFIX must begin with global/. Keys below it cannot be locked.',
   flags: [...serverFlags, ...scheduleFlags],
   async run({ client, flags, positionals, say }) {
     const { prefix, path } = prefixOf(positionals);
@@ -30,7 +30,7 @@ export const prefixSet: CliCommand = {
 /** `rollout prefix delete`. */
 export const prefixDelete: CliCommand = {
   usage: '[options] PREFIX',
-  help: 'Deletes a rollout prefix. Its keys, and the rollouts that are under way, stay as they are.',
+  help: 'Deletes a rollout prefix, so that writes below it take effect at once again instead of becoming rollouts. Its keys, and the rollouts that are under way, stay as they are.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
     const { prefix, path } = prefixOf(positionals);

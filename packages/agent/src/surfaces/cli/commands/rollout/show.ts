@@ -27,7 +27,7 @@ export const rolloutList: CliCommand = {
 /** `rollout show`. */
 export const rolloutShow: CliCommand = {
   usage: '[options] ID',
-  help: 'Shows a rollout with its old and new values, and asks each datacenter about it. A rollout that was halted, aborted or reverted keeps its values only if they fit into 64 KiB.',
+  help: 'Shows a rollout with the old and new values of its items, and its status in each datacenter. For a rollout that was halted, aborted or reverted, these values are shown only if together they take at most 64 KiB.',
   flags: [
     ...serverFlags,
     ...formatFlag,

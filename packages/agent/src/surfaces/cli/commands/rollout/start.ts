@@ -11,7 +11,7 @@ import { changesText, datacentersText } from './render.js';
 /** `rollout start`. */
 export const rolloutStart: CliCommand = {
   usage: '[options] [KEY=DATA | KEY=@FILE | KEY | SOURCE:DESTINATION[=allow|deny]]...',
-  help: 'Changes global keys, intentions, config entries, policies and roles in waves: one group of datacenters at a time. All changes are reverted if a check becomes critical or a service vanishes. A key or an intention without "=" is deleted.',
+  help: 'Changes global keys, intentions, config entries, policies and roles in waves: one group of datacenters at a time. The rollout is reverted everywhere if, in a datacenter that has the new values, a check becomes critical or a service loses its last healthy instance. It is also reverted if such a datacenter loses contact with the primary for 10 s. An argument without "=" deletes that key or intention.',
   flags: [
     ...serverFlags,
     ...scheduleFlags,

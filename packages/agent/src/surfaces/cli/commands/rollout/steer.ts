@@ -30,7 +30,7 @@ function steerCommand(action: string, failure: string, help: string): CliCommand
 export const rolloutPause: CliCommand = steerCommand(
   'pause',
   'Error pausing the rollout',
-  'Pauses a rollout before its next wave. Datacenters that already have the new values keep them. The rollout is still reverted if a check becomes critical.',
+  'Pauses a rollout before its next wave. Datacenters that already have the new values keep them. Their health is still watched: a check that becomes critical in one of them still reverts the rollout.',
 );
 
 /** `rollout continue`. */
@@ -44,5 +44,5 @@ export const rolloutContinue: CliCommand = steerCommand(
 export const rolloutAbort: CliCommand = steerCommand(
   'abort',
   'Error aborting the rollout',
-  'Reverts a rollout in all datacenters at once. If the rollout has already finished, the old values are written back, unless somebody has changed them since.',
+  'Reverts a rollout in all datacenters, without waves. The primary datacenter must be reachable. If the rollout has already finished, the old values are written back; that is refused if somebody has changed one of its items since.',
 );

@@ -15,7 +15,7 @@ const CLIENT_FILE = 'konsul-client-security.json';
  */
 export const secureInit: CliCommand = {
   usage: '[options]',
-  help: 'Writes the security files for a new cluster: one for its servers and one for its clients. They turn encryption and access control on from its first start.',
+  help: 'Writes two security files for a new cluster into the current folder: one for its servers and one for its clients. An agent that names its file in security_file runs with gossip encryption, TLS between agents and access control from its first start.',
   flags: valueFlags({
     days: 'Days for which the certificate authority of the agents is valid. Default 3650.',
     domain: 'DNS domain of the cluster. Default consul.',

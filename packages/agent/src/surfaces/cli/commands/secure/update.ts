@@ -7,7 +7,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 /** `secure update`: updates a security file. Not a command of Consul, which has no such files. */
 export const secureUpdate: CliCommand = {
   usage: '[options] FILE...',
-  help: 'Writes the gossip key in use into security files. Needed after "konsul keyring" has changed it: new agents cannot join with the former key.',
+  help: 'Asks the cluster which gossip key its members encrypt with, and writes that key into the given security files. Run it after you have changed the key with "konsul keyring", because new agents cannot join with the former key.',
   flags: clientFlags,
   async run({ client, host, positionals, say }) {
     if (positionals.length === 0) {

@@ -24,7 +24,7 @@ const BODY_LENGTH_MAX = 256 * 1024;
 /** `snapshot import`. */
 export const snapshotImport: CliCommand = {
   usage: '[options] FILE',
-  help: 'Imports keys, nodes, services, checks, prepared queries and access control from a snapshot of Consul. An imported object replaces the one with the same name; tokens, policies, roles and binding rules replace the one with the same id. All others stay. The whole file is checked before anything is written.',
+  help: 'Imports keys, nodes, services, checks, prepared queries and access control from a snapshot of Consul. An imported object replaces an existing one with the same name or, for tokens, policies, roles and binding rules, with the same id. Existing objects that the snapshot does not have stay. Sessions and config entries are not imported. The whole file is read first, so a damaged file changes nothing; an import that fails later keeps what it has written, and can be repeated.',
   flags: [
     ...serverFlags,
     ...booleanFlags({ 'dry-run': 'Show what would be imported, and write nothing.' }),

@@ -10,7 +10,7 @@ import { readImage } from './read-image.js';
 /** `snapshot restore`. Source: Consul's command of that name. */
 export const snapshotRestore: CliCommand = {
   usage: '[options] FILE',
-  help: 'Replaces everything that the servers replicate by a saved state. Later writes are lost. The primary datacenter stays the same.',
+  help: 'Replaces the replicated state of one datacenter by the state saved in a file. Writes since the file was saved are lost, except that in a federation the global data is merged with that of the other datacenters. A restore never changes which datacenter is the primary.',
   flags: [
     ...clientFlags,
     ...booleanFlags({

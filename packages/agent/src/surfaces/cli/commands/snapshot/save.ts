@@ -10,7 +10,7 @@ import type { ApiClient } from '../../http-client.js';
 /** `snapshot save`. Source: Consul's command of that name. */
 export const snapshotSave: CliCommand = {
   usage: '[options] FILE',
-  help: 'Saves everything that the servers of a datacenter replicate, and checks the file.',
+  help: 'Saves the whole replicated state of one datacenter to a file, after checking that the archive is undamaged. Only the owner can read the file, because it contains secrets such as tokens.',
   flags: [
     ...serverFlags,
     ...valueFlags({

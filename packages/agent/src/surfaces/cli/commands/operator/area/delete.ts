@@ -6,7 +6,7 @@ import { areaFlags, areaId, areaPath } from './area-id.js';
 /** `operator area delete`. Source: Consul's command of that name. */
 export const areaDelete: CliCommand = {
   usage: '[options]',
-  help: 'Deletes a network area in this datacenter only; the other one sees our servers leave it.',
+  help: 'Deletes a network area in this datacenter only. The other datacenter keeps its side of the area, and sees the servers of this datacenter leave.',
   flags: [...serverFlags, ...areaFlags],
   async run(context) {
     refuseMore(context.positionals, 0);

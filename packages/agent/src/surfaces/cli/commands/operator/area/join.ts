@@ -8,7 +8,7 @@ import { areaFlags, areaId, areaPath } from './area-id.js';
 /** `operator area join`. Source: Consul's command of that name. */
 export const areaJoin: CliCommand = {
   usage: '[options] ADDRESS...',
-  help: 'Joins servers of the other datacenter; one that works is enough. An address may be a query to a cloud.',
+  help: 'Connects a network area by joining servers of its other datacenter at the given addresses. The command succeeds if at least one address can be joined. An address may be a cloud query, as for `konsul join`.',
   flags: [...serverFlags, ...areaFlags],
   async run(context) {
     const { client, say } = context;

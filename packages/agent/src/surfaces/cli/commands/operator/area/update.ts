@@ -9,7 +9,7 @@ import { namesOf } from './names-of.js';
 /** `operator area update`. Source: Consul's command of that name. */
 export const areaUpdate: CliCommand = {
   usage: '[options]',
-  help: 'Changes the TLS, the addresses to join or the relay policy of a network area.',
+  help: 'Changes a network area: whether it uses TLS, the addresses to join, or the datacenters to which this datacenter relays calls from the other one. Settings without a flag stay as they are.',
   flags: [
     ...serverFlags,
     ...areaFlags,

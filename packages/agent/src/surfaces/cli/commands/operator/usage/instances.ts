@@ -13,7 +13,7 @@ type Usage = readonly (readonly [datacenter: string, usage: JsonView])[];
 /** `operator usage instances`. Source: Consul's command of that name. */
 export const usageInstances: CliCommand = {
   usage: '[options]',
-  help: 'Counts nodes, services and their instances. As in Consul, "billable" instances are those that are neither servers nor proxies; Konsul bills nothing.',
+  help: 'Counts nodes, services and their instances. As in Consul, "billable" instances are all except servers, proxies and gateways; Konsul bills nothing.',
   flags: [
     ...serverFlags,
     ...booleanFlags({
