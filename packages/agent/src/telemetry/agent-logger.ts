@@ -93,8 +93,8 @@ function log(sink: Sink, { level, name, message, fields }: Said): void {
 }
 
 /**
- * A pino instance that writes into a variable, so that the same line can be sent to several
- * readers.
+ * Returns a function that formats an entry as a JSON line. Its pino instance writes into a variable
+ * instead of a stream, so that the same line can be sent to several readers.
  */
 function jsonLines(): Sink['json'] {
   let written = '';

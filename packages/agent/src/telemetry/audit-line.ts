@@ -77,7 +77,7 @@ export function auditEntry(request: AuditedRequest): LogFields {
 /** Characters that some readers take for a line end, although JSON does not escape them. */
 const FURTHER_LINE_ENDS = /[\u0085\u2028\u2029]/g;
 
-/** Writes the entry as one line, whatever characters callers have sent. */
+/** Formats an entry as one line of JSON, whatever characters callers have sent. */
 export function auditLine(entry: LogFields): string {
   const json = JSON.stringify(entry).replaceAll(
     FURTHER_LINE_ENDS,

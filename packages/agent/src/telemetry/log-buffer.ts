@@ -47,7 +47,9 @@ export class LogBuffer {
     for (const listener of this.#listeners) listener(line);
   }
 
-  /** Passes a line to listeners only, because it is not severe enough to be kept. */
+  /**
+   * Passes a line to the listeners without keeping it. Used for lines below the log's own level.
+   */
   announce(line: BufferedLine): void {
     for (const listener of this.#listeners) listener(line);
   }

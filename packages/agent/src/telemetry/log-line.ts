@@ -35,7 +35,10 @@ export function textLine(entry: LogEntry): string {
   return `${time} ${LEVEL_WORDS[entry.level]} ${name}${oneLine(entry.message)}${tail}`;
 }
 
-/** A field's value as pino writes it and text lines show it. */
+/**
+ * Converts a field's value for output: an error becomes its message, and a bigint becomes text.
+ * Other values stay unchanged.
+ */
 export function fieldValue(value: unknown): unknown {
   if (value instanceof Error) return value.message;
   return typeof value === 'bigint' ? value.toString() : value;

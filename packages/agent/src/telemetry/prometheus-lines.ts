@@ -27,7 +27,7 @@ export function metricName(name: string): string {
   return /^\d/.test(safe) ? `_${safe}` : safe;
 }
 
-/** The line of one value. */
+/** Formats one value as a line in Prometheus's text format: `name{label="text"} value`. */
 export function line(name: string, labels: MetricLabels, value: number): string {
   const pairs = Object.entries(labels)
     .map(([label, text]) => `${label.replace(/[^a-zA-Z0-9_]/g, '_')}="${escapeValue(text)}"`)

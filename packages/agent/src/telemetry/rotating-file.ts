@@ -94,7 +94,10 @@ export class RotatingFile {
     begun.bytes += Buffer.byteLength(lines);
   }
 
-  /** The creation time and size of the file that an earlier run has left, if there is one. */
+  /**
+   * The creation time and size of the file that an earlier run has left. If there is no such file,
+   * returns the present time and size 0.
+   */
   async #found(): Promise<{ readonly atWallMs: number; bytes: number }> {
     const { path, clock } = this.#options;
     try {

@@ -37,8 +37,8 @@ export class WatchResult {
   }
 
   /**
-   * Returns the events that follow the last one already seen. The first call returns all events, if
-   * there are any.
+   * Returns the events that follow the last one already seen, as JSON, or undefined if there are
+   * none. If that event is not in the list, as in the first call, all events count as new.
    */
   #newEvents(events: readonly { readonly ID?: unknown }[]): string | undefined {
     const seenAt = events.findIndex(({ ID: id }) => id === this.#lastEventId);

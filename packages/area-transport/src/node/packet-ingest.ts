@@ -99,7 +99,11 @@ export class PacketIngest {
     else if (this.#isFull && !inlet.isHeld) this.#hold(inlet);
   }
 
-  /** @returns false when a packet came before the peer's address, or the address is not valid. */
+  /**
+   * Handles one received frame.
+   * @returns false if the peer broke the protocol: it sent a packet before announcing its address,
+   * or announced an invalid address.
+   */
   #onFrame(inlet: Inlet, frame: LinkFrame): boolean {
     if (frame.type === 'announce') {
       const endpoint = parseEndpoint(frame.endpoint, 0);

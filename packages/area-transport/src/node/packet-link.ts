@@ -116,8 +116,9 @@ export class PacketLink {
   }
 
   /**
-   * Writes the queued packets to a connection. Several dials can yield the same connection, if the
-   * peer has meanwhile begun to support persistent connections.
+   * Writes the queued packets to the connection that is already in use. This is needed because
+   * several dials can yield the same connection, if the peer has meanwhile begun to support
+   * persistent connections.
    */
   #writeQueued(stream: PooledStream): void {
     for (const packet of this.#queue.takeAll()) this.#write(stream, packet);

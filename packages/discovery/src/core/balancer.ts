@@ -62,9 +62,10 @@ export class Balancer<Instance> {
   }
 
   /**
-   * Chooses an instance that is not among the tried ones. Every choice must be followed by one `onEnded`.
+   * Chooses an instance that is not in `tried`, and counts an open call for it. Every choice must
+   * be followed by one `onEnded`.
    *
-   * @returns undefined if there is none.
+   * @returns undefined if no untried instance is left.
    */
   choose(nowMs: number, tried: readonly Instance[] = []): Instance | undefined {
     const triedKeys = new Set(tried.map(this.#keys.keyOf));
@@ -94,7 +95,8 @@ export class Balancer<Instance> {
   }
 
   /**
-   * Reports that a call has stopped occupying the instance. This is the first half of `onEnded`.
+   * Reports that a call has stopped occupying the instance, which lowers its count of open calls.
+   * `onEnded` calls both this method and `onOutcome`.
    */
   onReleased(instance: Instance): void {
     const load = this.#loadOf(instance);
@@ -102,8 +104,8 @@ export class Balancer<Instance> {
   }
 
   /**
-   * Reports whether a call has succeeded. This is the second half of `onEnded`. Call it separately
-   * for a connection that is known to work long before it ends.
+   * Reports whether a call has failed. `onEnded` calls both this method and `onReleased`. Call the
+   * two separately for a connection that is known to work long before it ends.
    */
   onOutcome(instance: Instance, hasFailed: boolean, nowMs: number): void {
     const load = this.#loadOf(instance);

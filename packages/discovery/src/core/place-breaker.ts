@@ -54,8 +54,8 @@ export class PlaceBreaker {
   }
 
   /**
-   * Whether an open breaker lets this call through as a trial. If so, the next trial must wait for
-   * the retry delay again.
+   * Whether an open breaker lets this call through as a trial, which it does once the retry delay
+   * has passed. If so, the delay starts again.
    */
   takeTrial(nowMs: number): boolean {
     if (this.#retryAtMs === undefined || nowMs < this.#retryAtMs) return false;

@@ -20,9 +20,9 @@ const NO_CONTROLLER: Dispatcher.DispatchController = {
 };
 
 /**
- * One request to a service. It is retried on another instance if no connection can be made. A read
- * is also retried if the connection breaks before the answer begins. A write that may have run is
- * never sent twice.
+ * One request to a service, with at most three attempts. It is retried on another instance if no
+ * connection can be made. A read is also retried if the connection breaks before the answer begins.
+ * A write that may have run is never sent twice.
  */
 export class ServiceRequest implements Dispatcher.DispatchHandler {
   readonly #dispatch: Dispatcher.Dispatch;

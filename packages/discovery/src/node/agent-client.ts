@@ -50,7 +50,10 @@ export interface AgentAnswer {
 export interface AgentApi {
   /** The agent's address, for messages. */
   readonly address: string;
-  /** Rejects only if there is no answer. */
+  /**
+   * Sends a request, and resolves with the answer, whatever its status. Rejects if no complete
+   * answer arrives.
+   */
   send(call: AgentCall): Promise<AgentAnswer>;
 }
 
@@ -122,7 +125,11 @@ function urlOf(address: string, usesTls: boolean): URL {
   );
 }
 
-/** The text of the file that a variable names. */
+/**
+ * Reads the file that an environment variable names. Returns undefined if the variable is unset or
+ * empty.
+ * @throws DiscoveryError INVALID_CONFIG if the file cannot be read.
+ */
 function textOf(
   environment: Readonly<Record<string, string | undefined>>,
   variable: string,

@@ -55,7 +55,7 @@ export class Breaker {
 
   /**
    * Call this when something suggests that the server is gone. Schedules a ping at once, unless one
-   * is already scheduled.
+   * is already scheduled or the breaker is open.
    */
   onDoubt(nowMs: number): void {
     if (!this.#isOpen) this.#probeAtMs ??= nowMs;

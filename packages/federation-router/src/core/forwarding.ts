@@ -31,7 +31,8 @@ const FIRST_WINDOW_DIVISOR = 16;
  * A write that may have run is never repeated; a read is. The wait is random, between the previous
  * wait and a limit that doubles with every attempt.
  *
- * @returns milliseconds to wait, or undefined if the failure must be returned to the caller.
+ * @returns milliseconds to wait, or undefined to give up: the failure allows no retry, or the wait
+ * would end after `holdTimeoutMs`.
  */
 export function retryDelayMs(attempt: ForwardAttempt, rng: Rng): number | undefined {
   if (!isRetryable(attempt)) return undefined;

@@ -161,7 +161,8 @@ export class RouterCore implements ProtocolCore<RouterInput, RouterEffect> {
 
   /**
    * Finds the server for a call: the first one whose breaker is closed and that was not tried. The
-   * areas are searched in the order in which they were added.
+   * areas are searched in the order in which they were added. If there is no such server, the
+   * result is `unreachable`, or `unknown` if no server of the datacenter is known at all.
    *
    * @param isTried - true for servers that this call has already been sent to.
    */

@@ -72,7 +72,10 @@ export class ServerList {
     this.#listed = this.#listed.filter(({ server }) => server.name !== name);
   }
 
-  /** Moves the first server to the end if it has this name. A server further back keeps its place. */
+  /**
+   * Moves the first server to the end if it has this name. A server further back keeps its place.
+   * @returns whether the order has changed.
+   */
   setBack(name: string): boolean {
     const [head, ...rest] = this.#listed;
     if (head === undefined || head.server.name !== name || rest.length === 0) return false;
@@ -81,8 +84,9 @@ export class ServerList {
   }
 
   /**
-   * Takes over the order of a finished check, beginning with the server that answered. Servers that left
-   * during the check are dropped; servers that joined go to the end.
+   * Reorders the list after a periodic check: it gets the order of `candidates`, rotated so that
+   * the server that answered (at `position`) comes first. Servers that left during the check are
+   * dropped; servers that joined go to the end.
    *
    * @returns false when the server that answered has left; the list then stays as it is.
    */

@@ -12,8 +12,9 @@ export const confirmFlags: readonly FlagSpec[] = [
 const QUESTION = 'Do it? Type "yes": ';
 
 /**
- * Prints the plan, and asks the user for a confirmation unless a flag already gives it. @returns
- * whether to go on.
+ * Prints the plan, and asks the user to confirm it unless `-yes` or `isForced` already does.
+ * Without a terminal, or with `-format=json`, it cannot ask, so an unconfirmed plan is declined.
+ * @returns whether to go on.
  */
 export async function isConfirmed(
   { flags, host, say }: Pick<CommandContext, 'flags' | 'host' | 'say'>,

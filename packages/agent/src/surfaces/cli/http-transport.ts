@@ -149,7 +149,9 @@ async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<Connecti
 }
 
 /**
- * The certificates of all files in a folder. Files without certificates and dead links are ignored.
+ * Reads the certificates of all files in a folder. Files without certificates and dead links are
+ * ignored.
+ * @throws AgentError `INVALID_USAGE` if no file has a certificate.
  */
 async function authoritiesBelow(directory: string): Promise<string> {
   const { readdir } = await import('node:fs/promises');

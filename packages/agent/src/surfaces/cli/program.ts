@@ -31,8 +31,9 @@ export function runCli(argv: readonly string[], host: CliHost): Promise<number> 
 }
 
 /**
- * The text for an error: its reason and the command that shows the help. The whole help would push
- * the reason off the screen.
+ * Returns the text to print for an error, or undefined for an unexpected error. A usage error also
+ * names the command that shows the help: printing the whole help would push the reason off the
+ * screen.
  */
 function explain(error: unknown, command: string): string | undefined {
   // Print the system's message for an unreadable file, since it contains the file's name.

@@ -33,8 +33,8 @@ export interface DnsAnswerContext {
 const SRV_PRIORITY = 1;
 
 /**
- * Maximum number of records in any answer. If more exist, lookups return one record beyond the
- * limit, so that the answer gets marked as truncated.
+ * Maximum numbers of address records and of SRV records in an answer. If more exist, lookups return
+ * one record beyond the limit, so that the answer gets marked as truncated.
  */
 export const ADDRESS_COUNT_MAX = 4096;
 export const SRV_COUNT_MAX = 1024;
@@ -55,8 +55,8 @@ export function nodeAnswer(node: DnsNode, context: DnsAnswerContext): AnswerSect
 }
 
 /**
- * The answer for the name of a service or prepared query. Only the first instances are used, so the
- * caller must filter and sort them beforehand.
+ * The answer for the name of a service or prepared query. Instances are used in the given order
+ * until the answer is full, so the caller must filter and sort them beforehand.
  */
 export function serviceAnswer(
   instances: Iterable<DnsInstance>,

@@ -44,7 +44,7 @@ export interface CatalogBackendOptions {
   readonly translatesWanAddresses: boolean;
   readonly allowStale: boolean;
   readonly maxStaleMs: number;
-  /** Whether to leave out instances with warnings, too. */
+  /** Whether to leave out instances with the status `warning`, in addition to critical ones. */
   readonly onlyPassing: boolean;
 }
 
@@ -53,7 +53,10 @@ const GLOBAL_NAME = 'global';
 
 const noFilter = { nodeMeta: {}, near: '' } as const;
 
-/** Answers DNS from the catalogue, through the request path. */
+/**
+ * Creates a DNS backend that looks names up in the catalogue. It sends its requests through
+ * `options.gateway`.
+ */
 export function createCatalogBackend(options: CatalogBackendOptions): DnsBackend {
   return new CatalogBackend(options);
 }
@@ -214,11 +217,12 @@ class CatalogBackend implements DnsBackend {
   }
 
   /**
-   * Finds instances in several datacenters. The servers of this datacenter know all those
-   * instances, so no request leaves the datacenter.
+   * Finds instances in several datacenters, for the datacenter name `global` or for a service's
+   * failover. The servers of this datacenter know all those instances, so no request leaves the
+   * datacenter.
    *
-   * @returns undefined if a real datacenter is called `global`, in which case that name does not
-   * mean all datacenters.
+   * @returns undefined if the caller must use an ordinary lookup instead, as when a real datacenter
+   * is called `global`.
    */
   async #inSeveral(
     { service, tag, port, family, isConnect, isInSubset }: SubsetLookup,
@@ -256,8 +260,8 @@ class CatalogBackend implements DnsBackend {
   }
 
   /**
-   * Returns the instance with its port set to the named port of the query, or undefined if it has
-   * no port of that name.
+   * Returns the instance with its port set to the named port that the query asks for, or undefined
+   * if it has no port of that name. If the query names no port, the instance is returned unchanged.
    */
   #askedPort(
     { service }: ServiceHealth,
@@ -270,8 +274,8 @@ class CatalogBackend implements DnsBackend {
   }
 
   /**
-   * Converts each instance with `viewOf`. Long lists arrive in parts, so that no turn of the event
-   * loop takes long.
+   * Reads the instances of a service, and converts each with `viewOf`. Long lists arrive in parts,
+   * so that no turn of the event loop takes long.
    */
   async #instances<View>(
     { service, tag, isConnect, datacenter }: Omit<ServiceLookup, 'family' | 'port'>,

@@ -149,8 +149,8 @@ function parseKind(kind: string, parts: readonly string[], locality: readonly st
 }
 
 /**
- * Reads the datacenter in a name: nothing, `<dc>`, or `<dc>.dc`. Consul's longer forms with peers
- * are not supported.
+ * Reads the datacenter in a name: nothing, `<dc>`, or `<dc>.dc`. Returns undefined for any other
+ * form, including Consul's longer forms with peers.
  */
 function parseLocality(
   labels: readonly string[],

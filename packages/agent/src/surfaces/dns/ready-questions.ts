@@ -49,7 +49,7 @@ export interface Lookup {
   readonly resolver: DnsResolver;
   /**
    * Caches the response to a UDP question, but only if it was built entirely from cached read
-   * results.
+   * results and the same question was seen before.
    */
   keep(question: Uint8Array, answer: { response: DnsResponse; bytes: Uint8Array }): void;
 }

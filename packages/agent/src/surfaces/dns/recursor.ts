@@ -74,8 +74,8 @@ export class DnsRecursor {
   }
 
   /**
-   * The records of a host name: its addresses, and the aliases that lead to them. An empty list:
-   * there are none.
+   * Asks the other servers for the records of a host name: its addresses, and the aliases that lead
+   * to them. The list is empty if there are none, or if no server answers.
    */
   async resolveHost(name: string, type: string): Promise<readonly DnsRecord[]> {
     const asked = type === 'AAAA' ? 'AAAA' : 'A';

@@ -65,7 +65,10 @@ export class DnsResolver {
     this.#options = options;
   }
 
-  /** Answers one query. Never rejects. */
+  /**
+   * Builds the response to one query, or tells the caller to forward the query to other DNS
+   * servers. Never rejects.
+   */
   async resolve(query: DnsQuery, clientAddress: string): Promise<Resolution> {
     const { domains, hasRecursor } = this.#options;
     if (query.edns !== undefined && query.edns.version !== 0) {
@@ -86,7 +89,10 @@ export class DnsResolver {
     return { type: 'answered', response: await this.#respond(request, result) };
   }
 
-  /** Forwards a query to other servers, but only if the client wants recursion. */
+  /**
+   * Handles a name that this agent cannot answer. The query is forwarded if recursors are
+   * configured and the client wants recursion. Otherwise it is refused.
+   */
   #elsewhere(query: DnsQuery): Resolution {
     const isPassedOn = this.#options.hasRecursor && query.isRecursionDesired;
     return isPassedOn ? { type: 'recurse' } : this.#plain(query, RCODE.refused);
@@ -307,9 +313,10 @@ function familyOf({ type }: DnsQuery): { readonly family?: AddressFamily } {
 }
 
 /**
- * Returns the zone whose SOA record is sent with a negative answer. Resolvers only accept a zone
- * that contains the queried name. The agent does not know which reverse zone is delegated to it. So
- * for a missing reverse name it uses the parent name, which always lies in that zone.
+ * Returns the zone whose SOA record is sent with a negative answer: the agent's domain, except for
+ * reverse names. Resolvers only accept a zone that contains the queried name, and the agent does
+ * not know which reverse zone is delegated to it. So it uses the reverse name itself, or its parent
+ * if the name is missing.
  */
 function zoneOf({ lookup, query, domain }: Request, result: Result): string {
   if (lookup.type !== 'pointer' && lookup.type !== 'reverse-branch') return domain;

@@ -162,7 +162,10 @@ export class DnsServer {
     else this.#connectionCounts.set(source, left);
   }
 
-  /** Answers a message. Never rejects, so that no message affects other queries. */
+  /**
+   * Builds the answer to a message; undefined: send none. Never rejects, so that no message affects
+   * other queries.
+   */
   async #answer(
     bytes: Uint8Array,
     transport: Transport,
@@ -233,7 +236,7 @@ export class DnsServer {
     return encodeResponse(response, { isCompressed: false, isTruncated: false }).bytes;
   }
 
-  /** The response to a query that failed. */
+  /** Encodes a SERVFAIL response to a query. */
   #failure(query: DnsQuery, transport: Transport): Uint8Array {
     const response = {
       ...emptyResponse(query, RCODE.serverFailure),

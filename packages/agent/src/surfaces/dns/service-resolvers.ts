@@ -85,8 +85,9 @@ async function readEntry(
 }
 
 /**
- * Resolves the targets. Repeats this until the config entries of all services that it encounters
- * have been read.
+ * Returns the targets of a lookup, after redirects and including failover targets. Resolving may
+ * encounter services whose config entries are not in `entries` yet; it then reads those entries and
+ * starts again.
  */
 async function targetsOf(
   parts: ResolverParts,

@@ -21,8 +21,8 @@ export interface AuditorOptions {
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 /**
- * Creates an auditor that records every write and every refused request. Other reads are only
- * recorded if the configuration demands it.
+ * Creates an auditor that records every write, and every request that is refused with status 401 or
+ * 403. Other reads are only recorded if the configuration demands it.
  */
 export function createAuditor({ trail, authorizer, config, clock }: AuditorOptions): Auditor {
   return ({ message, target, callerAddress }) => {
@@ -52,7 +52,7 @@ export function createAuditor({ trail, authorizer, config, clock }: AuditorOptio
   };
 }
 
-/** The accessor id of a token; empty: the token is unknown. */
+/** The accessor id of a token; empty if the token is unknown or cannot be looked up. */
 async function accessorOf(authorizer: AgentAuthorizer, token: string): Promise<string> {
   try {
     return (await authorizer.verdictOf(token)).bearer?.accessorId ?? '';

@@ -211,7 +211,8 @@ function neverCalled(): void {
 }
 
 /**
- * Refuses requests for a namespace or partition, because there is only one.
+ * Refuses requests that name a namespace, or a partition other than `default`, because Konsul has
+ * neither feature.
  *
  * @throws HttpError 400
  */

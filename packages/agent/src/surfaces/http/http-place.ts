@@ -71,7 +71,10 @@ function listenWithRights(
   }
 }
 
-/** Removes the Unix socket that a killed agent has left behind. */
+/**
+ * Removes the Unix socket that a killed agent has left behind. Throws if a program still listens
+ * there, or if the path is another kind of file.
+ */
 async function removeDeadSocket(path: string): Promise<void> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return;

@@ -215,8 +215,9 @@ class NodeHttpServer implements HttpServer {
   }
 
   /**
-   * Handles a request. A cached response is sent at once.
-   * @returns a promise for any other response, which takes longer.
+   * Handles a request.
+   * @returns undefined if a cached response was sent at once. Otherwise returns a promise that
+   * settles when the response has been sent.
    */
   #onRequest(message: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const exchange = new Exchange(message, this.#options.clock.nowMs());
@@ -237,7 +238,10 @@ class NodeHttpServer implements HttpServer {
     return undefined;
   }
 
-  /** Makes a response, unless too many requests are running. */
+  /**
+   * Counts the request as running and builds its response. If too many requests are running
+   * already, the response is a refusal with status 429.
+   */
   #run(
     exchange: Exchange,
     response: ServerResponse,

@@ -27,7 +27,9 @@ export class OpenConnections {
   }
 
   /**
-   * Adds a connection. @returns false if its source already has the maximum number of connections.
+   * Registers a connection.
+   * @returns false if its source already has the maximum number of connections. Such a connection
+   * normally stays open, so that its request can get an error answer.
    */
   add(socket: Socket): boolean {
     const source = plainAddress(socket.remoteAddress ?? '');
@@ -53,7 +55,7 @@ export class OpenConnections {
     return accepted !== undefined && this.#surplus.has(accepted);
   }
 
-  /** Closes all connections in any state, except these. */
+  /** Closes all connections, whatever their state, except those in `busy`. */
   cutAllBut(busy: Iterable<Socket>): void {
     const kept = new Set([...busy].map((socket) => this.#acceptedAs(socket)));
     for (const socket of this.#sockets) if (!kept.has(socket)) socket.destroy();

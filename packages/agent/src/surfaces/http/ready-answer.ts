@@ -20,8 +20,7 @@ export interface AnswerOrigin {
 }
 
 /**
- * A cached response to a read. It is sent to every request with the same key for as long as it is
- * valid.
+ * A cached response to a read. While it is valid, it is sent to requests with the same cache key.
  */
 export class ReadyAnswer implements Keepable {
   readonly response: WholeResponse;

@@ -77,7 +77,10 @@ export class ReadyAnswers {
     this.kept.clear();
   }
 
-  /** Adds an answer to the cache. @returns false if it does not fit. */
+  /**
+   * Adds an answer to the cache, unless its data has changed already.
+   * @returns false only if the answer does not fit; an outdated answer still gives true.
+   */
   #keep(key: string, answer: ReadyAnswer): boolean {
     const { validity } = answer.basis;
     if (validity.standing === 'changed') {

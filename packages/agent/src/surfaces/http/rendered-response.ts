@@ -20,7 +20,10 @@ const COMPRESSED_BYTES_MIN = 1400;
 /** Smaller bodies are held as text, which Node sends together with the headers in one write. */
 const TEXT_BYTES_MAX = 16_384;
 
-/** Responses with these statuses have no body, and so no length. Source: RFC 9110 section 8.6. */
+/**
+ * Responses with these statuses have no body, and so get no `Content-Length` header. Source: RFC
+ * 9110 section 8.6.
+ */
 const BODILESS_STATUSES = [204, 304];
 
 /** The form in which a client wants its response. */

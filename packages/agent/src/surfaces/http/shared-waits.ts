@@ -14,7 +14,8 @@ const UNKEPT_COUNT_MAX = 4096;
 
 /**
  * Reads the answer to a question, and caches it. Resolves with undefined if the read failed or the
- * answer cannot be cached.
+ * answer cannot be cached. `isAdmitted` says that the read was already counted against the rate
+ * limit.
  */
 export type SharedRead = (isAdmitted: boolean) => Promise<ReadyAnswer | undefined>;
 
@@ -77,7 +78,8 @@ export class SharedWaits {
   }
 
   /**
-   * Waits for an answer with a higher index, or until the time is up.
+   * Waits for an answer with an index above `request.minIndex`. If the time runs out first, returns
+   * the current answer.
    *
    * @returns undefined if the request must be answered by its route instead. This also happens
    * after a failure, so that the route reports the error.
@@ -105,9 +107,10 @@ export class SharedWaits {
   }
 
   /**
-   * Returns the current answer to a question. A cached answer normally has to be confirmed as
-   * current. That step is skipped if its index is `waitedIndex`: the request will not send this
-   * answer but wait for it to change, and the watch reports any change that was missed.
+   * Returns the current answer to a question, from the cache or by a new read; undefined if no
+   * cacheable answer can be had. A cached answer normally has to be confirmed as current. That step
+   * is skipped if its index is `waitedIndex`: the request will not send this answer but wait for it
+   * to change, and the watch reports any change that was missed.
    */
   async #present(request: WaitingRequest, waitedIndex: number): Promise<ReadyAnswer | undefined> {
     const { key } = request;
@@ -188,7 +191,10 @@ export class SharedWaits {
     };
   }
 
-  /** Repeats the read for a group, and wakes the requests for which the answer is new. */
+  /**
+   * Repeats the read for a group, and wakes the requests for which the answer is new. If the read
+   * fails, or several reads in a row bring nothing new, the requests continue individually.
+   */
   async #refresh(key: string, group: Group): Promise<void> {
     group.isReading = true;
     for (let count = 1; group.requests.size > 0 && hasChanged(group.answer); count += 1) {

@@ -20,7 +20,10 @@ const PRIVATE_ENDINGS = [
 /** The settings that decide which requests of browsers are accepted. */
 export type SiteConfig = Pick<HttpConfig, 'nodeName' | 'domain' | 'altDomain' | 'http'>;
 
-/** Refuses requests that a browser sends on behalf of a foreign web page. */
+/**
+ * Protects the API from foreign web pages in a user's browser. It refuses their writes, and any
+ * request under a host name that is not the agent's (DNS rebinding).
+ */
 export class SiteRule {
   readonly #names: ReadonlySet<string>;
   readonly #endings: readonly string[];
@@ -28,7 +31,10 @@ export class SiteRule {
   /** Value of the header `Access-Control-Allow-Origin`, if the configuration sets it. */
   readonly #allowedOrigin: string | undefined;
   readonly #isHostChecked: boolean;
-  /** The last accepted value of `Host`. Most requests repeat it, and parsing it takes long. */
+  /**
+   * The last accepted value of the header `Host`. Most requests repeat it, which saves the slow
+   * check of the name.
+   */
   #lastOwnHost = '';
 
   /**

@@ -30,7 +30,8 @@ export interface TextWriteOptions {
  * Writes a text of unknown length. Each piece is only created when the client has accepted the last
  * one, so that a slow client needs little memory.
  *
- * Rejects if the text cannot be completed. The client can notice that the answer is incomplete.
+ * If the text cannot be completed, the connection is cut, so that the client notices. The promise
+ * then rejects, unless the client has disconnected itself.
  */
 export async function writeText(
   target: ServerResponse,

@@ -27,7 +27,10 @@ export interface Receiver {
   readonly sender: { add(line: string): void; close(): void };
 }
 
-/** Sends metrics to other programs: counters and observations at once, gauges at intervals. */
+/**
+ * Sends metrics to other programs: each counter increment and observation as it occurs, and the
+ * gauges at intervals.
+ */
 export class MetricsRelay {
   readonly #clock: Clock;
   readonly #receivers: readonly Receiver[];

@@ -2,7 +2,10 @@
 export interface TracePosition {
   readonly traceId: string;
   readonly spanId: string;
-  /** Bit 0: the trace is recorded. */
+  /**
+   * The flags of the trace. Bit 0 is set if the trace is sampled, which means that its spans are
+   * recorded.
+   */
   readonly traceFlags: number;
 }
 

@@ -32,7 +32,7 @@ export const explain: CliCommand = {
 
 /**
  * Builds the explanation to print if the request to the agent has failed, so that the agent cannot
- * supply one.
+ * supply one. Rethrows usage errors and unexpected errors.
  */
 function withoutAgent(error: unknown, isLate: boolean): unknown {
   if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;

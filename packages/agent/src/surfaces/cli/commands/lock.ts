@@ -136,8 +136,9 @@ interface HeldLock {
 }
 
 /**
- * Takes the lock.
- * @returns undefined if the time limit, a signal or the end of the session came first.
+ * Acquires the lock.
+ * @returns the held lock, or undefined if the time limit, a signal or the end of the session came
+ * first.
  */
 async function acquire(
   { flags, say, complain, host }: CommandContext,
@@ -184,7 +185,9 @@ async function acquire(
 }
 
 /**
- * Waits for the program, and stops it if the lock is lost. @returns whether the program succeeded.
+ * Waits for the program to exit. If `isOver` resolves first (the lock is lost, or the command is
+ * interrupted), the program gets SIGTERM and later SIGKILL.
+ * @returns whether the program exited with 0.
  */
 async function endWith(
   child: RunningProgram,

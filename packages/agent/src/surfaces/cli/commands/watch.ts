@@ -85,7 +85,10 @@ function indented(text: string): string {
   return JSON.stringify(JSON.parse(exact), null, 4).replace(/"#(\d{16,})#"/g, '$1');
 }
 
-/** Runs the program after each change. Stops after the first run that fails. */
+/**
+ * Runs the program with the current data, and again after each change. Stops after the first run
+ * that fails, and then returns the exit code 1.
+ */
 async function runOnChanges(context: CommandContext, plan: WatchPlan): Promise<number> {
   const { client, host, flags, positionals, complain } = context;
   const isShellUsed = flags.text('shell') !== 'false';

@@ -26,8 +26,8 @@ export interface ContainerPlan {
    */
   readonly configHost: ConfigHost;
   /**
-   * The user to switch to if the container starts as root. If undefined, the command keeps running
-   * as root.
+   * The user to switch to if the container starts as root. Undefined if `CONSUL_DISABLE_PERM_MGMT`
+   * is set: the user is then not changed.
    */
   readonly user: ContainerUser | undefined;
   /** The data directory, which `user` must own. Undefined for every command except `agent`. */
@@ -72,7 +72,8 @@ export function planContainer(words: readonly string[], container: Container): C
   const files =
     local === undefined ? configHost : withLocalFile(configHost, configDirectory, local);
   // As in Consul's image, a command that includes the program's name (`consul agent`) gets no
-  // default directories, because its configuration files may name other ones.
+  // default directories, because its configuration files may name other ones. Directories that
+  // variables ask for are still passed.
   const hasData = text('DATA_DIR') !== undefined || !hasProgramName;
   const hasConfig =
     text('CONFIG_DIR') !== undefined ||

@@ -8,7 +8,10 @@ import type { HttpRequest, HttpResponse } from '../http-transport.js';
 import { runCli } from '../program.js';
 import type { ProgramCall, RunningProgram } from '../run-program.js';
 
-/** An answer of a fake agent: a body, or a status with a text and optional headers. */
+/**
+ * An answer of a fake agent: either any value, which is sent as JSON with status 200, or a status
+ * with a text and optional headers.
+ */
 export type FakeAnswer = unknown | { readonly status: number; readonly text: string };
 
 /** The result of a command line. */

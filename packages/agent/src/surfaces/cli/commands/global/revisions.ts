@@ -41,7 +41,10 @@ export function findRevision(history: JsonView, number: number): JsonView | unde
   return history.items().find((revision) => revision.field('Revision').number() === number);
 }
 
-/** The writer of a revision. */
+/**
+ * Names the writer of a revision for the output: the accessor id of the token, and the rollout if
+ * the write was part of one.
+ */
 export function writerOf(revision: JsonView): string {
   if (!revision.field('WrittenAt').isPresent()) return '(not recorded)';
   const accessor = revision.field('AccessorID').text() || '(no token)';

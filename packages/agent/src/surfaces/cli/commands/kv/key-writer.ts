@@ -83,7 +83,8 @@ export class KeyWriter {
 
   /**
    * Sends changes as one transaction.
-   * @returns true if all of them were made, false if none was.
+   * @returns true if all of them were made, false if none was because the server refused the
+   * transaction or does not support transactions.
    */
   async #writeTogether(batch: readonly KeyWrite[]): Promise<boolean> {
     if (!this.#hasTransactions) return false;

@@ -146,7 +146,8 @@ function createMirror({ client, flags }: CommandContext, source: Source, pair: P
 }
 
 /**
- * Copies changes in an endless loop of rounds. The pause between rounds grows with each failure.
+ * Copies changes in an endless loop of rounds. It pauses only after a round that failed or did not
+ * trust the source, and the pause doubles with each such round in a row.
  */
 async function goOn(context: CommandContext, name: string, mirror: Mirror): Promise<never> {
   context.host.progress?.end();

@@ -87,7 +87,10 @@ function isGone(error: unknown): boolean {
 export interface Lock {
   /** Waits until this command holds the lock. @throws AgentError if that can never happen. */
   acquire(): Promise<void>;
-  /** Resolves once the lock is lost. */
+  /**
+   * Resolves once the lock is lost, or counts as lost because too many reads of it have failed in a
+   * row.
+   */
   watch(): Promise<void>;
   /** Releases the lock, and removes its keys if nobody else uses them. */
   release(): Promise<void>;

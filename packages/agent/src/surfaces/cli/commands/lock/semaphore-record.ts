@@ -8,7 +8,11 @@ export interface SemaphoreRecord {
   readonly holders: readonly string[];
 }
 
-/** Reads the record in the key that all commands share. */
+/**
+ * Parses the shared key that lists a semaphore's holders. A missing or empty key means that there
+ * are none.
+ * @throws AgentError if the stored limit differs from `limit`.
+ */
 export function readRecord(pair: ApiKvPair | undefined, limit: number): SemaphoreRecord {
   if (pair === undefined || pair.value.length === 0) return { limit, holders: [] };
   const record = new JsonView(JSON.parse(pair.value.toString()));
@@ -28,7 +32,10 @@ export function writeRecord({ limit, holders }: SemaphoreRecord): string {
   });
 }
 
-/** Adds a session to the holders. Returns undefined if live sessions already hold all slots. */
+/**
+ * Returns the record with `session` added to the holders, and with the holders that are not in
+ * `living` removed. Returns undefined if other live sessions already hold all slots.
+ */
 export function withPlace(
   record: SemaphoreRecord,
   session: string,

@@ -34,7 +34,7 @@ export function scheduleOf(flags: FlagValues): Readonly<Record<string, unknown>>
   return { Waves: flags.list('wave'), Hold: hold, AllowOlder: flags.isOn('allow-older') };
 }
 
-/** Whether the output is JSON. */
+/** Whether `-format` asks for JSON. Throws if it is neither `json` nor `pretty`. */
 export function wantsJson(flags: FlagValues): boolean {
   const format = flags.text('format')?.toLowerCase() ?? 'pretty';
   if (format === 'json' || format === 'pretty') return format === 'json';

@@ -51,7 +51,10 @@ export async function changesOf(context: CommandContext): Promise<readonly Chang
   ];
 }
 
-/** Reads `KEY=DATA` or `SOURCE:DESTINATION=ACTION`. Without `=`, the word stands for a deletion. */
+/**
+ * Parses one argument into a change: `global/KEY=DATA` sets a global key, and
+ * `SOURCE:DESTINATION=ACTION` sets an intention. Without `=`, the key or intention is deleted.
+ */
 async function changeOf(word: string, { host }: CommandContext): Promise<Change> {
   refuseReplaced('A change', word);
   const [name, data] = split(word.replace(/^\/+/, ''), '=');

@@ -39,8 +39,9 @@ export async function follow(
 }
 
 /**
- * Waits until the list of rollouts changes after `index`, and returns it. Unlike the answer for a
- * single rollout, the list does not contain the changed values.
+ * Returns the list of rollouts: at once without `index`, otherwise by a blocking query, which is
+ * retried if it fails. Unlike the answer for a single rollout, the list does not contain the
+ * changed values.
  */
 async function nextList({ client, host }: CommandContext, index?: string): Promise<ApiAnswer> {
   for (let failures = 1; ; failures += 1) {

@@ -74,8 +74,9 @@ export const snapshotImport: CliCommand = {
 };
 
 /**
- * Prints the notes about the import of access control. @returns the problems that an operator must
- * solve.
+ * Prints the notes about the import of access control.
+ * @returns the problems that an operator must solve. Objects that were left out because access
+ * control is off are only a note.
  */
 function tellAccess(
   { say }: CommandContext,
@@ -111,8 +112,8 @@ function readTakeover(path: string, state: Uint8Array, nowMs: number): Takeover 
 }
 
 /**
- * Removes registrations that Konsul refuses but Consul accepts, such as those with a URL as
- * address, and reports them.
+ * Separates the registrations that Konsul accepts (`nodes`) from those that only Consul accepts,
+ * such as one with a URL as address. `refused` has a message for each of the latter.
  */
 function judged(nodes: readonly TakenNode[]): {
   readonly nodes: readonly TakenNode[];
@@ -153,8 +154,8 @@ async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]):
 }
 
 /**
- * Divides keys into transactions. Global keys and other keys are never in the same one. A large key
- * gets its own.
+ * Divides keys into batches, each for one request. Global keys and other keys are never in the same
+ * batch. If a batch begins with a large key, it has no other key.
  */
 function* batchesOf(keys: readonly TakenKey[]): Generator<readonly TakenKey[]> {
   let batch: TakenKey[] = [];
@@ -175,7 +176,10 @@ function* batchesOf(keys: readonly TakenKey[]): Generator<readonly TakenKey[]> {
   yield batch;
 }
 
-/** Whether a key is written by a request of its own when it begins a batch. */
+/**
+ * Whether a value is large: over half the size limit of a transaction. If such a key begins a
+ * batch, it is written alone, by a plain PUT.
+ */
 function isLarge({ value }: TakenKey): boolean {
   return value.length > BODY_LENGTH_MAX / 2;
 }

@@ -36,8 +36,8 @@ export const snapshotRestore: CliCommand = {
 };
 
 /**
- * Returns the agent's datacenter. Returns an empty text if the agent does not answer, because that
- * must not prevent a restore.
+ * Returns the agent's datacenter. Returns an empty text if the request fails, because that must not
+ * prevent a restore.
  */
 async function datacenterOf(client: ApiClient): Promise<string> {
   try {

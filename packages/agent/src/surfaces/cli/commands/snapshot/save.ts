@@ -44,7 +44,10 @@ export const snapshotSave: CliCommand = {
   },
 };
 
-/** The details that flags can add to the file's name, in this order. */
+/**
+ * The details that `-append-filename` can add to the file's name, in the order in which they appear
+ * there.
+ */
 const ADDITIONS = ['version', 'dc', 'node', 'status'] as const;
 type Addition = (typeof ADDITIONS)[number];
 

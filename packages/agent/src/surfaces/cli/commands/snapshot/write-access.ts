@@ -55,15 +55,19 @@ export interface WrittenAccess {
 }
 
 /**
- * Returns the result that an import would have if nothing were refused. The command prints it as
- * its plan.
+ * Returns the result that an import would have if nothing were refused. The command prints it for
+ * `-dry-run`.
  */
 export function promisedAccess(access: TakenAccess): WrittenAccess {
   const written = new Map(KINDS.map(({ key, plural }) => [plural, access[key].length]));
   return { written, untried: new Map(), notes: [], problems: [] };
 }
 
-/** Writes the access control objects of a snapshot, one after the other. */
+/**
+ * Writes the access control objects of a snapshot, one after the other. An invalid object is
+ * reported and skipped. Stops if the agent accepts no such objects at all, for example because
+ * access control is off.
+ */
 export async function writeAccess(client: ApiClient, access: TakenAccess): Promise<WrittenAccess> {
   const untried = new Map(promisedAccess(access).written);
   const written = new Map<string, number>();

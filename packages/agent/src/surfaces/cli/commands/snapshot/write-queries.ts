@@ -38,9 +38,9 @@ export async function writeQueries(
 }
 
 /**
- * Writes one query.
- * @returns the reason if the query can never be imported. Transient errors are thrown instead, so
- * that the import can be retried.
+ * Writes one query: creates it if `id` is empty, and otherwise replaces the query with that id.
+ * @returns undefined on success, or the reason if the query can never be imported. Other errors are
+ * thrown, so that the import can be retried.
  */
 async function writeOne(
   client: ApiClient,

@@ -21,8 +21,9 @@ export async function isFile(host: CliHost, path: string): Promise<boolean> {
 }
 
 /**
- * Writes files that must not exist yet. @throws AgentError `INVALID_USAGE` that names the first
- * existing one.
+ * Writes files that must not exist yet.
+ * @throws AgentError `INVALID_USAGE` if a file cannot be written, or if one exists already; in the
+ * latter case none is written.
  */
 export async function writeNewFiles(host: CliHost, files: readonly NewFile[]): Promise<void> {
   for (const { path } of files) {

@@ -49,8 +49,9 @@ export function doubtOfDeletions({ hidden }: SourceAnswer): string | undefined {
 }
 
 /**
- * Returns the index for the next blocking query. If the source's index has decreased, its data was
- * replaced; the result is then 0, so that the mirror starts over.
+ * Returns the index for the next blocking query: normally the one that the source answered with. If
+ * that index has decreased, the source's data was replaced; the result is then 0, so that the
+ * mirror starts over.
  */
 export function nextIndex(answered: number, waitedOn: number): number {
   return answered < waitedOn ? 0 : answered;

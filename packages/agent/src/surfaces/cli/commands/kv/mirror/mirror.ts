@@ -64,8 +64,8 @@ export class Mirror {
   }
 
   /**
-   * Copies the source's changes. Waits for a change, except in the first round and after an answer
-   * that was not trusted.
+   * Runs one round: waits for a change at the source, and then copies the differences. The first
+   * round does not wait, nor does the one after an untrusted answer.
    */
   async round(): Promise<MirrorRound> {
     const { target, toPrefix, status, sourceName } = this.#options;
