@@ -133,7 +133,8 @@ export const limitFields = {
     'Largest burst of requests that a client agent sends to servers.',
     { default: 1000, min: 1, isReloaded: true },
   ],
-  // The upper bound is 64 MiB, because each value or transaction is a single entry of the Raft log.
+  // The key accepts up to 64 MiB, but a limit above `LOG_ENTRY_BYTES_MAX` has no effect, because
+  // each value is a single entry of the Raft log.
   kvMaxValueBytes: [
     'count',
     'Largest size of the value of a key, in bytes; more than 15 MiB is never accepted. Servers with values of several MiB need a larger `raft_multiplier`: sending them can take longer than an election timeout, and for a global key this also affects the other datacenters.',

@@ -38,7 +38,8 @@ function credentialsOf(material: TlsTrust, config: AgentConfig): TlsCredentials 
 
 /**
  * Reads the certificate files of the server port from disk. A reload replaces the content of the
- * running credentials with the result.
+ * running credentials with the result. Returns undefined if no authorities are configured, or if
+ * the agent has no certificate and does not verify outgoing calls.
  *
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */

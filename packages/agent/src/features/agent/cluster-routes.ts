@@ -94,8 +94,8 @@ export function agentClusterRoutes(context: RouteContext): readonly Route[] {
 }
 
 /**
- * Answers null for a gossip pool that this agent is not in, so that clients can tell it from an
- * empty pool.
+ * Lists the members that match the filter and that the caller may see. Answers null for a gossip
+ * pool that this agent is not in, so that clients can tell it from an empty pool.
  */
 async function listMembers({ local }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const filter = filterOf(request, memberSchema);

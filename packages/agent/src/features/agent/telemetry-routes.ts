@@ -75,8 +75,8 @@ async function getMetrics(context: RouteContext, request: ApiRequest): Promise<A
   const totals = local.control.prometheus();
   if (totals === undefined) {
     const reason = 'Prometheus is not enabled since its retention time is not positive';
-    // Answer 200 even if metrics are off: Consul's clients treat any other status as a broken
-    // agent.
+    // Answer 200 with an empty body if the Prometheus format is off: Consul's clients treat any
+    // other status as a broken agent.
     return done({ 'X-Consul-Reason': reason });
   }
   return forPrometheus(prometheusText(totals));
@@ -87,7 +87,10 @@ function forPrometheus(text: string): ApiResponse {
   return { type: 'bytes', bytes, contentType: PROMETHEUS_CONTENT_TYPE };
 }
 
-/** Prometheus asks for its format in the Accept header, so it needs no parameter. */
+/**
+ * Whether the caller wants the Prometheus format: by `format=prometheus`, or by the Accept header
+ * that Prometheus itself sends.
+ */
 function wantsPrometheus(request: ApiRequest): boolean {
   if (request.text('format') === 'prometheus') return true;
   return request
