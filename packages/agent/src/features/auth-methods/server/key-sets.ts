@@ -5,7 +5,7 @@ import { DocumentError, type FetchDocument } from './fetch-document.js';
 
 /** How long keys are used before they are fetched again. */
 const FRESH_MS = 600_000;
-/** How long old keys stay in use while their issuer does not answer. */
+/** The greatest age at which cached keys are still used while their issuer does not answer. */
 const USABLE_MS = 3_600_000;
 /**
  * The minimum time between two requests to an issuer whose keys are cached. Without it, every token
@@ -37,7 +37,11 @@ export class KeySets {
     this.#clock = clock;
   }
 
-  /** The keys of an issuer. Rejects with a DocumentError. */
+  /**
+   * Returns the keys of an issuer: cached ones if they are fresh, and otherwise newly fetched ones.
+   * If that fetch fails, keys younger than `USABLE_MS` are still used; without any, it rejects with
+   * a DocumentError.
+   */
   async get(source: RemoteKeys): Promise<JSONWebKeySet> {
     const known = this.#known.get(nameOf(source));
     if (known === undefined) return await this.#ask(source, undefined);
@@ -49,8 +53,9 @@ export class KeySets {
   }
 
   /**
-   * Fetches an issuer's keys again, because a token was signed with an unknown key. Returns
-   * undefined without fetching if the keys were requested only a moment ago.
+   * Fetches an issuer's keys again, because a token may be signed with a newer key. Returns
+   * undefined without fetching if the keys were requested within `PAUSE_MS`, and the cached keys if
+   * the fetch fails.
    */
   async renew(source: RemoteKeys): Promise<JSONWebKeySet | undefined> {
     const known = this.#known.get(nameOf(source));
@@ -81,7 +86,8 @@ export class KeySets {
   async #load({ type, url, caCert }: RemoteKeys): Promise<JSONWebKeySet> {
     if (type === 'jwks') return keySetOf(url, await this.#fetch({ url, caCert }));
     const base = url.replace(/\/+$/, '');
-    // Source: OpenID Connect Discovery 1.0, section 4.
+    // Read the address of the keys from the issuer's discovery document. Source: OpenID Connect
+    // Discovery 1.0, section 4.
     const found = `${base}/.well-known/openid-configuration`;
     const { issuer, jwks_uri: keysUrl } = fieldsOf(await this.#fetch({ url: found, caCert }));
     if (issuer !== url) {
