@@ -244,7 +244,9 @@ class Questions {
     return this.#open.get(questionKey(areaId, server))?.isAlive ?? Promise.resolve(false);
   }
 
-  /** Ends the ping, because the server is known to be silent. */
+  /**
+   * Makes the ping in flight resolve with false at once, because the server is known to be silent.
+   */
   giveUp(areaId: string, server: RouterServer): void {
     this.#open.get(questionKey(areaId, server))?.giveUp();
   }

@@ -7,9 +7,15 @@ export type Ping = (server: RouterServer, areaId: string) => Promise<boolean>;
 export interface Route {
   readonly areaId: string;
   readonly server: RouterServer;
-  /** Call this when the call did not get through; the next call then goes to another server. */
+  /**
+   * Call this when the call did not get through. The server is then pinged, and the next call goes
+   * to another server if there is one.
+   */
   reportFailure(): void;
-  /** Pings the server. Call this when the answer to a call takes long. */
+  /**
+   * Pings the server, and resolves with whether it answers. Call this when the answer to a call
+   * takes long.
+   */
   isAlive(): Promise<boolean>;
 }
 

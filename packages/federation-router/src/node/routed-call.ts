@@ -40,7 +40,7 @@ export interface RoutedCallOptions<Answer> {
 const ATTEMPT_COUNT_MAX = 3;
 /**
  * If the first server has not answered after this time, it is pinged. If the ping stays unanswered
- * for the same time again, the call may also go to another server.
+ * for the same time again, a repeatable call is also sent to another server.
  */
 const FIRST_PACE_MS = 1000;
 /** Like {@link FIRST_PACE_MS}, for every further server that the call tries. */
@@ -56,7 +56,7 @@ const PATIENCE_MS = 3000;
  * receive the call moves to the end of its list. Another server is then tried at once, unless that
  * could run the call twice. A slow server is pinged, and the call waits for it as long as it
  * answers pings. If it does not, a repeatable call is also sent to another server, and the first
- * answer counts.
+ * answer counts; a call that is not repeatable keeps waiting once it was sent.
  *
  * Rejects with the error of the last attempt, or with that of {@link RouteFinder.findRoute}.
  */
@@ -156,8 +156,8 @@ class RoutedCall<Answer> {
   }
 
   /**
-   * Abandons the attempt at a silent server, unless the request was already sent and must not run
-   * twice.
+   * Abandons the attempt at a silent server, and tries the next server. If the request was already
+   * sent and must not run twice, the call keeps waiting instead.
    */
   #giveUp(attempt: OpenAttempt): void {
     if (!this.#open.has(attempt)) return;
@@ -198,7 +198,7 @@ class RoutedCall<Answer> {
   }
 }
 
-/** Tells servers apart by address, since several areas may know the same server. */
+/** Identifies a server by its address, since several areas may know the same server. */
 function placeOf({ endpoint }: RouterServer): string {
   return `${endpoint.host} ${endpoint.port}`;
 }

@@ -54,7 +54,8 @@ export interface RequestHead {
 /**
  * Decides whether a request is allowed. Services differ in how they decode and normalise a path, so
  * the path must be allowed under every interpretation. For example, `/%61dmin` and `//admin` do not
- * get past a rule that denies `/admin`.
+ * get past a rule that denies `/admin`. If there are rules, a path with a segment `.` or `..` is
+ * always denied.
  *
  * @throws SyntaxError if the decision depends on a pattern that cannot be compiled; the request
  * must then be denied.

@@ -39,7 +39,10 @@ export async function connectService(
   return await dialer.connect();
 }
 
-/** The default calling service, used if the option `as` is missing. */
+/**
+ * The default calling service, used if the option `as` is missing: the only service that this
+ * process serves, else the one in `KONSUL_SERVICE`. Throws if there is neither.
+ */
 function ownService(): { readonly service: string; readonly options: MeshOptions } {
   const service = process.env['KONSUL_SERVICE'];
   return (

@@ -70,9 +70,9 @@ export class HttpGuard {
   }
 
   /**
-   * Replaces the rules of a connection.
-   * @returns false if this guard does not serve the connection, or if a running request violates
-   * the new rules.
+   * Replaces the rules of a connection after the intentions have changed.
+   * @returns whether the connection may stay open: false if this guard does not serve it, or if a
+   * running request violates the new rules.
    */
   revise(socket: TLSSocket, verdict: Verdict): boolean {
     const caller = this.#callers.get(socket);

@@ -29,7 +29,10 @@ export class Newcomers<Connection> {
     this.#waiting.set(connection, this.#clock.schedule(lateAtMs, onLate));
   }
 
-  /** Stops watching a connection. @returns false if it was not watched any more. */
+  /**
+   * Stops tracking a connection and cancels its time limit.
+   * @returns false if it was not tracked any more.
+   */
   remove(connection: Connection): boolean {
     this.#waiting.get(connection)?.();
     return this.#waiting.delete(connection);

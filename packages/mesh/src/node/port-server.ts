@@ -22,7 +22,7 @@ export class PortServer {
     });
   }
 
-  /** Resolves with the port, which is 0 for a Unix socket. */
+  /** Starts listening. Resolves with the port, which is 0 for a Unix socket. */
   async listen(place: LocalPlace): Promise<number> {
     if ('path' in place) await removeIfAbandoned(place.path);
     // For `::`, pass no host: Node then listens on all addresses, even on a machine without IPv6.

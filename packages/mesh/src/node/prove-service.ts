@@ -5,7 +5,10 @@ import type { CallingService } from './calling-service.js';
 import { HANDSHAKE_MS_MAX } from './dial.js';
 import { peerUri } from './service-identity.js';
 
-/** Begins TLS on a connection, and resolves when the other end has proven to be the target. */
+/**
+ * Begins TLS on a connection. Resolves with the TLS socket if the peer's certificate names the
+ * target's service and datacenter. Otherwise closes the connection and rejects.
+ */
 export function proveService(
   { identity, world: { clock } }: CallingService,
   raw: Socket,
@@ -67,7 +70,10 @@ function objectionTo(uri: string, { service, datacenter }: Target): string | und
  */
 const FOREIGN_AUTHORITY = /^(SELF_SIGNED_CERT|DEPTH_ZERO_SELF|UNABLE_TO_(GET|VERIFY))|UNKNOWN_CA$/;
 
-/** Replaces the TLS errors that an operator can fix by errors that name the cause. */
+/**
+ * Replaces the TLS errors that an operator can fix by errors that name the cause. Other errors are
+ * returned unchanged.
+ */
 function explained(error: Error, { datacenter }: Target): Error {
   const { code = '' } = error as NodeJS.ErrnoException;
   if (code.endsWith('UNRECOGNIZED_NAME')) {

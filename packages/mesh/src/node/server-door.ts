@@ -60,7 +60,10 @@ export class ServerDoor {
     this.#datacenter = datacenter.toLowerCase();
   }
 
-  /** Connects to the server that the name in a TLS hello asks for. Never rejects. */
+  /**
+   * Connects to the server that the name in a TLS hello asks for. Never rejects: a failure resolves
+   * with a `Refusal`.
+   */
   async open(serverName: string): Promise<ServerPassage> {
     const wanted = parseWantedServer(serverName);
     if (wanted === undefined || !['', this.#datacenter].includes(wanted.datacenter))

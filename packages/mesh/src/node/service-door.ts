@@ -70,7 +70,10 @@ export class ServiceDoor {
     this.#resolvers.stop();
   }
 
-  /** Connects to the service that the name in a TLS hello asks for. Never rejects. */
+  /**
+   * Connects to the service that the name in a TLS hello asks for, or, for a service of another
+   * datacenter, to a gateway there. Never rejects: a failure resolves with a `Refusal`.
+   */
   async open(serverName: string): Promise<ServicePassage> {
     const wanted = parseServerName(serverName, this.#trustDomain);
     if (wanted === undefined) return foreignName(serverName);
@@ -98,7 +101,10 @@ export class ServiceDoor {
     return filter;
   }
 
-  /** Connects to one of the addresses, in random order. */
+  /**
+   * Connects to one of the addresses. They are tried in random order, with those that failed
+   * recently last. Rejects with the last error if no attempt succeeds.
+   */
   async #connect(places: readonly Place[]): Promise<Socket> {
     const { clock, rng } = this.#world;
     const rank = (place: Place): number => Number(this.#avoided.has(placeText(place)));

@@ -42,7 +42,9 @@ export class ServiceIdentity {
     this.#followed = [leaf, roots];
   }
 
-  /** Resolves when there is a certificate. */
+  /**
+   * Resolves once the agent has answered with the service's certificate and the root certificates.
+   */
   async start(): Promise<void> {
     await Promise.all(this.#followed.map((value) => value.start()));
   }

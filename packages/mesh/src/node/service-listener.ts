@@ -167,8 +167,8 @@ export class ServiceListener {
   }
 
   /**
-   * Checks a connected caller against the intentions. If the agent does not answer, the caller
-   * stays connected and is checked again soon.
+   * Checks a connected caller against the intentions, and disconnects it if they deny it. If the
+   * agent does not answer, the caller stays connected and is checked again soon.
    */
   #judgeAgain(socket: TLSSocket, uri: string): void {
     const { world, guard } = this.#options;

@@ -22,7 +22,10 @@ const INBOUND = 'inbound ';
 export class SidecarProxy {
   readonly #caller: CallingService;
   readonly #meter: TrafficMeter;
-  /** The open ports, by the part of the plan that they come from. */
+  /**
+   * The open ports. The key is the JSON of the upstream or inbound settings that a port was opened
+   * for.
+   */
   readonly #ports = new Map<string, Port>();
   /** Closed ports whose connections have not all ended yet. */
   readonly #draining = new Map<Port, Promise<void>>();

@@ -51,7 +51,10 @@ export class TargetLists implements PlaceSource {
    */
   #inUse: readonly Route[] = [];
   #forgetEntries: readonly (() => void)[] = [];
-  /** A target whose subset no `service-resolver` defines. */
+  /**
+   * A target that was left out because no `service-resolver` defines its subset. It is kept for the
+   * error message.
+   */
   #undefined: Target | undefined;
   /** Counts the runs of `#resolve`, so that a run can detect that a newer one has started. */
   #round = 0;

@@ -11,8 +11,8 @@ import {
 
 /**
  * Whether this server may ask for votes: it is a voter in the current configuration, or would be
- * one again if the latest, uncommitted configuration were rolled back. It may not while it installs
- * a snapshot.
+ * one again if the latest, uncommitted configuration were rolled back. It may not while it leads,
+ * while its disk is stalled, or while it installs a snapshot.
  *
  * Source: dissertation, section 4.2.2.
  */

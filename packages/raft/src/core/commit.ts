@@ -23,7 +23,10 @@ export function advanceCommit(state: RaftState): void {
   if (state.log.termAt(index) === state.term) commitTo(state, index);
 }
 
-/** Moves the commit index forward; it never moves back. */
+/**
+ * Moves the commit index forward to `index`, and reports the configurations that this commits. A
+ * leader also continues a running membership change. Does nothing if `index` is committed already.
+ */
 export function commitTo(state: RaftState, index: number): void {
   if (index <= state.commitIndex) return;
   const earlier = state.commitIndex;

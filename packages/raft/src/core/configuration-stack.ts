@@ -41,8 +41,8 @@ export class ConfigurationStack {
   }
 
   /**
-   * Removes the configurations made at or after `index`; the oldest always stays. True when any was
-   * removed.
+   * Removes the configurations made at or after `index`; the oldest always stays.
+   * @returns whether any was removed.
    */
   rollbackFrom(index: number): boolean {
     const before = this.#items.length;
@@ -51,8 +51,8 @@ export class ConfigurationStack {
   }
 
   /**
-   * Forgets the configurations that no rollback can reach: all but the last one made at or before
-   * `index`.
+   * Forgets the configurations that no rollback can reach. Of those made at or before `index`, only
+   * the last one is kept.
    */
   compactThrough(index: number): void {
     const keepFrom = this.#positionAt(index);

@@ -77,7 +77,7 @@ export class RaftLog {
   /** Adds entries after the last one. */
   append(entries: readonly Entry[]): void {
     for (const entry of entries) {
-      // Build the message only when the check fails: it costs more than the rest of the loop.
+      // Build the error message only when the check fails: it costs more than the rest of the loop.
       if (entry.index !== this.lastIndex + 1) {
         invariant(false, `entry ${entry.index} after ${this.lastIndex}`);
       }
@@ -142,8 +142,8 @@ export class RaftLog {
   }
 
   /**
-   * Drops durable entries up to `throughIndex` from memory when the window is larger than
-   * `bytesMax`.
+   * If the entries in memory exceed `bytesMax`, drops the oldest until they are somewhat below that
+   * limit. Only durable entries up to `throughIndex` may be dropped.
    */
   evict(throughIndex: number, bytesMax: number): void {
     if (this.#windowBytes <= bytesMax) return;

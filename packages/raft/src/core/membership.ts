@@ -49,7 +49,9 @@ function includes(servers: readonly ServerAddress[], id: string): boolean {
   return servers.some((server) => server.id === id);
 }
 
-/** True when the server votes, in either half of a joint configuration. */
+/**
+ * True when the server is a voter. In a joint configuration, both the old and the new voters count.
+ */
 export function isVoter(configuration: Configuration, id: string): boolean {
   return includes(configuration.voters, id) || includes(configuration.votersOutgoing, id);
 }

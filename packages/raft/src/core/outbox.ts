@@ -97,7 +97,10 @@ export class Outbox {
     this.#effects.push({ type: 'send', message });
   }
 
-  /** Sends a message once everything up to `position` is durable. */
+  /**
+   * Sends a message once all changes up to `position` are durable. If too many messages wait
+   * already, it is dropped.
+   */
   sendAfter(position: number, message: RaftMessage): void {
     if (this.isDurable(position)) this.sendNow(message);
     else if (this.#mergeAcknowledgement(position, message)) return;
@@ -128,7 +131,10 @@ export class Outbox {
     this.#snapshot = snapshot;
   }
 
-  /** Emits one `persist` effect, unless a write is in progress or there is nothing to write. */
+  /**
+   * Emits one `persist` effect, unless a write is in progress or there is nothing to write. If only
+   * the commit index has changed, it is written only when `isCommitWanted` is true.
+   */
   persist(unit: PersistUnit, isCommitWanted: boolean): void {
     if (this.#openUnit !== undefined) return;
     const mustSync =
@@ -170,8 +176,9 @@ export class Outbox {
   }
 
   /**
-   * Merges acknowledgements that wait for the same disk write into one with the highest index. The
-   * follower then sends one answer per flush, however many appends are pipelined.
+   * Tries to merge an acknowledgement into the last held one, if both wait for the same disk write.
+   * The follower then sends one answer per flush, however many appends are pipelined.
+   * @returns whether it was merged.
    */
   #mergeAcknowledgement(position: number, message: RaftMessage): boolean {
     const last = this.#held.at(-1);

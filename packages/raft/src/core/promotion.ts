@@ -7,9 +7,10 @@ import type { LeaderRole } from './roles.js';
 import { isInContact } from './step-down.js';
 
 /**
- * Promotes learners that are marked for promotion and have caught up. A learner has caught up when
- * it copies the entries of one round in less than an election timeout: as a voter it will not delay
- * commits for long.
+ * Promotes the first learner that is marked for promotion and has caught up, unless another
+ * membership change or a leadership transfer is under way. A learner has caught up when it copies
+ * the entries of one round in less than an election timeout: as a voter it will not delay commits
+ * for long.
  *
  * Source: dissertation, section 4.2.1.
  */

@@ -179,8 +179,9 @@ export class RaftState {
   }
 
   /**
-   * True when a live leader was heard so recently that no other server may win an election. Source:
-   * section 4.2.3.
+   * True while this server must assume that a leader is alive, and so refuses votes: it leads
+   * itself, it has heard a leader within the shortest election timeout, or `votesFromMs` has not
+   * passed. Source: dissertation, section 4.2.3.
    */
   get hasLiveLeader(): boolean {
     if (this.role.type === 'leader' || this.nowMs < this.votesFromMs) return true;

@@ -14,7 +14,11 @@ export function replicate(state: RaftState, leader: LeaderRole): void {
   }
 }
 
-/** True when an append was sent and more may follow. */
+/**
+ * Sends the follower its next append. If the entries are not in memory, it starts loading them from
+ * disk instead, or offers a snapshot if they are compacted.
+ * @returns whether an append was sent.
+ */
 function sendNext(state: RaftState, leader: LeaderRole, progress: Progress): boolean {
   if (state.log.termAt(progress.nextIndex - 1) === undefined) {
     offerSnapshot(state, leader, progress);
@@ -44,7 +48,8 @@ function sendNext(state: RaftState, leader: LeaderRole, progress: Progress): boo
 /**
  * Sends entries that start at the follower's next index.
  *
- * @returns false when the term before them is no longer known, and nothing was sent.
+ * @returns false if nothing was sent, because the entry before them is compacted and its term is
+ * unknown.
  */
 export function sendAppend(
   state: RaftState,

@@ -3,7 +3,8 @@ import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 
 /**
- * Offers the newest snapshot to a follower whose next entry is no longer in the log.
+ * Offers the newest snapshot to a follower whose next entry is no longer in the log. If there is no
+ * snapshot, or a failed one may not be retried yet, the offer is postponed.
  *
  * Source: dissertation, section 5.1.
  */
@@ -39,7 +40,7 @@ export function abandonSnapshot(state: RaftState, progress: Progress): void {
   notifyState(state, progress);
 }
 
-/** Gives up transfers whose installation is overdue. */
+/** Gives up the snapshot transfers that a follower has not confirmed by their deadline. */
 export function expireSnapshots(state: RaftState, leader: LeaderRole): void {
   for (const progress of leader.progress.values()) {
     const deadlineMs = progress.snapshotDeadlineMs;

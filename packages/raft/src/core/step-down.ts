@@ -5,7 +5,10 @@ import type { RaftState } from './raft-state.js';
 import type { LeaderRole } from './roles.js';
 import { becomeFollower } from './transitions.js';
 
-/** The voter with the longest matching log among those in contact, other than the leader. */
+/**
+ * The best server to lead next: of the other voters that have answered recently, the one with the
+ * longest matching log. Undefined if there is none.
+ */
 export function bestSuccessor(state: RaftState, leader: LeaderRole): Progress | undefined {
   let best: Progress | undefined;
   for (const progress of leader.progress.values()) {
@@ -28,8 +31,8 @@ export function sendTimeoutNow(state: RaftState, to: string): void {
 
 /**
  * Makes the leader step down although it knows no higher term. It tells the most up-to-date
- * follower to campaign at once, so that the group is not without a leader for a whole election
- * timeout.
+ * reachable voter, if there is one, to campaign at once, so that the group is not without a leader
+ * for a whole election timeout.
  *
  * Source: dissertation, section 4.2.2 (a leader that removed itself); stepping down for a stalled
  * disk is an extension.

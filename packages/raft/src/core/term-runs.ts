@@ -79,7 +79,10 @@ export class TermRuns {
     this.#baseTerm = term;
   }
 
-  /** Starts again after the entry (`index`, `term`). */
+  /**
+   * Forgets all entries. The log then continues after the entry (`index`, `term`), which becomes
+   * its base.
+   */
   reset(index: number, term: number): void {
     this.#baseIndex = index;
     this.#baseTerm = term;

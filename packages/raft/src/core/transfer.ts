@@ -11,7 +11,8 @@ export function failTransfer(state: RaftState, id: number, reason: TransferFailu
 
 /**
  * Begins to hand leadership over: the leader accepts no new proposals, brings the target up to date
- * and then tells it to campaign.
+ * and then tells it to campaign. The request fails at once if another transfer is running, or if
+ * the target is not another voter that is reachable and nearly up to date.
  *
  * Source: dissertation, section 3.10.
  */

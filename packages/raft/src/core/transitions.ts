@@ -9,7 +9,10 @@ import { RoundClock } from './round-clock.js';
 
 const noPayload = new Uint8Array(0);
 
-/** The only place where the role changes. */
+/**
+ * Switches to a role and notifies users. A leader first fails its pending reads and ends its
+ * transfer. No other function changes the role.
+ */
 function enterRole(state: RaftState, role: RoleState, reason: RoleChangeReason): void {
   const earlier = state.role;
   if (earlier.type === 'leader') abandonLeadership(state, earlier);
@@ -45,7 +48,7 @@ function abandonLeadership(state: RaftState, leader: LeaderRole): void {
   });
 }
 
-/** The only place where the term changes. */
+/** Moves to a higher term, with the given vote. No other function changes the term. */
 function enterTerm(state: RaftState, term: number, votedFor: string | undefined): void {
   invariant(term > state.term, `term ${term} after ${state.term}`);
   state.term = term;
@@ -87,7 +90,10 @@ export function becomeFollower(
   enterRole(state, { type: 'follower', leader: next.leader }, next.reason);
 }
 
-/** Asks whether an election could be won. Source: dissertation, section 9.6. */
+/**
+ * Makes this server a pre-candidate: it will ask whether it could win an election, without raising
+ * its term. Source: dissertation, section 9.6.
+ */
 export function becomePreCandidate(state: RaftState, reason: RoleChangeReason): void {
   enterRole(state, { type: 'pre-candidate', votes: new Map() }, reason);
   state.redrawElectionTimer();

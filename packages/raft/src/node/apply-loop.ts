@@ -96,7 +96,10 @@ export class ApplyLoop<Result> {
     this.#jobs.push({ type: 'install', metadata });
   }
 
-  /** Takes an image of the state machine once all entries queued so far have been applied. */
+  /**
+   * Takes an image of the state machine once all entries queued so far have been applied. While the
+   * pieces of a backup are arriving, the image is postponed until that restore has ended.
+   */
   take(onTaken: (taken: TakenImage) => void): void {
     this.#jobs.push({ type: 'take', onTaken });
     this.run();

@@ -84,7 +84,10 @@ export class PeerLink {
     if (this.#stream === undefined) this.#dial();
   }
 
-  /** Writes the messages that were queued in this turn. */
+  /**
+   * Writes the messages that were queued in this turn. If the peer has not answered for
+   * `unansweredMs`, closes the connection instead.
+   */
   flush(): void {
     if (this.#stream === undefined || this.#writer.length === 0) return;
     const since = this.#unansweredSinceMs;

@@ -78,7 +78,11 @@ export class Proposals<Result> {
     this.#appended.push(batch);
   }
 
-  /** Handles an entry that has been applied; `result` is present if the entry was a command. */
+  /**
+   * Settles the proposal at an index that has been applied. It resolves with `result` if the entry
+   * has the proposal's term. Otherwise another leader has overwritten the proposal, and it rejects
+   * with DROPPED.
+   */
   onApplied(index: number, term: number, result: Result | undefined): void {
     for (;;) {
       const batch = this.#appended[0];
@@ -96,7 +100,10 @@ export class Proposals<Result> {
     }
   }
 
-  /** Leadership is lost: appended commands may or may not be committed by the next leader. */
+  /**
+   * Rejects the appended commands with OUTCOME_UNKNOWN: after leadership is lost, the next leader
+   * may or may not commit them.
+   */
   onLeadershipLost(): void {
     const message = 'leadership was lost before the command was known to be committed';
     this.#rejectAppended(new RaftError('OUTCOME_UNKNOWN', message));

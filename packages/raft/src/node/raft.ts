@@ -208,7 +208,8 @@ export interface Raft<Result> extends EventSource<RaftEvents> {
   removeServer(id: string, options?: ChangeMembershipOptions): Promise<number>;
   /**
    * Hands leadership to `to`, or else to the voter with the most complete log. Resolves when this
-   * node has stopped leading.
+   * node has stopped leading, which does not prove that the target has won. Rejects with REFUSED if
+   * the target cannot take over, or does not do so in time.
    */
   transferLeadership(to?: string): Promise<void>;
   /**
@@ -238,7 +239,10 @@ export interface Raft<Result> extends EventSource<RaftEvents> {
     data: AsyncIterable<Uint8Array>,
     options?: CallOptions,
   ): Promise<void>;
-  /** Takes a snapshot now, regardless of the policy. */
+  /**
+   * Takes a snapshot now, regardless of the thresholds for automatic ones. If nothing was applied
+   * since the last snapshot, resolves with that one.
+   */
   takeSnapshot(): Promise<SnapshotMetadata>;
   /**
    * Changes settings while the node runs: limits, and the policy of snapshots and compaction.

@@ -56,7 +56,10 @@ export async function recoverNode(options: RecoverNodeOptions): Promise<Recovere
   return appliedIndex === 0 ? recovered : { ...recovered, appliedIndex };
 }
 
-/** The last index that a state machine with its own disk has applied; 0 for any other. */
+/**
+ * The last index that the state machine has applied and stored on its own disk, according to its
+ * `lastApplied`. 0 if it has no such method.
+ */
 async function durableIndex({ log, stateMachine }: RecoverNodeOptions): Promise<number> {
   const index = await callStateMachine(async () => {
     if (stateMachine.lastApplied === undefined) return 0;
@@ -93,7 +96,8 @@ function told(damage: readonly string[]): string {
 /**
  * Restores the state machine from a snapshot.
  *
- * @returns a description of the damage, or undefined when the restore succeeded.
+ * @returns undefined on success, or a description of the damage if the snapshot is corrupt. Other
+ * errors are thrown.
  */
 async function restore(
   options: RecoverNodeOptions,

@@ -30,7 +30,8 @@ const PIECES_PER_SECOND = 10;
 /**
  * Streams one snapshot over a connection that was just opened.
  *
- * @returns false when the receiver refused it.
+ * @returns true when the receiver has all of it, and false when it refused the offer. Rejects if
+ * the transfer breaks off.
  */
 export function streamSnapshot(options: SnapshotSenderOptions): Promise<boolean> {
   return new Promise((resolve, reject) => {

@@ -218,7 +218,10 @@ export class StreamRaftHost {
     return this.#protocols.get(peer)?.capabilities.has(capability) === true;
   }
 
-  /** Replaces the link to a peer when its address has changed. */
+  /**
+   * Returns the link to a peer's current address. The link is created if it is missing, and
+   * replaced if the address has changed. Returns undefined if no address is known.
+   */
   #align(peer: string, group: number): PeerLanes | undefined {
     const endpoint = this.#endpointOf(peer);
     const current = this.#links.get(peer);

@@ -154,7 +154,11 @@ class Client<Result> implements SessionClient<Result> {
     await this.#send((timeMs) => ({ type: 'close', timeMs, sessionId }), deadlineMs, sent);
   }
 
-  /** @returns undefined when the session had expired before the command had any effect. */
+  /**
+   * Runs a command in one session.
+   * @returns its result, or undefined if the session had expired before the command had any effect;
+   * the caller then retries in a new session.
+   */
   async #runIn(attempt: {
     session: Session;
     opening: Promise<Session>;
@@ -213,7 +217,10 @@ class Client<Result> implements SessionClient<Result> {
     if (this.#session === opening) this.#session = undefined;
   }
 
-  /** Sends until an answer comes or the time is up. */
+  /**
+   * Proposes a session command, and repeats it after retryable errors until an answer comes or the
+   * time is up. Sets `sent.isPossiblyDone` if a failed attempt may have taken effect.
+   */
   async #send(
     said: (timeMs: number) => Parameters<typeof encodeSessionCommand>[0],
     deadlineMs: number,

@@ -43,7 +43,11 @@ export interface ResultCodec<Result> {
   readonly decode: (bytes: Uint8Array) => Result;
 }
 
-/** How to handle a command. */
+/**
+ * How to handle a command. `run`: it is new. `known`: it is a repetition, and `slot` holds its
+ * result. `answered`: the client has confirmed its result already. `expired`: its session is gone.
+ * `overloaded`: the client has too many unconfirmed answers.
+ */
 export type Admission<Result> =
   | { readonly type: 'run' | 'known'; readonly slot: ResponseSlot<Result> }
   | { readonly type: 'expired' | 'answered' | 'overloaded' };

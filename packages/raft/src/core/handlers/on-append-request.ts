@@ -9,7 +9,8 @@ import type { RaftState } from '../raft-state.js';
 import { followLeader } from './follow-leader.js';
 
 /**
- * Appends a leader's entries to this server's log.
+ * Handles an append from a leader. Its entries are added to this server's log if the log holds
+ * their predecessor. Otherwise, or if the leader's term is over, the append is refused.
  *
  * Source: dissertation, section 3.5.
  */
@@ -70,8 +71,9 @@ function acceptBehindCommit(state: RaftState, request: AppendRequest): void {
 }
 
 /**
- * Appends those of `entries` that the log does not hold yet. The leader's log and this one agree up
- * to `agreedIndex`, the index just before the first of `entries`.
+ * Appends those of `entries` that the log does not hold yet, replacing conflicting entries. Then
+ * advances the commit index and acknowledges the request. The leader's log and this one agree up to
+ * `agreedIndex`, the index just before the first of `entries`.
  */
 function accept(
   state: RaftState,

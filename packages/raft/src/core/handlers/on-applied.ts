@@ -57,8 +57,8 @@ function checkLoaded(state: RaftState, load: OpenLoad, entries: readonly Entry[]
 }
 
 /**
- * Handles entries that were compacted before they could be read from disk: the follower that lacks
- * them needs the snapshot instead.
+ * Handles a failed read from disk, whose entries were compacted meanwhile: the follower that lacks
+ * them is offered the snapshot instead.
  */
 export function onLoadFailed(state: RaftState, input: LoadFailedInput): void {
   const load = state.loads.get(input.requestId);

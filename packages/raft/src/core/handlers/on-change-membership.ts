@@ -10,7 +10,8 @@ import type { LeaderRole } from '../roles.js';
 import { isInContact } from '../step-down.js';
 
 /**
- * Appends a new configuration, if the leader may begin a change at present.
+ * Handles a request to change the membership: appends the new configuration, or answers that the
+ * change is refused or changes nothing.
  *
  * Source: dissertation, chapter 4, with the correction of 2015 that a leader must have committed an
  * entry of its own term first.

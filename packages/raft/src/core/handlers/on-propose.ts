@@ -6,8 +6,9 @@ import type { RaftState } from '../raft-state.js';
 import type { LeaderRole } from '../roles.js';
 
 /**
- * Appends commands to the leader's log. The next `flush` batches them into one disk write and one
- * append per follower.
+ * Appends proposed commands to the leader's log, as many as the limits allow, and reports the
+ * outcome. A server that is not the leader, or is giving up its leadership, refuses all of them.
+ * The next `flush` batches the commands into one disk write and one append per follower.
  *
  * Source: dissertation, sections 3.5 and 10.2.2 (batching); the bounds are extensions.
  */
@@ -37,8 +38,9 @@ export function onPropose(state: RaftState, input: ProposeInput): void {
 }
 
 /**
- * Counts how many of the commands fit into `uncommittedBytesMax`. If nothing is uncommitted, the
- * first command may exceed that limit.
+ * Counts how many of the commands the leader accepts. It stops at the first that exceeds
+ * `commandBytesMax` or does not fit into `uncommittedBytesMax`. If nothing is uncommitted, the
+ * first command may exceed the latter limit.
  */
 function admit(
   state: RaftState,

@@ -25,7 +25,11 @@ import { followLeader } from './follow-leader.js';
 import { findContact, noteContact } from './leader-contact.js';
 import { noteMatch } from './on-append-response.js';
 
-/** A leader offers a snapshot. Source: dissertation, section 5.1. */
+/**
+ * Handles a leader's offer of a snapshot. This server starts receiving it, unless it has the
+ * snapshot's entries already, the leader's term is over, or another snapshot is being installed.
+ * Source: dissertation, section 5.1.
+ */
 export function onSnapshotOffer(state: RaftState, offer: SnapshotOffer): void {
   if (!followLeader(state, offer)) {
     answerOffer(state, offer, { isInstalled: false, index: 0 });
@@ -47,7 +51,9 @@ export function onSnapshotOffer(state: RaftState, offer: SnapshotOffer): void {
 }
 
 /**
- * Answers a snapshot offer at once if the log already holds every entry that the snapshot replaces.
+ * Answers a snapshot offer with success if this server already has every entry that the snapshot
+ * replaces.
+ * @returns whether it has answered.
  */
 function answerIfKnown(
   state: RaftState,
@@ -84,7 +90,10 @@ export function onSnapshotProgress(state: RaftState, input: SnapshotProgressInpu
   state.resetElectionTimer();
 }
 
-/** Handles a snapshot that has been received completely and is durable. */
+/**
+ * Handles a snapshot that has been received completely and is durable. Starts installing it, unless
+ * this server has meanwhile got its entries or become the leader.
+ */
 export function onSnapshotReceived(state: RaftState, input: SnapshotReceivedInput): void {
   const incoming = findIncoming(state, input);
   if (incoming === undefined) return;
@@ -113,7 +122,10 @@ export function onSnapshotInstalled(state: RaftState, input: SnapshotInstalledIn
   answerOffer(state, incoming, { isInstalled: true, index: incoming.snapshot.index });
 }
 
-/** A snapshot of this server's own state machine is durable. */
+/**
+ * Handles a snapshot of this server's own state machine that has become durable: records it and
+ * compacts the log. An outdated snapshot is ignored.
+ */
 export function onSnapshotTaken(state: RaftState, input: SnapshotTakenInput): void {
   const { snapshot } = input;
   if (snapshot.index <= (state.snapshot?.index ?? 0) || snapshot.index > state.appliedIndex) return;

@@ -59,7 +59,10 @@ function onLeaderTick(state: RaftState, leader: LeaderRole): void {
   if (state.role === leader) promoteLearners(state, leader);
 }
 
-/** Source: dissertation, section 6.2 (a leader steps down when it cannot reach a majority). */
+/**
+ * Whether the leader has not heard from a quorum for `checkQuorumTimeoutMs`, so that it must step
+ * down. Source: dissertation, section 6.2.
+ */
 function isQuorumLost(state: RaftState, leader: LeaderRole): boolean {
   return state.nowMs - quorumContactAtMs(state, leader) >= state.config.checkQuorumTimeoutMs;
 }

@@ -16,8 +16,9 @@ export function onTransferLeadership(state: RaftState, input: TransferLeadership
 }
 
 /**
- * Handles the leader's order to take over. This server campaigns at once, without a pre-vote. It
- * marks its vote requests as a transfer, so that other servers vote although the leader is alive.
+ * Handles the leader's order to take over. If this server is a voter that may campaign, it does so
+ * at once, without a pre-vote. It marks its vote requests as a transfer, so that other servers vote
+ * although the leader is alive.
  *
  * Source: dissertation, section 3.10.
  */

@@ -50,7 +50,10 @@ function mayVoteFor(state: RaftState, request: VoteRequest): boolean {
   return isUpToDate(state, request);
 }
 
-/** The candidate's log is at least as complete as ours: by term first, then by length. */
+/**
+ * Whether the candidate's log is at least as up to date as ours. The terms of the last entries
+ * decide; if they are equal, the lengths of the logs do.
+ */
 function isUpToDate(state: RaftState, request: VoteRequest): boolean {
   const { lastIndex, lastTerm } = state.log;
   if (request.lastTerm !== lastTerm) return request.lastTerm > lastTerm;

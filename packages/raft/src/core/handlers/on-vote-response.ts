@@ -4,7 +4,8 @@ import type { RaftState } from '../raft-state.js';
 import { becomeFollower } from '../transitions.js';
 
 /**
- * Counts a vote, if it belongs to the present candidacy.
+ * Handles a response to a vote or pre-vote request. It is counted if it belongs to the present
+ * candidacy. A higher term makes this server a follower, except in a granted pre-vote.
  *
  * Source: dissertation, sections 3.4 and 9.6.
  */

@@ -72,7 +72,7 @@ export function readFrame(bytes: Uint8Array, position: number, tag: number): Fra
   return { recordsStart, recordsEnd, recordCount, previousChecksum, checksum, end };
 }
 
-/** The position of the first undamaged frame at or after `from`. */
+/** The position of the first undamaged frame at or after `from`; undefined if there is none. */
 export function findFrame(bytes: Uint8Array, from: number, tag: number): number | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const first = Math.ceil(from / frameAlignment) * frameAlignment;
