@@ -51,7 +51,10 @@ export class FrameDecoder {
     this.#frameBytesMax = frameBytesMax;
   }
 
-  /** Reads a chunk. After a fault the rest of the stream cannot be read. */
+  /**
+   * Reads a chunk, and passes each completed frame to the handler.
+   * @returns undefined, or a fault after which the rest of the stream cannot be read.
+   */
   push(received: Uint8Array): FrameFault | undefined {
     // Wrap the bytes in a plain Uint8Array: views of a Node Buffer inherit its `slice`, which does
     // not copy.
@@ -80,9 +83,10 @@ export class FrameDecoder {
   }
 
   /**
-   * Adds bytes from the chunk to the partly received frame.
+   * Adds bytes from the chunk to the partly received frame, and passes the frame on once it is
+   * complete.
    *
-   * @returns the number of bytes consumed.
+   * @returns the number of bytes consumed, or the fault if the frame is invalid.
    */
   #complete(chunk: Uint8Array): number | FrameFault {
     if (this.#pendingBytes < frameHeaderBytes) {

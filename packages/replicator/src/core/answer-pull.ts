@@ -169,9 +169,10 @@ function differingNodes({ index }: CommittedData, theirs: Uint8Array): readonly 
 const NO_DIGESTS: Uint8Array = new Uint8Array(BUCKETS_PER_NODE * DIGEST_BYTES);
 
 /**
- * Adds the changes after a position to the answer.
+ * Adds the changes after a position to the answer. A datacenter that accepts no global writes adds
+ * none.
  *
- * @returns the last position that fits into the answer, or undefined if all changes fit.
+ * @returns the last position that fits into the answer, or undefined if no change is left over.
  */
 function addChanges(view: CommittedData, position: Position, parcel: Parcel): Position | undefined {
   if (!isWriter(view)) return undefined;

@@ -116,7 +116,10 @@ function compareEntries(one: ChangeEntry, other: ChangeEntry): number {
   return one.index - other.index || compareTexts(one.key, other.key);
 }
 
-/** The first entry after a position, found by binary search. */
+/**
+ * The array index of the first entry after a position, found by binary search; `entries.length` if
+ * there is none.
+ */
 function firstAfter(entries: readonly ChangeEntry[], position: Position): number {
   let low = 0;
   let high = entries.length;

@@ -38,8 +38,9 @@ export class Desk {
   }
 
   /**
-   * Answers a request for changes, or holds it until there are changes. The sender must have the
-   * same `Claim` about the primary as this datacenter.
+   * Answers a request for changes, or holds it until there are changes. If too many requests wait
+   * already, it gets an empty answer instead. The sender must have the same `Claim` about the
+   * primary as this datacenter.
    */
   serve(from: string, requestId: number, pull: Pull, nowMs: number): void {
     const former = this.#waiting.get(from);

@@ -8,8 +8,8 @@ export const BUCKET_COUNT: number = NODE_COUNT * BUCKETS_PER_NODE;
 export const DIGEST_BYTES = 8;
 
 /**
- * A 64-bit hash in two halves. The digest of several items is the exclusive or of their digests, so
- * an item can be added or removed without reading the others.
+ * A 64-bit hash, stored as two 32-bit numbers. The digest of several items is the exclusive or of
+ * their digests, so an item can be added or removed without reading the others.
  */
 export interface Digest {
   readonly high: number;
@@ -55,7 +55,10 @@ class Mixer {
   }
 }
 
-/** Source: the finalizer of MurmurHash3, by Austin Appleby. */
+/**
+ * Mixes the bits of a 32-bit hash one last time. Source: the finalizer of MurmurHash3, by Austin
+ * Appleby.
+ */
 function finish(word: number): number {
   let mixed = word ^ (word >>> 16);
   mixed = Math.imul(mixed, 0x85ebca6b);

@@ -34,7 +34,8 @@ export class Herald {
   /**
    * Removes a finished call.
    *
-   * @returns the datacenter that was called.
+   * @returns the datacenter that was called, or undefined if the call is not one of this class's
+   * running calls.
    */
   finish(callId: number): string | undefined {
     for (const [to, call] of this.#calls) {

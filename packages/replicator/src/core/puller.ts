@@ -61,8 +61,9 @@ export interface PullerStatus {
 }
 
 /**
- * Copies changes from the primary. It sends one request at a time, each continuing from the result
- * of the last one.
+ * Copies changes from the primary, or from the other members while this datacenter prepares to
+ * become the primary. It sends one request at a time, each continuing from the result of the last
+ * one.
  */
 export class Puller {
   readonly #parts: CoreParts;
@@ -302,8 +303,9 @@ export class Puller {
   }
 
   /**
-   * Checks by digest that this datacenter has the same data as its source. An answer without a
-   * digest also counts as proof, because it ends a full comparison.
+   * Checks by digest that this datacenter has the same data as its source. If the digests differ,
+   * the next request compares all data. An answer without a digest counts as a match, because it
+   * ends a full comparison.
    */
   #prove({ source, digest, isCompared }: Outcome, nowMs: number): void {
     if (!this.#parts.index.isComplete) return;

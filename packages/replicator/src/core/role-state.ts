@@ -168,8 +168,9 @@ export function abandonMerge({ closed, catchUp, line }: RoleState): CatchUp | un
 }
 
 /**
- * Whether this datacenter has the write with this version. Use it to tell clients that their write
- * is readable in their own datacenter.
+ * Whether this datacenter has applied the global write that was given this version (a run and a log
+ * index of the primary). Use it to tell clients that their write is readable in their own
+ * datacenter.
  *
  * @remarks A write that is copied while the datacenter is catching up counts only once the catch-up
  * has ended.

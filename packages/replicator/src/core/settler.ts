@@ -27,9 +27,9 @@ export class Settler {
   }
 
   /**
-   * Continues the work.
+   * Proposes the next batch of items, unless one is still pending or a retry is not due yet.
    *
-   * @returns whether this call has finished it.
+   * @returns true if this call has found that no work is left.
    */
   go(nowMs: number): boolean {
     const { state, index, isSettled } = this.#parts;

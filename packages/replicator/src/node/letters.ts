@@ -30,7 +30,11 @@ export function writeLetter(
   return sealedCodec.encode({ content, seals });
 }
 
-/** Decodes a message from another datacenter, checks its seals, and decides how to treat it. */
+/**
+ * Decodes a message from another datacenter and checks its seals (HMACs).
+ * @returns the message as {@link heardAs} lets it through, `Malformed` for invalid bytes, or
+ * undefined if the message is empty or must be ignored.
+ */
 export function readLetter(
   bytes: Uint8Array,
   route: Route,

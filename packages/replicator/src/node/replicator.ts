@@ -74,7 +74,10 @@ export interface ReplicatorOptions {
  * only.
  */
 export interface Replicator extends EventSource<ReplicatorEvents> {
-  /** Answers a call from another datacenter's replicator. Never rejects. */
+  /**
+   * Answers a call from another datacenter's replicator. Never rejects: an invalid or refused call
+   * gets an empty answer.
+   */
   handle(from: string, bytes: Uint8Array): Promise<Uint8Array>;
   /** Writes an action to the log of this datacenter. The result says if it was refused. */
   propose(action: RoleAction): Promise<CommitResult>;
@@ -89,12 +92,17 @@ export interface Replicator extends EventSource<ReplicatorEvents> {
    * Joins the federation of another datacenter. Items that exist only in this one are set aside.
    */
   join(datacenter: string): Promise<void>;
-  /** Writes global data. This only works on the primary. */
+  /**
+   * Writes global data, and resolves with the version that the written items got. Rejects with
+   * `REFUSED` if this datacenter is not a primary that accepts writes, or if a condition is not
+   * met.
+   */
   write(operations: readonly WriteOperation[]): Promise<Version>;
   /**
-   * Waits until this datacenter has the write with this version.
+   * Waits until this datacenter has applied the global write with this version, such as one that
+   * `write` returned on the primary.
    *
-   * @returns false on a timeout, or if the replicator stops meanwhile.
+   * @returns true once it has; false on a timeout, or if the replicator stops meanwhile.
    */
   whenHeld(version: Version, timeoutMs: number): Promise<boolean>;
   status(): ReplicatorStatus;
@@ -208,7 +216,10 @@ class RunningReplicator implements Replicator {
     });
   }
 
-  /** Asks the primary to add this datacenter to the members. Repeating this changes nothing. */
+  /**
+   * Asks the primary to add this datacenter to the members, and returns the federation's record. A
+   * preview adds nothing. Repeating the request changes nothing.
+   */
   async #admission(datacenter: string, wish: Join): Promise<FederationRecord> {
     let asked = datacenter;
     // The datacenter asked first may only reply with the name of the primary. The second attempt

@@ -290,7 +290,7 @@ class WalLogStore implements LogStore {
     return { segment, offset: segmentHeaderBytes, checksum: active.checksum };
   }
 
-  /** Creates the next segment while the present one still has room. */
+  /** Starts creating the next segment in the background once the present one is half full. */
   #prepareAhead(active: WritePosition): void {
     if (this.#prepared !== undefined || active.offset < this.#segmentBytes / 2) return;
     const creating = this.#files.create(active.segment.header.sequence + 1);

@@ -99,9 +99,12 @@ function hearPull(change: RoleChange, pull: Pull): RoleRefusal | undefined {
 }
 
 /**
- * Accepts a higher claim of the same federation, whichever datacenter sends it.
+ * Adopts another datacenter's claim about the primary if it is of the same federation and higher
+ * than ours, whichever datacenter sends it. A claim that shows that this datacenter was removed
+ * makes it leave the federation.
  *
- * @returns whether the claim belongs to this datacenter's federation.
+ * @returns false if the claim is of another federation, must be ignored for now, or has made this
+ * datacenter leave.
  */
 function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | undefined): boolean {
   const { datacenter } = change.context;
@@ -152,6 +155,7 @@ function adoptClaim(change: RoleChange, heard: FederationRecord, beat: Beat | un
 /**
  * Lets a member that lost its data rejoin its federation automatically, unless it has stored new
  * items since.
+ * @returns whether it has rejoined.
  */
 function returnHome(change: RoleChange, heard: FederationRecord): boolean {
   const { datacenter } = change.context;

@@ -17,7 +17,10 @@ export function found(change: RoleChange, { secret }: Action<'found'>): RoleRefu
   return undefined;
 }
 
-/** Adds a datacenter to the federation. Repeating this changes nothing. */
+/**
+ * Adds a datacenter to the federation. Only a primary that accepts writes does so; any other
+ * datacenter refuses. Repeating this changes nothing.
+ */
 export function admit(
   change: RoleChange,
   { datacenter }: Action<'admit'>,

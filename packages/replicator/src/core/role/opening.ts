@@ -101,7 +101,8 @@ function othersOf(change: RoleChange): readonly string[] {
 
 /**
  * Starts to accept global writes once all other datacenters have answered and this one has all
- * their versions.
+ * their versions. `closed.without` may allow it to skip datacenters that are silent or cannot send
+ * their data.
  */
 export function proceed(change: RoleChange): void {
   const { closed, record } = change.state;

@@ -34,7 +34,8 @@ export function thaw(change: RoleChange, { token }: Action<'thaw'>): void {
 
 /**
  * Builds the answer that tells the current primary up to which version this datacenter has all
- * writes. Returns undefined while it has no complete copy.
+ * writes. Returns undefined while it has no complete copy, or if it follows another primary or
+ * federation.
  */
 export function prove(state: RoleState, { federation, claim, token }: Prove): Proof | undefined {
   const { record, catchUp, closed } = state;

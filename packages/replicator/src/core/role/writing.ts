@@ -22,7 +22,10 @@ export function refuseWrite(
   return freeze === undefined ? undefined : 'frozen';
 }
 
-/** The version of a write at this log index. Only call it on a primary that accepts writes. */
+/**
+ * Returns the `Version` that the items of a global write get: the primary's current run, and the
+ * log index of the write. Only call it on a primary that accepts writes.
+ */
 export function nextVersion(state: RoleState, index: number): Version {
   return { run: state.line.at(-1)?.run ?? '', index };
 }
@@ -32,7 +35,11 @@ export function noteWrite(state: RoleState, index: number): RoleState {
   return { ...state, line: extendLine(state.line, index) };
 }
 
-/** Applies a write. Its conditions are checked here, inside the log. */
+/**
+ * Applies all operations of a global write, or none. Its conditions are checked here, while its log
+ * entry is applied.
+ * @returns the reason if the write is refused.
+ */
 export function write(change: RoleChange, action: GlobalWrite): RoleRefusal | undefined {
   const { datacenter, index } = change.context;
   const refusal = refuseWrite(change.state, datacenter, action);
