@@ -140,7 +140,8 @@ function findPlace(key: string, rules: Readonly<Record<string, OptionRule>>): st
 }
 
 /**
- * The error for an option in the wrong group: it belongs one level higher, or into another group.
+ * Looks in `group` for an option that belongs one level higher or in another group. Returns an
+ * error text that suggests the right place, or undefined if no option is misplaced.
  */
 function findMisplaced(
   value: unknown,

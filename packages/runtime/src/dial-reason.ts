@@ -18,8 +18,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The reason for a failed system call in the words of Go programs, or the error's own message if Go
- * has none.
+ * The reason for a failed system call in the words of Go programs. For an error code that `REASONS`
+ * lacks, returns the TLS alert or the error's own message.
  */
 export function systemReason(cause: unknown): string {
   const text = cause instanceof Error ? (alertOf(cause) ?? cause.message) : String(cause);

@@ -26,9 +26,11 @@ export interface Disk {
   remove(path: string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
   /**
-   * Locks a path against other processes of this machine until the lock is released.
+   * Locks a path against other processes of this machine until the lock is released. Does not wait
+   * for a lock that is held.
    *
-   * @throws an Error with code `LOCKED` that names the holder's process id.
+   * @throws an Error with code `LOCKED` if the lock is held. It names the holder's process id, if
+   * known.
    */
   lock(path: string): Promise<DiskLock>;
 }

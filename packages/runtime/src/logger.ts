@@ -39,7 +39,8 @@ export function fromPino(pino: PinoLogger): Logger {
 }
 
 /**
- * Pino prints the message and stack of an error only under the key `err`; under any other key it prints `{}`.
+ * Renames the field `error` to `err`. Pino prints the message and stack of an error only under that
+ * key; under any other key it prints `{}`.
  */
 function pinoFields(fields: LogFields = {}): LogFields {
   const { error, ...others } = fields;

@@ -11,8 +11,8 @@ const SUBJECT_COUNT_MAX = 256;
 /** A log for warnings that may occur a thousand times a second. */
 export interface OccasionalLog {
   /**
-   * Logs a warning about a subject, but only one per minute. The next line says how many warnings
-   * were left out.
+   * Logs a warning about a subject, but only one per minute. The next logged warning about the
+   * subject says in `omittedCount` how many were left out.
    */
   warn(subject: string, message: string, fields?: LogFields): void;
 }

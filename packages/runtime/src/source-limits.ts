@@ -27,7 +27,10 @@ export class SourceLimits {
   }
 }
 
-/** An IPv4 address in its usual form. A dual-stack socket reports it as `::ffff:1.2.3.4`. */
+/**
+ * Turns `::ffff:1.2.3.4`, as a dual-stack socket reports an IPv4 peer, into `1.2.3.4`. Other
+ * addresses are returned unchanged.
+ */
 export function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '');
 }

@@ -1,6 +1,6 @@
 /**
- * Why a program could not be started, as a text for the user who configured it. Other errors keep
- * their own message.
+ * Explains to the user why a program could not be started: it was not found, or may not be run. For
+ * any other error, returns the error's own message.
  */
 export function startReason(program: string, cause: unknown): string {
   const name = JSON.stringify(program);

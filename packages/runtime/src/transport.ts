@@ -81,7 +81,8 @@ export interface ByteStream {
    * Queues bytes; all bytes written in one turn of the event loop are sent together. The caller
    * must not change `bytes` afterwards.
    *
-   * @returns false when the caller should wait for `drain` before it writes more.
+   * @returns false when the caller should wait for `drain` before it writes more. After `end` or
+   * `destroy` it also returns false, and drops the bytes.
    */
   write(bytes: Uint8Array): boolean;
   /** Stops calling the handler `data` until `resume` is called. */

@@ -109,7 +109,10 @@ function resolveBelow(input: SerfConfigInput, protocolVersion: number): SwimConf
   );
 }
 
-/** Turns an INVALID_CONFIG or INVALID_ADDRESS of `@konsul/swim` into a SerfError. */
+/**
+ * Runs `make`, and rethrows an INVALID_CONFIG or INVALID_ADDRESS of `@konsul/swim` as a SerfError.
+ * Other errors pass unchanged.
+ */
 export function asSerf<Made>(make: () => Made): Made {
   try {
     return make();

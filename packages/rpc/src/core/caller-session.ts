@@ -214,7 +214,8 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
       return;
     }
     const call = this.#calls.get(frame.id);
-    // Ignore an answer to an unknown call: it was already in flight when the call was cancelled.
+    // Ignore an answer to a call that has already ended: it was in flight when the call was
+    // cancelled or timed out.
     if (call === undefined) return;
     if (frame.error !== undefined) {
       this.#fail(frame.id, failureOf(frame.error));

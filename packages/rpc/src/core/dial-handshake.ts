@@ -3,7 +3,10 @@ import { KONSUL_BYTE } from './first-byte.js';
 import { encodeFrame, FrameDecoder } from './frame-decoder.js';
 import type { HandshakeCodec, Hello, HelloAck } from './hello.js';
 
-/** The answer to our hello. `rest` holds the bytes that were not read. */
+/**
+ * The decoded answer to our hello, or why it is malformed. `rest` holds the bytes that arrived
+ * after the answer.
+ */
 export type DialOutcome =
   | { readonly type: 'answer'; readonly ack: HelloAck; readonly rest: Uint8Array }
   | { readonly type: 'malformed'; readonly detail: string };

@@ -41,7 +41,10 @@ export class FrameDecoder {
     return this.#rejected;
   }
 
-  /** Takes a chunk. The decoder may keep it until its frame is complete. */
+  /**
+   * Adds received bytes. The decoder may keep the chunk without copying it, so the caller must not
+   * change it.
+   */
   push(bytes: Uint8Array): void {
     if (this.#rejected !== undefined || bytes.length === 0) return;
     if (this.#start === this.#end) {

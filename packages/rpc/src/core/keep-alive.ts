@@ -5,7 +5,7 @@ export interface KeepAliveOptions {
   readonly timeoutMs: number;
 }
 
-/** The result of a tick. */
+/** The result of a tick: send a ping, treat the peer as dead, or do nothing. */
 export type KeepAliveVerdict = 'ping' | 'dead' | 'nothing';
 
 /**

@@ -72,8 +72,8 @@ export class Arrival {
   }
 
   /**
-   * Closes the connection and reports the reason. Does nothing once the connection's hello has been
-   * read.
+   * Closes the connection, after sending `answer` if one is given, and reports the reason. Does
+   * nothing if the connection has already been rejected, or passed on to `onGreeting`.
    */
   reject(reason: AcceptRejectReason, answer?: Uint8Array): void {
     if (this.#phase === 'done') return;

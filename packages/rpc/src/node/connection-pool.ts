@@ -265,8 +265,8 @@ class Pool implements ConnectionPool {
       this.#metrics.increment('rpc.pool.dial_failures', 1, { protocol });
       const fields = { peer: peer.name ?? formatEndpoint(peer), protocol, error };
       this.#logger.debug('dial failed', fields);
-      // Log a wrong certificate here. Some protocols retry without reporting anything, and the
-      // fault lasts until an operator corrects the certificate.
+      // Warn here if the peer's certificate names another server. Some protocols retry without
+      // reporting anything, and the fault lasts until an operator corrects the certificate.
       if (isOthersCertificate(error))
         this.#occasionalLog.warn(
           fields.peer,
@@ -385,7 +385,10 @@ class Pool implements ConnectionPool {
     this.#metrics.gauge('rpc.pool.connections', this.#connections.size);
   }
 
-  /** The time left until a deadline. A call whose time was used up by dialling still gets 1 ms. */
+  /**
+   * The milliseconds left until a deadline, or 0 if there is no deadline. A call whose time was
+   * used up by dialling still gets 1 ms.
+   */
   #leftMs(untilMs: number | undefined): number {
     return untilMs === undefined ? 0 : Math.max(1, Math.ceil(untilMs - this.#clock.nowMs()));
   }

@@ -102,7 +102,10 @@ export class ConnectionSlot<T extends PoolableConnection> {
     this.#cancelReap?.();
   }
 
-  /** Closes the connection, even if it is still being dialled. */
+  /**
+   * Closes the connection. A dial in progress is not cancelled, but its connection is closed as
+   * soon as it opens.
+   */
   close(): void {
     this.#isClosed = true;
     this.drop();

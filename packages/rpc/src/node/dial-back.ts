@@ -10,7 +10,8 @@ import type { KeptWays } from './return-ways.js';
 const NEXT_WAY_MS = 500;
 
 /**
- * Opens a connection to a dial-only peer, over an idle connection that the peer has opened to us.
+ * Opens a connection to a dial-only peer (one that accepts no incoming connections), over an idle
+ * connection that the peer has opened to us.
  *
  * A NAT or firewall may have dropped an idle connection without either end noticing. So another one
  * is tried in parallel when no answer comes, and the first answer counts.

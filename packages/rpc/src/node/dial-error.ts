@@ -62,7 +62,10 @@ export function isGatewayRefusal(error: unknown): boolean {
   return isRpcError(error) && GATEWAY_ALERTS.some(([, code]) => code === error.refusalCode);
 }
 
-/** Adds the peer's name to the error of a dial through a gateway. */
+/**
+ * Rewords the error of a dial through a gateway, so that it names both the peer and the gateway.
+ * Errors other than RpcError are returned unchanged.
+ */
 export function gatewayFailure(name: string, gateway: Endpoint, error: unknown): unknown {
   if (!isRpcError(error)) return error;
   const { code, refusalCode, cause } = error;

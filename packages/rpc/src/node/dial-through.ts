@@ -23,7 +23,8 @@ export function gatewayServerName({ peer, identity }: DialOptions): string {
  * gateway is tried at once after a failure, or in parallel after 500 ms of silence. The first
  * connection on which the peer answers is used.
  *
- * @param onOutcome - is told for each gateway whether it forwarded the connection.
+ * @param onOutcome - called with true when the peer has answered through a gateway, and with false
+ * when an attempt has failed or has been silent for 500 ms.
  */
 export function dialThrough(
   gateways: readonly Endpoint[],

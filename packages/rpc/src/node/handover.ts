@@ -1,9 +1,15 @@
 import type { Socket } from 'node:net';
 
-/** Silence after which the operating system tests a connection, in milliseconds. */
+/**
+ * How long a connection may be idle before the operating system sends TCP keep-alive probes, in
+ * milliseconds.
+ */
 const SYSTEM_KEEP_ALIVE_MS = 15_000;
 
-/** Prepares a new socket. Its errors reach the owner through `close`, and never end the process. */
+/**
+ * Turns on TCP no-delay and keep-alive for a new socket, and ignores its `error` events, which
+ * would otherwise end the process. The owner learns of a failure through `close`.
+ */
 export function prepareSocket(socket: Socket): void {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, SYSTEM_KEEP_ALIVE_MS);

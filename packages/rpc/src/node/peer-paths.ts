@@ -58,8 +58,9 @@ export class PeerPaths implements Gateways {
   }
 
   /**
-   * Returns the peer with its gateways filled in, if it has any. The name is kept only if it is
-   * needed, for a gateway or for a dial-only peer.
+   * Returns the peer with its gateways filled in, if it has any. The peer's `name` is removed
+   * unless it is needed to reach the peer: through a gateway, or over a connection that the peer
+   * has opened.
    */
   addressed(peer: Peer): Peer {
     if (peer.gateways !== undefined && peer.gateways.length > 0) return peer;

@@ -50,8 +50,8 @@ export interface PoolOptions {
   /** How long the peer may take to answer a keep-alive ping, in milliseconds. Default 10 s. */
   readonly keepAliveTimeoutMs?: number;
   /**
-   * How long the write buffer of a raw connection may go without progress before the connection is
-   * closed, in milliseconds. Default 10 s.
+   * How long the write buffer of a connection from `acquire` may go without progress before the
+   * connection is closed, in milliseconds. Default 10 s.
    */
   readonly writeStallTimeoutMs?: number;
   /** The most open calls per connection; further ones are refused. Default 16384. */

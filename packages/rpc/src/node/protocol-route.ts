@@ -42,8 +42,8 @@ export interface ProtocolRoute {
    */
   readonly peerObjection?: (hello: Hello) => string | undefined;
   /**
-   * If false, accepted connections do not count towards `connectionCountPerSourceMax`, and the
-   * handler must limit them itself. Default true.
+   * If false, a connection stops counting towards `connectionCountPerSourceMax` once its hello is
+   * accepted, and the handler must limit such connections itself. Default true.
    */
   readonly isCountedBySource?: boolean;
 }

@@ -12,10 +12,13 @@ import { socketOf } from './stream-socket.js';
  */
 export const RETURN_WAY_PROTOCOL = 'return-way';
 
-/** Idle connections that are kept for one peer. A further one replaces the oldest. */
+/** The most idle connections that are kept for one peer. A further one replaces the oldest. */
 const IDLE_COUNT_MAX = 8;
 
-/** How long to wait for a new idle connection from a peer that has none open to us. */
+/**
+ * How long dials wait for a new idle connection from a peer, counted from when the peer's last one
+ * was used or lost. Later dials fail at once.
+ */
 const PATIENCE_MS = 2_000;
 
 /**
@@ -27,13 +30,14 @@ export interface ReturnWays {
    * Registers a test for dial-only peers. The pool calls it before it dials a {@link Peer} with a
    * name; if it returns true, the pool only uses connections that the peer has opened.
    *
-   * @returns a function that removes the test, and closes the connections of peers that are then
-   * unknown.
+   * @returns a function that removes the test, and closes the idle connections of peers that no
+   * remaining test reports as dial-only.
    */
   expect(isDialOnly: (name: string) => boolean): () => void;
   /**
-   * Keeps a connection of protocol {@link RETURN_WAY_PROTOCOL}. It is closed if the peer is not
-   * expected. The caller must make sure that the connection comes from the peer of this name.
+   * Keeps an idle connection of protocol {@link RETURN_WAY_PROTOCOL} for a later dial. It is closed
+   * instead if no test of `expect` reports the peer as dial-only. The caller must make sure that
+   * the connection comes from the peer of this name.
    */
   keep(name: string, connection: AcceptedConnection): void;
   /** The number of idle connections that a peer has open to us. */
@@ -124,8 +128,8 @@ export class KeptWays implements ReturnWays {
   }
 
   /**
-   * Takes a peer's newest idle connection, since a NAT or firewall may have dropped older ones.
-   * Waits for one if there is none.
+   * Takes a peer's newest idle connection, since a NAT or firewall may have dropped older ones. If
+   * there is none, waits for one, and rejects with `DIAL_FAILED` if none comes in time.
    */
   take(name: string, { untilMs, isPatient, signal }: WayWait): Promise<Socket> {
     const ways = this.#waysOf(name);

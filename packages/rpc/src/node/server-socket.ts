@@ -3,8 +3,8 @@ import { type Endpoint, plainAddress } from '@konsul/runtime';
 import { RpcError } from '../errors.js';
 
 /**
- * Resolves when a server listens. A server that is closed before that reports neither success nor
- * an error, so `close` rejects too.
+ * Resolves when a server listens, and rejects if it fails to. It also rejects if the server is
+ * closed first, since Node then emits neither `listening` nor `error`.
  */
 export function listening(server: Server): Promise<void> {
   return new Promise((resolve, reject) => {

@@ -25,7 +25,10 @@ export class SlotMap<T extends PoolableConnection> {
     this.#options = options;
   }
 
-  /** The slot for a peer. `dial` is used if the slot is new. */
+  /**
+   * Returns the slot for a peer, protocol and area, and creates it if needed. Only a new slot takes
+   * `dial` as its way to connect; an existing one keeps its own.
+   */
   slot(
     peer: Peer,
     protocol: ProtocolName,

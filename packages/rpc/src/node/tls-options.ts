@@ -208,7 +208,8 @@ function load(material: TlsTrust, minVersion: SecureVersion): LoadedMaterial {
 }
 
 /**
- * Accepts the certificate of a server of any datacenter, for a dialler that knows only an address.
+ * Returns an error unless the certificate belongs to a server, of whichever datacenter. It is for a
+ * dialler that knows only an address.
  */
 function checkIsServer(peer: PeerCertificate, domain: string): Error | undefined {
   if (serverNamesOf(peer, domain).length > 0) return undefined;

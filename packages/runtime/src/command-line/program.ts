@@ -79,7 +79,10 @@ export async function runProgram<Context>(
   return endWithoutCommand(program, { name, tree, word: isHelpAsked ? 'help' : undefined });
 }
 
-/** The error for a command that only another program has. */
+/**
+ * The error text for a command that only another program has; undefined if `foreignCommands` does
+ * not list it.
+ */
 function foreignCommand(
   { name, foreignCommands = {} }: Pick<Program<never>, 'name' | 'foreignCommands'>,
   words: string,

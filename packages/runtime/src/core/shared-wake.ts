@@ -7,7 +7,8 @@ export const SHARED_WAKE_LATE_MS_MAX = 64;
 
 /**
  * Rounds a deadline up, so that timers with similar deadlines fire together. The result is a
- * multiple of 2^n milliseconds, for the largest n that keeps the delay within its limit.
+ * multiple of 2^n milliseconds, for the largest n that keeps the delay within an eighth of the
+ * remaining time and within 64 ms. A deadline less than 16 ms away is not changed.
  */
 export function sharedWakeMs(deadlineMs: number, nowMs: number): number {
   const lateMsMax = Math.min(SHARED_WAKE_LATE_MS_MAX, (deadlineMs - nowMs) * LATE_RATIO_MAX);

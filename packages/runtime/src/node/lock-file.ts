@@ -14,7 +14,8 @@ interface Holder {
 const ATTEMPT_COUNT = 3;
 
 /**
- * Creates a lock file. If the file belongs to a process that no longer exists, replaces it.
+ * Creates a lock file. If the file belongs to a process that no longer exists, replaces it. Rejects
+ * with code `LOCKED` if a running process holds it.
  *
  * @remarks The content is written under another name, which is then linked to `path`. So nobody can
  * read a lock file whose content is incomplete.
@@ -93,7 +94,7 @@ function isSameHolder(left: Holder | string, right: Holder | string): boolean {
 
 interface StaleLock {
   readonly path: string;
-  /** The process that was found dead. */
+  /** The holder that was found dead, or `unclear` if the lock file names no process. */
   readonly dead: Holder | 'unclear';
   /**
    * A temporary file with this process's id, which becomes the lock file when it is hard-linked to
@@ -156,8 +157,8 @@ interface ProcessStatus {
 }
 
 /**
- * Reads fields 3, 20 and 22 of /proc/PID/stat. On systems without this file, the process counts as
- * running since an unknown time.
+ * Reads the state, thread count and start time of a process from /proc/PID/stat (fields 3, 20 and
+ * 22). On systems without this file, the process counts as running since an unknown time.
  */
 async function processStatus(pid: number): Promise<ProcessStatus> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');

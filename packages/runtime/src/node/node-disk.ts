@@ -92,7 +92,10 @@ async function makeDirectory(path: string): Promise<void> {
   }
 }
 
-/** Accepts a directory that another process has created meanwhile. */
+/**
+ * Handles an error of `mkdir`: ignores it if another process has created the directory meanwhile,
+ * and rethrows it otherwise.
+ */
 async function takeDirectory(path: string, error: unknown): Promise<void> {
   if (!hasCode(error, 'EEXIST') || !(await stat(path)).isDirectory()) throw error;
 }

@@ -16,8 +16,9 @@ export function requirePlace(options: Endpoint): void {
 }
 
 /**
- * The address under which peers can reach a listener. If the given one is a host name, returns the
- * IP address that it was resolved to, because peers may not know the name.
+ * The address at which peers can reach a listener. Returns `given` if it is an IP address. For a
+ * host name, returns the IP address that the listener has bound, because peers may not know the
+ * name.
  */
 export function boundHost(given: string, bound: { readonly address: string } | undefined): string {
   return isIP(given) === 0 ? (bound?.address ?? given) : given;

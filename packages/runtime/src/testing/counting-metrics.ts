@@ -20,7 +20,10 @@ export class CountingMetrics implements Metrics {
 
   sample(): void {}
 
-  /** The value of the metric `name`, or of `name{value}` for one value of a label. */
+  /**
+   * The value of a metric, or 0 if it was never reported. `key` is the metric's name, or
+   * `name{value}` to count only the reports in which a label has this value.
+   */
   value(key: string): number {
     return this.#values.get(key) ?? 0;
   }

@@ -32,7 +32,10 @@ export async function ask<Type extends IpcBody['type']>(
   throw new SerfError('AGENT_REFUSED', `${words}: the agent answered with ${body.type}`);
 }
 
-/** @throws SerfError INVALID_USAGE unless the number of words is within the bounds. */
+/**
+ * @throws SerfError INVALID_USAGE with the text `complaint`, unless the number of positional
+ * arguments is from `min` to `max`.
+ */
 export function requireWords(
   positionals: readonly string[],
   bounds: { readonly min: number; readonly max: number; readonly complaint: string },

@@ -4,7 +4,9 @@ import type { SerfMember, SerfMemberStatus } from './member.js';
 import { describeMember } from './member-table.js';
 import { isStrictName } from './strict-name.js';
 
-/** Number of rejected names that are logged, each once. */
+/**
+ * The most rejected member names that are logged, each once. Further names are rejected silently.
+ */
 const REFUSED_NAME_COUNT_MAX = 64;
 
 type AdmissionHooks = Pick<SwimDelegate, 'vetoAlive' | 'vetoMerge'>;

@@ -3,7 +3,7 @@ import { type Broadcast, BroadcastQueue, SMALL_CLUSTER_COUNT_MAX } from '@konsul
 /** The kinds of Serf messages that spread by gossip. Each kind has its own queue. */
 export type BroadcastKind = 'intent' | 'query' | 'event';
 
-/** The order in which packets are filled: news about members first. */
+/** The order in which the queues fill a gossip packet: join and leave intents first. */
 const ORDER: readonly BroadcastKind[] = ['intent', 'query', 'event'];
 
 /** Serf messages that wait until SWIM sends them with its gossip. */
@@ -37,7 +37,10 @@ export class Broadcasts {
     this.#byKind[kind].drop(name);
   }
 
-  /** Drops the most sent messages until at most `countMax` remain. */
+  /**
+   * Drops messages until at most `countMax` remain, beginning with those that have been sent most
+   * often.
+   */
   prune(kind: BroadcastKind, countMax: number): void {
     this.#byKind[kind].prune(countMax);
   }

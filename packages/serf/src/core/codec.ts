@@ -40,7 +40,10 @@ export interface SerfCodec {
   /** The payload of the query about a name that two members use. */
   encodeConflictQuestion(name: string): Uint8Array;
   decodeConflictQuestion(payload: Uint8Array): string | undefined;
-  /** `none` stands for an unknown member. */
+  /**
+   * Encodes the reply to a name conflict query: our record of the member with that name, or `none`
+   * if we know no such member.
+   */
   encodeConflictAnswer(answer: ConflictAnswer | 'none'): Uint8Array;
   decodeConflictAnswer(payload: Uint8Array): ConflictAnswer | 'none' | undefined;
   /** The payload of a query about encryption keys: the key to install, use or remove. Empty in a request for the list. */

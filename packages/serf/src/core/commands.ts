@@ -15,7 +15,10 @@ import type { QueryId, SerfCommand } from './input.js';
 import type { SnapshotLog } from './snapshot-log.js';
 import type { RecoveredState } from './snapshot-replay.js';
 
-/** The only internal query that a host may send. It tests which members receive us. */
+/**
+ * The only internal query that a host may send. Members only acknowledge it, which shows which of
+ * them our messages reach.
+ */
 const PING_QUERY = '_serf_ping';
 
 /** The parts of a core that commands use. */

@@ -151,7 +151,10 @@ export class SerfContext {
     onOutcome?.(outcome);
   }
 
-  /** The next input for SWIM. */
+  /**
+   * Takes the next queued input for SWIM. When the queue is empty, returns `broadcasts-queued` once
+   * if Serf has new broadcasts, and otherwise undefined.
+   */
   nextSwimInput(): SwimInput | undefined {
     const next = this.#swimInputs.shift();
     if (next !== undefined || !this.#hasFreshBroadcast) return next;
@@ -160,8 +163,8 @@ export class SerfContext {
   }
 
   /**
-   * Spreads encoded bytes, which must not change afterwards. A message that fits into no packet is
-   * dropped and counted by SWIM.
+   * Queues encoded bytes for gossip; they must not change afterwards. A message that fits into no
+   * packet is dropped and counted by SWIM.
    */
   spread(kind: BroadcastKind, broadcast: Broadcast): void {
     this.broadcasts.queue(kind, broadcast);
@@ -209,7 +212,8 @@ export class SerfContext {
   }
 
   /**
-   * Advances a clock to a time that a peer sent. @returns false when the time is too far ahead to be real.
+   * Advances a Lamport clock past a time that a peer sent.
+   * @returns false, and counts a rejected message, when the time is too far ahead to be real.
    */
   hasWitnessed(clock: LamportClock, time: number): boolean {
     if (clock.witness(time)) return true;

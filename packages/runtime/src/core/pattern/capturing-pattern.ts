@@ -78,8 +78,9 @@ function takes(step: Step | undefined, point: number): boolean {
 }
 
 /**
- * Advances each thread, in order of preference, until it reaches a step that consumes a character.
- * When a thread reaches the end of the pattern, all less preferred threads are dropped.
+ * Advances each thread, in order of preference, until it reaches a step that consumes a character,
+ * and returns those threads as `waiting`. A thread that reaches the end of the pattern is returned
+ * as `accepted`, and all less preferred threads are dropped.
  */
 function follow(
   steps: readonly Step[],

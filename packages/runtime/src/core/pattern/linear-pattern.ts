@@ -65,7 +65,7 @@ function matchesAt(steps: readonly Step[], index: number, point: number): boolea
 
 /**
  * Follows the steps in `pending` without consuming a character, and returns the reached steps that
- * need one.
+ * need one. Returns `accepted` instead if the pattern has matched.
  */
 function follow(
   steps: readonly Step[],

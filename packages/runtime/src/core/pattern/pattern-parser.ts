@@ -102,7 +102,10 @@ class PatternParser {
     if (this.#peek() !== undefined) throw new PatternSyntaxError('unexpected )');
   }
 
-  /** Flags such as `(?i)`, which apply until the end of the group. */
+  /**
+   * Consumes a flag group such as `(?i)` and returns the changed flags, which apply until the end
+   * of the enclosing group. Returns undefined if no flag group comes next.
+   */
   #takeFlags(flags: Flags): Flags | undefined {
     const found = /^\(\?([ims]*)(?:-([ims]+))?\)/.exec(this.#ahead(12));
     if (found === null) return undefined;
@@ -182,7 +185,7 @@ class PatternParser {
     return one(perlClass(letter) ?? literalPoint(this.#escapedPoint(letter)), flags);
   }
 
-  /** `\Q...\E`, or `\Q` up to the end of the pattern. */
+  /** Reads literal text after `\Q`, up to `\E` or the end of the pattern. */
   #readQuoted(flags: Flags): PatternNode {
     const parts: PatternNode[] = [];
     while (this.#peek() !== undefined) {

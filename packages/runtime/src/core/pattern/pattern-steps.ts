@@ -15,7 +15,10 @@ export type Step =
   | { readonly type: 'assertion'; readonly holds: AssertionTest }
   /** Continues at all targets; the first one is preferred. */
   | { readonly type: 'fork'; readonly targets: number[] }
-  /** Notes the position: even slots are the beginnings of groups, odd ones their ends. */
+  /**
+   * Records the current position in the text in a capture slot: even slots hold the beginnings of
+   * groups, odd ones their ends.
+   */
   | { readonly type: 'note'; readonly slot: number }
   | { readonly type: 'accept' };
 

@@ -13,9 +13,10 @@ const EVERYBODY = 0o007;
 const FIXED_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'EXDEV']);
 
 /**
- * Replaces a JSON file that only its owner may read. After a crash, on a full disk or with another
- * writer, the file has either the old or the new text. A symbolic link stays a link. A file that cannot
- * be replaced is overwritten in place.
+ * Replaces a JSON file that only its owner may read, by renaming a temporary file. After a crash,
+ * on a full disk or with another writer, the file has either the old or the new text. A symbolic
+ * link stays a link. If renaming is impossible, as at a mount point, the file is overwritten in
+ * place without that guarantee.
  */
 export async function replacePrivateFile(path: string, text: string): Promise<void> {
   const target = await targetOf(path);

@@ -21,7 +21,10 @@ export function scriptEnvironment(
   };
 }
 
-/** The standard input of a script: the payload with a line end, or one line for each member. */
+/**
+ * The standard input of a script. For a user event or a query it is the payload, ending with a line
+ * end unless it is empty. For a member event it is one line for each member.
+ */
 export function scriptInput(event: AgentEvent): Uint8Array {
   if (event.type === 'user-event') return withLineEnd(event.payload);
   if (event.type === 'query') return withLineEnd(event.query.payload);

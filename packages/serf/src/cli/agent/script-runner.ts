@@ -24,7 +24,7 @@ export interface ScriptRunnerOptions {
    * size. Further scripts are dropped and logged. Default 512.
    */
   readonly waitingCountMax?: number;
-  /** Time after which a script is killed. Default 600,000. */
+  /** Time after which a script is killed, in milliseconds. Default 600,000. */
   readonly scriptTimeoutMs?: number;
 }
 
@@ -46,10 +46,11 @@ const SCRIPT_TIMEOUT_MS = 600_000;
 const SLOW_MS = 1_000;
 
 /**
- * Runs scripts for events. Scripts for members and user events run one after another, in the order of the
- * events. Scripts for queries run in parallel, because answers have a deadline.
+ * Runs scripts for events. Scripts for members and user events run one after another, in the order
+ * of the events. Scripts for queries run in parallel, because answers have a deadline.
  *
- * Source: Serf's event handlers. The limits, the timeout and the parallel queries are an extension.
+ * Source: Serf's event handlers. The limits, the timeout and the parallel queries are not in the
+ * original Serf.
  */
 export class ScriptRunner {
   readonly #options: ScriptRunnerOptions;

@@ -56,7 +56,10 @@ export class SerfAgent {
   readonly #runner: ScriptRunner;
   readonly #codec: SerfCodec;
   #scripts: readonly EventScript[];
-  /** The tags after the last accepted change; they may still be spreading. */
+  /**
+   * This member's tags after the last accepted change. Gossip may not have carried them to the
+   * other members yet.
+   */
   #tags: Tags;
   /** The promise of the latest change of tags. Never rejects. */
   #tagging: Promise<unknown> = Promise.resolve();
@@ -120,7 +123,11 @@ export class SerfAgent {
     return rpc;
   }
 
-  /** Joins the pool of these peers. @throws SerfError JOIN_FAILED when no peer accepts. */
+  /**
+   * Joins the pool of these peers.
+   * @returns the number of peers that were contacted.
+   * @throws SerfError JOIN_FAILED when no peer accepts.
+   */
   async join(peers: readonly string[]): Promise<number> {
     const { settings, logBook } = this.#parts;
     const { error, count } = await join(
@@ -133,8 +140,8 @@ export class SerfAgent {
   }
 
   /**
-   * Joins in the background. Tries until it succeeds, or stops the agent after the configured
-   * number of retries.
+   * Joins the `retryJoin` peers in the background, and retries until it succeeds. If
+   * `retryCountMax` is above 0, stops the agent after that many failed retries.
    */
   retryJoin(): void {
     const { settings, logBook, clock } = this.#parts;
@@ -198,8 +205,8 @@ export class SerfAgent {
   }
 
   /**
-   * Applies the event scripts of checked settings, and their tags unless the agent uses a tags
-   * file.
+   * Applies settings that `check` has accepted: replaces the event scripts, and also the member's
+   * tags unless the agent uses a tags file.
    * @throws SerfError TIMEOUT, NOT_RUNNING.
    */
   async reload(settings: AgentSettings): Promise<void> {

@@ -131,7 +131,10 @@ async function joinAndRun(
   return await running.stopped;
 }
 
-/** Reports errors of sockets and files as a message, without a stack trace. */
+/**
+ * Starts the agent. Errors of sockets and files become a SerfError, so that the user sees a message
+ * without a stack trace.
+ */
 async function startListening(running: SerfAgent): ReturnType<SerfAgent['start']> {
   try {
     return await attempt('Failed to start the Serf agent', running.start());
@@ -150,8 +153,9 @@ interface Running {
 }
 
 /**
- * Handles signals. The first signal that ends the agent also aborts `ending`. A second such signal
- * ends the process without waiting for the leave.
+ * Handles signals, and resolves with the exit code when one ends the agent. SIGHUP only reloads the
+ * settings. The first SIGINT or SIGTERM aborts `ending` and, if the settings ask for it, leaves the
+ * pool. A second one ends the process without waiting for the leave.
  */
 async function untilSignalled(
   context: CommandContext,

@@ -5,7 +5,10 @@ import type { EventPipeline } from '../event-pipeline.js';
 import { describeMember } from '../member-table.js';
 import type { OutgoingQueries } from './outgoing-queries.js';
 
-/** The query that asks for the address of a name that two members use. Source: Serf. */
+/**
+ * The query by which a member asks the pool which address it knows for a name that two members use.
+ * Source: Serf.
+ */
 export const CONFLICT_QUERY = '_serf_conflict';
 
 interface Vote {
@@ -100,8 +103,9 @@ export class Conflicts {
   }
 
   /**
-   * Decides whether this member has lost its name. Called twice, when the votes are counted and
-   * when the ping has ended; only the second call has both results and can decide.
+   * Reports `name-lost` if another member answers at the other address and our address lacks a
+   * majority of the votes. Without any votes, nothing is reported. Called twice, when the votes are
+   * counted and when the ping has ended; only the second call has both results and can decide.
    */
   #decide({ responseCount, matchCount, isCounted, isOtherThere }: Vote): void {
     // Decide nothing unless this member is running: one that is leaving gives up its name anyway.

@@ -11,7 +11,10 @@ export class Coordinates {
   readonly #context: SerfContext;
   readonly #vivaldi: VivaldiClient | undefined;
   readonly #others = new Map<string, Coordinate>();
-  /** The encoded coordinate for our acks; undefined after it changed. */
+  /**
+   * Our encoded coordinate, cached for the payload of our acks. A change of the coordinate resets
+   * it to undefined.
+   */
   #payload: Uint8Array | undefined;
   #resetCount = 0;
 

@@ -8,7 +8,10 @@ import type { Intents } from './intents.js';
 /** A leave message to spread. */
 interface Announcement {
   readonly message: LeaveMessage;
-  /** Called once: with true when the message was sent often enough, with false on a timeout. */
+  /**
+   * Called once: with true when the message has been gossiped often enough or no other member is
+   * left, with false on a timeout.
+   */
   readonly onEnd: (isSpread: boolean) => void;
 }
 
@@ -36,9 +39,9 @@ export class Departure {
   }
 
   /**
-   * Leaves in three steps. First the leave intent spreads, so that the others do not take our silence for a
-   * failure. Then SWIM leaves. Then follows a pause, so that the news can spread before we stop. A step that
-   * times out does not stop the leave.
+   * Leaves in three steps. First the leave intent spreads, so that the others do not take our
+   * silence for a failure. Then the SWIM layer announces its own leave. Last comes a pause, so that
+   * the news can spread before we stop. A step that times out does not stop the leave.
    */
   leave(commandId: CommandId): void {
     const { state } = this.#context;
@@ -57,9 +60,10 @@ export class Departure {
   }
 
   /**
-   * Declares that a member has left. A member that may still be running is only asked to leave, and
-   * is pruned once it is gone; if it refutes the leave, it stays. HashiCorp's Serf differs: it
-   * would forget a live member permanently, and block while that member leaves.
+   * Spreads a leave intent for another member. With `isPrune`, all members also forget that member.
+   * If it may still be running, the prune is put off until it is gone, so that it can refute the
+   * leave and stay. HashiCorp's Serf differs: it would forget a live member permanently, and block
+   * while that member leaves.
    */
   forceLeave(command: {
     readonly commandId: CommandId;
@@ -84,7 +88,8 @@ export class Departure {
   }
 
   onMemberGone(name: string): void {
-    // If no other member is left, nobody needs the announcements.
+    // If no other member is alive, nobody needs the pending leave announcements: end them as
+    // successful.
     if (this.#isAlone()) for (const end of this.#announcements) end(true);
     const record = this.#context.members.get(name);
     if (record?.pruneTime === undefined || record.pruneTime !== record.statusTime) return;

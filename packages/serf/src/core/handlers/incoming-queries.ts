@@ -41,7 +41,10 @@ export class IncomingQueries {
     this.#answerInternal = parts.answerInternal;
   }
 
-  /** Handles a query. @returns whether it is new and must be passed on. */
+  /**
+   * Handles a query.
+   * @returns whether to gossip it further: true if it is new and does not forbid rebroadcasting.
+   */
   apply(message: QueryMessage): boolean {
     const { queryClock, queries } = this.#context;
     if (!this.#context.hasWitnessed(queryClock, message.time)) return false;

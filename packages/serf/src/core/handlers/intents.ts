@@ -26,7 +26,7 @@ export class Intents {
     this.#removals = parts.removals;
   }
 
-  /** Announces that we are present. */
+  /** Gossips a join intent about this member, with the current Lamport time. */
   announceJoin(): void {
     const { memberClock, codec, localName } = this.#context;
     const message: JoinMessage = { type: 'join', time: memberClock.time, node: localName };
@@ -34,7 +34,11 @@ export class Intents {
     this.#context.spread('intent', { name: OWN_JOIN, bytes: codec.encode(message) });
   }
 
-  /** Handles a join intent. @returns whether it must be passed on. */
+  /**
+   * Handles a join intent.
+   * @returns whether to gossip it further: true if it is newer than all known intents about that
+   * member.
+   */
   applyJoin({ time, node }: JoinMessage): boolean {
     const { memberClock, members, intents, nowMs } = this.#context;
     if (!this.#context.hasWitnessed(memberClock, time)) return false;
@@ -46,7 +50,11 @@ export class Intents {
     return true;
   }
 
-  /** Handles a leave intent. @returns whether it must be passed on. */
+  /**
+   * Handles a leave intent.
+   * @returns whether to gossip it further: true if it is newer than all known intents about that
+   * member, unless it is about us and we refute it.
+   */
   applyLeave(message: LeaveMessage): boolean {
     const { memberClock, members, intents, nowMs } = this.#context;
     const { time, node } = message;

@@ -34,8 +34,8 @@ const UNREADABLE = 'Failed to decode key request';
 const NO_KEYS = { keys: [], primaryKey: '' } as const;
 
 /**
- * Answers Serf's internal queries. An internal query that this class does not handle needs only an
- * ack.
+ * Answers Serf's internal queries about name conflicts and encryption keys. Other internal queries,
+ * such as `_serf_ping`, get no response: `IncomingQueries` has already sent their ack.
  */
 export class InternalQueries {
   readonly #context: SerfContext;
@@ -69,7 +69,10 @@ export class InternalQueries {
     }
   }
 
-  /** Answers only after the keyring is saved, so that a key that we confirm survives a restart. */
+  /**
+   * Answers a query that has changed the keyring, with success or with the error of saving. The
+   * answer waits for the save so that a key that we confirm survives a restart.
+   */
   onKeyringSaved({ changeId, failure }: KeyringSavedInput): void {
     const query = this.#unsaved.get(changeId);
     if (query === undefined) return;
@@ -77,7 +80,10 @@ export class InternalQueries {
     this.#respond(query, { isDone: failure === undefined, message: failure ?? '', ...NO_KEYS });
   }
 
-  /** Does not answer questions about our own name, since we would vote for ourselves. */
+  /**
+   * Answers a name conflict query with our record of the member that has the name. A query about
+   * our own name gets no answer, since we would vote for ourselves.
+   */
   #answerConflict(query: QueryMessage): void {
     const { codec, members } = this.#context;
     const name = codec.decodeConflictQuestion(query.payload);
@@ -124,7 +130,10 @@ export class InternalQueries {
     return failure;
   }
 
-  /** If the list does not fit into an answer, keys are left out from its end. */
+  /**
+   * Answers with our keys, or with a failure if there are none. If the list does not fit into an
+   * answer, keys are left out from its end.
+   */
   #listKeys(query: QueryMessage): void {
     const { options, config, codec } = this.#context;
     const all = options.keyring?.list() ?? [];

@@ -16,7 +16,7 @@ export class MemberChanges {
     readonly context: SerfContext;
     readonly pipeline: EventPipeline;
     readonly removals: Removals;
-    /** Called for each member that no longer answers. */
+    /** Called when SWIM reports that a member has failed or left. */
     readonly onGone: (name: string) => void;
   }) {
     this.#context = parts.context;
@@ -59,9 +59,9 @@ export class MemberChanges {
   }
 
   /**
-   * Adds a new member. A join or leave intent about it may have arrived earlier. An early leave
-   * intent is sent to the member, which refutes it if it has come back since. Sending it is an
-   * extension of Serf; see its issue 662.
+   * Adds a new member, and applies a join or leave intent about it that arrived earlier. After a
+   * leave intent, the member is marked as leaving and is sent that intent, so that it can refute it
+   * if it has come back since. HashiCorp's Serf does not send it; see its issue 662.
    */
   #welcome(record: MemberRecord): void {
     const { members, intents, codec } = this.#context;
