@@ -60,7 +60,10 @@ export interface SerfOptions {
   readonly isRejoinAfterLeave?: boolean;
   /** The disk for the snapshot. Default the machine's. */
   readonly disk?: Disk;
-  /** @returns a reason to reject this member, or undefined. Called for every announcement and join. */
+  /**
+   * Decides whether to accept another member. Called for every announcement and join.
+   * @returns a reason to reject the member, or undefined to accept it.
+   */
   readonly validateMember?: (member: SerfMember) => string | undefined;
   /**
    * The reaction when most of the pool knows another member with our name: `stop` this member, as Serf does,
@@ -110,7 +113,10 @@ export interface UserEventOptions {
 
 /** Options of a forced leave. */
 export interface ForceLeaveOptions {
-  /** Forget the member on all members at once. Default false. */
+  /**
+   * Make all members forget the member too: at once if it has failed or left, otherwise as soon as
+   * it is gone. Default false.
+   */
   readonly prune?: boolean;
 }
 
@@ -247,11 +253,12 @@ export interface Serf extends EventSource<SerfEvents> {
    */
   setTags(tags: Tags): Promise<void>;
   /**
-   * Sends an event to all members once, including this one. Resolves when the event was sent for the first
-   * time. In a burst of hundreds, it waits until enough earlier events have spread.
+   * Sends an event to all members once, including this one. Resolves when the event is queued for
+   * gossip, not when members have received it. In a burst of hundreds, it first waits until enough
+   * earlier events have spread.
    *
-   * @throws SerfError INVALID_ARGUMENT; TOO_LARGE; NOT_RUNNING, even for a waiting event when the member
-   * leaves; TOO_MANY_EVENTS when `tuning.queueDepthMax` events are waiting already.
+   * @throws SerfError INVALID_ARGUMENT; TOO_LARGE; NOT_RUNNING, even for a waiting event when the
+   * member leaves; TOO_MANY_EVENTS when `tuning.queueDepthMax` events are waiting already.
    */
   userEvent(name: string, payload?: Uint8Array, options?: UserEventOptions): Promise<void>;
   /**

@@ -95,13 +95,17 @@ export class ClockView implements Clock {
     this.#wallOffsetMs += byMs;
   }
 
-  /** Holds all callbacks back while time goes on. Has no effect when they are held already. */
+  /**
+   * Holds all callbacks back until `release`, while time goes on. Has no effect when they are held
+   * already.
+   */
   hold(): void {
     this.#held ??= { timers: [], deferred: [] };
   }
 
   /**
-   * Runs the callbacks that became due meanwhile, all at this instant: timers first, then deferred callbacks.
+   * Ends `hold` and runs the callbacks that became due during it, all at this instant: timers
+   * first, then deferred callbacks.
    */
   release(): void {
     const held = this.#held;
@@ -132,7 +136,8 @@ export class ClockView implements Clock {
       return;
     }
     this.#timers.delete(timer);
-    // Rounding can leave this clock slightly before the timer's instant, but a timer must never fire early.
+    // Raise the clock to the timer's instant. Rounding can leave it slightly behind, but a timer
+    // must never fire early.
     this.#floorMs = Math.max(this.#floorMs, timer.atMs);
     timer.callback();
   }

@@ -65,7 +65,10 @@ export class DiskInode {
     return this.#seen.read(position, lengthBytes);
   }
 
-  /** @returns the change, to be passed to `beginSyncOf`. */
+  /**
+   * Writes bytes, which are not durable until they are synced.
+   * @returns the change, to be passed to `beginSyncOf`.
+   */
   write(position: number, bytes: Uint8Array): ContentChange {
     return this.#change({ type: 'write', position, bytes: new Uint8Array(bytes) });
   }

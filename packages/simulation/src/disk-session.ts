@@ -132,7 +132,10 @@ export class DiskSession implements Disk, FileSession {
     return this.#delay(kind === 'read' ? readLatency : writeLatency, outcome);
   }
 
-  /** Performs a sync. When it ends, the content that existed when it began becomes durable. */
+  /**
+   * Performs a sync. When it ends, the content that existed when it began becomes durable, unless
+   * an injected fault makes the sync fail.
+   */
   performSync({ operation, path, begin, onFailure }: SyncRequest): Promise<void> {
     if (this.isDead()) return neverSettled();
     const complete = begin();

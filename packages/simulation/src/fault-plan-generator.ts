@@ -108,7 +108,7 @@ function drawPlan(rng: Rng, options: FaultPlanOptions): FaultPlan {
     const lastsMs = Math.max(1, Math.floor(randomBetween(rng, 0, longestMs)));
     const atMs = Math.floor(randomBetween(rng, 0, Math.max(0, durationMs - lastsMs)));
     const fault = drawFault(type, nodes, rng);
-    // With few nodes, one side of a partition may be empty.
+    // Skip a fault that would cut nobody off: with few nodes, one side of a partition may be empty.
     if (isOfNobody(fault)) continue;
     const planned = { atMs, durationMs: lastsMs, fault };
     if (!DOWN_TYPES.has(type) || downAtOnce([...plan, planned]) <= downCountMax) plan.push(planned);
@@ -170,7 +170,10 @@ function drawFault(type: FaultType, nodes: readonly string[], rng: Rng): Fault {
   }
 }
 
-/** Splits the nodes: a single one, a third, or half against the rest. */
+/**
+ * Splits the nodes at random into two groups. The first has one node, a third of them or half of
+ * them; the second has the rest.
+ */
 function drawGroups(nodes: readonly string[], rng: Rng): string[][] {
   const shuffled = shuffle(rng, nodes);
   const sizes = [1, Math.ceil(nodes.length / 3), Math.floor(nodes.length / 2)];

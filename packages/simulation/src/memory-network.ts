@@ -83,7 +83,10 @@ export class MemoryNetwork {
     this.#fabric.wakeStalled();
   }
 
-  /** Kills only the process. The machine still ends or resets its streams. */
+  /**
+   * Kills the process on a host, but not the machine. Unlike with `takeDown`, the peers of its
+   * streams get a close or a reset.
+   */
   killProcess(host: string): void {
     const target = this.#fabric.host(host);
     for (const stream of target.streams) stream.kill(false);

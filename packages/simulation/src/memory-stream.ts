@@ -147,7 +147,10 @@ export class MemoryStream implements HostedStream {
     this.#onGone = callback;
   }
 
-  /** The other end has read bytes, so more may be sent. */
+  /**
+   * Called when the other end has read bytes, which frees space in the send window. Resumes sending
+   * if bytes are queued.
+   */
   onWindowOpened(): void {
     if (this.bufferedBytes > 0) this.#sender?.schedulePump();
   }

@@ -97,7 +97,8 @@ export class NetworkFabric {
   }
 
   /**
-   * Time that a segment of a stream takes. A lost segment is sent again, so loss costs time instead of bytes.
+   * The time that a segment of a stream takes to arrive. A segment that the link loses is
+   * retransmitted, so loss only adds delay and no bytes go missing.
    */
   segmentMs(from: NetworkHost, to: NetworkHost, lengthBytes: number): number {
     const link = this.linkOf(from, to);

@@ -65,7 +65,11 @@ export class NetworkHost {
     });
   }
 
-  /** @returns false when too many datagrams are waiting for a suspended process. */
+  /**
+   * Like `call`, for the delivery of a datagram.
+   * @returns false, and drops the callback, when the process is suspended and `waitingCountMax`
+   * datagrams are waiting already.
+   */
   callWithDatagram(callback: () => void, waitingCountMax: number): boolean {
     if (this.isHeld) {
       if (this.#heldDatagramCount >= waitingCountMax) return false;
@@ -75,7 +79,7 @@ export class NetworkHost {
     return true;
   }
 
-  /** Resumes the process. @returns the calls that waited, in order. */
+  /** Resumes the process. @returns the callbacks that waited, in order, for the caller to run. */
   release(): (() => void)[] {
     this.isHeld = false;
     const held = this.#held;

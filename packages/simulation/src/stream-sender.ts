@@ -100,7 +100,7 @@ export class StreamSender {
     });
   }
 
-  /** Tries again, because the path may be open. */
+  /** Resumes a stalled stream if its network path is open again; otherwise does nothing. */
   wake(): void {
     if (!this.#canPass()) return;
     this.#unstall();
@@ -180,7 +180,10 @@ export class StreamSender {
     if (this.#queuedBytes > 0) this.schedulePump();
   }
 
-  /** Acknowledgements must come back, so a cut in either direction stops the stream. */
+  /**
+   * Whether the network path is open in both directions. A cut in either one stops the stream,
+   * because acknowledgements must come back.
+   */
   #canPass(): boolean {
     const { fabric, from, to } = this.#options;
     return fabric.canPass(from, to) && fabric.canPass(to, from);

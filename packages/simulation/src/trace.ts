@@ -1,6 +1,6 @@
 /**
- * Constants of the hash. Its two parts of 32 bits use different primes, so that different traces do not
- * get the same hash by chance.
+ * Constants of the trace's hash. Its two 32-bit halves use different primes, so that different
+ * traces do not get the same hash by chance.
  */
 const FNV_PRIME = 0x01000193;
 const SECOND_PRIME = 0x85ebca6b;

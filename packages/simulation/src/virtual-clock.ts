@@ -9,8 +9,8 @@ export interface VirtualClockOptions {
   /** The result of `wallMs` at the first instant. Default 2020-01-01T00:00:00Z. */
   readonly wallStartMs?: number;
   /**
-   * Draws the order of events at the same instant, so that different seeds test different orders. Default:
-   * the order in which they were scheduled.
+   * The generator that orders events of the same instant at random, so that different seeds test
+   * different orders. Default: the order in which they were scheduled.
    */
   readonly tieRng?: Rng;
   /** Events that may run at one instant before the run counts as a livelock. Default 1,000,000. */
@@ -64,7 +64,7 @@ export class VirtualClock implements Clock {
     return this.#nowMs + this.#wallOffsetMs;
   }
 
-  /** An instant in the past counts as now. */
+  /** Schedules a callback. If `atMs` is in the past, the callback is due at the current instant. */
   schedule(atMs: number, callback: () => void): Cancel {
     if (Number.isNaN(atMs)) {
       const why = 'atMs is not a number; perhaps nextDeadlineMs() of a core returned NaN';

@@ -49,7 +49,10 @@ export class VirtualDisk implements Disk {
     this.killProcess();
   }
 
-  /** Kills only the process. The machine keeps everything that was written. */
+  /**
+   * Kills only the process: its locks are freed, and its pending operations never settle. Unlike
+   * with `crash`, everything that was written is kept, even if it was not synced.
+   */
   killProcess(): void {
     this.#state.incarnation += 1;
     this.#state.locks.clear();

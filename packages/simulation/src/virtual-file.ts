@@ -7,7 +7,10 @@ import type { DiskState } from './disk-state.js';
 export interface SyncRequest {
   readonly operation: 'sync' | 'syncDirectory';
   readonly path: string;
-  /** Notes the present content. @returns a function that makes this content durable. */
+  /**
+   * Called when the sync starts, to note the changes so far.
+   * @returns a function that makes these changes durable.
+   */
   readonly begin: () => () => void;
   readonly onFailure?: () => void;
 }
@@ -83,7 +86,8 @@ export class VirtualFile implements DiskFile {
       if (code === undefined && !isFull) {
         return this.#inode.write(position, bytes);
       }
-      // A write that fails may have written a part of its bytes.
+      // Model a failed write: a random prefix of the bytes is still written, or none if the disk is
+      // full.
       const { rng } = this.#session.state.options;
       const doneBytes = isFull ? 0 : randomBelow(rng, bytes.length + 1);
       this.#inode.write(position, bytes.subarray(0, doneBytes));

@@ -80,7 +80,10 @@ export class World {
     });
   }
 
-  /** A separate generator for each concern: drawing from one does not change the others. */
+  /**
+   * Creates a random generator from the world's seed and the name `concern`. Drawing from it does
+   * not affect the generators of other names.
+   */
   rng(concern: string): Rng {
     return seededRng(checksum(`${this.seed}/${concern}`));
   }
@@ -216,7 +219,7 @@ export class World {
     this.trace.add(`${this.clock.nowMs().toFixed(3)} ${who}: ${text}`);
   }
 
-  /** Equal for two runs only if their whole traces are equal. */
+  /** A hash of the whole trace so far. Compare it to check that two runs were identical. */
   traceHash(): string {
     return this.trace.hash();
   }

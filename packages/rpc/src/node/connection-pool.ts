@@ -385,10 +385,7 @@ class Pool implements ConnectionPool {
     this.#metrics.gauge('rpc.pool.connections', this.#connections.size);
   }
 
-  /**
-   * The milliseconds left until a deadline, or 0 if there is no deadline. A call whose time was
-   * used up by dialling still gets 1 ms.
-   */
+  /** The time left until a deadline: at least 1 ms, even if it has passed; 0 for no deadline. */
   #leftMs(untilMs: number | undefined): number {
     return untilMs === undefined ? 0 : Math.max(1, Math.ceil(untilMs - this.#clock.nowMs()));
   }

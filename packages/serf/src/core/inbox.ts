@@ -27,7 +27,9 @@ export interface InboxParts {
   readonly answers: QueryAnswers;
 }
 
-/** Handles Serf messages from peers, and passes new ones on. */
+/**
+ * Handles Serf messages from peers. New intents, user events and queries are also gossiped further.
+ */
 export class Inbox {
   readonly #parts: InboxParts;
 

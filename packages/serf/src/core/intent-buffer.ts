@@ -21,7 +21,11 @@ export class IntentBuffer {
     return this.#intents.size;
   }
 
-  /** @returns whether the intent was newer than the known one and is kept. */
+  /**
+   * Stores an intent, unless one about this member with the same or a later Lamport time is stored
+   * already, or the name is too long.
+   * @returns whether it was stored.
+   */
   put(node: string, intent: BufferedIntent): boolean {
     if (node.length > NAME_LENGTH_MAX) return false;
     const known = this.#intents.get(node);

@@ -1,8 +1,8 @@
 /** Lamport times up to this value are always accepted. No real pool counts that high. */
 const TIME_MAX = 2 ** 52;
 /**
- * A time is accepted only if it is at most this far beyond `TIME_MAX` or our clock, whichever is
- * later.
+ * A peer's Lamport time is accepted only if it is at most this far beyond `TIME_MAX` or our clock,
+ * whichever is later.
  */
 const LEAP_MAX = 2 ** 20;
 

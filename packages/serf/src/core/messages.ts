@@ -70,7 +70,7 @@ export interface QueryMessage {
   readonly sourceNode: string;
   readonly filters: readonly QueryFilter[];
   readonly wantsAck: boolean; // Flags bit 0
-  /** Whether receivers must not pass the query on. */
+  /** Whether receivers must not gossip the query further. */
   readonly isNoBroadcast: boolean; // Flags bit 1
   readonly relayFactor: number;
   readonly timeoutMs: number;

@@ -32,7 +32,7 @@ export class SnapshotLog {
   #times = NO_TIMES;
   /**
    * Snapshot lines that describe the pool that this member left earlier. They stay at the start of
-   * the file until this member has joined another member.
+   * the file until this member has joined another pool.
    */
   #past = '';
   #hasLeft = false;
@@ -58,7 +58,7 @@ export class SnapshotLog {
     this.#compact();
   }
 
-  /** Records members that came or went. After our leave, only clocks are written. */
+  /** Records members that joined, left or failed. Does nothing after our own leave. */
   onMemberEvent(event: MemberEvent): void {
     if (!this.#isEnabled() || this.#hasLeft) return;
     if (event.type === 'member-join') {
@@ -76,7 +76,10 @@ export class SnapshotLog {
     if (this.#isEnabled() && this.#hasClockGrown()) this.#append(this.#clockLines());
   }
 
-  /** Records our leave: a later start does not return to the pool. */
+  /**
+   * Records our leave, so that a later start does not rejoin the pool unless `isRejoinAfterLeave`
+   * is set.
+   */
   onLeave(): void {
     if (!this.#isEnabled() || this.#hasLeft) return;
     this.#hasLeft = true;

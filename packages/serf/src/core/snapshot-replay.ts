@@ -141,7 +141,10 @@ function replayLine(state: ReplayState, line: string, isRejoinAfterLeave: boolea
   }
 }
 
-/** The address is the last word, since a name may contain spaces. */
+/**
+ * Reads the `NAME ADDRESS` of an `alive` line, and returns whether the member was added. The
+ * address is the last word, since a name may contain spaces.
+ */
 function replayAlive(state: ReplayState, value: string): boolean {
   const space = value.lastIndexOf(' ');
   const endpoint = parseEndpoint(value.slice(space + 1), 0);

@@ -4,7 +4,10 @@ export interface SerfStats {
   readonly memberCount: number;
   readonly failedCount: number;
   readonly leftCount: number;
-  /** This member's health score (see Lifeguard's local health multiplier); 0 is healthy. */
+  /**
+   * This member's health score (see Lifeguard's local health multiplier); 0 is healthy, and higher
+   * is worse.
+   */
   readonly healthScore: number;
   /** Lamport times. */
   readonly memberTime: number;

@@ -10,7 +10,10 @@ export class AnswerableQueries {
     this.#countMax = countMax;
   }
 
-  /** @returns the number with which the client can answer until the deadline. */
+  /**
+   * Remembers a query.
+   * @returns the number by which the client can answer it until its deadline.
+   */
   add(query: IncomingQuery, nowMs: number): number {
     if (this.#queries.size >= this.#countMax) this.#makeRoom(nowMs);
     const id = this.#idNext;

@@ -32,7 +32,10 @@ export interface IpcClientOptions {
   readonly clock?: Clock;
 }
 
-/** Requests whose answer is followed by records, until `stop` or `done`. */
+/**
+ * Requests whose answer is followed by a series of records, until the client sends `stop` or the
+ * agent sends `done`.
+ */
 export type IpcOpening = Extract<IpcRequest, { readonly type: 'stream' | 'monitor' | 'query' }>;
 
 /** The answer to a request. Some errors come with a body. */
@@ -129,7 +132,10 @@ export class IpcClient {
     return body;
   }
 
-  /** Sends a request. An error of the agent is part of the result, because some errors come with a body. */
+  /**
+   * Sends a request. Unlike `request`, it does not reject when the agent answers with an error: the
+   * error is part of the result, because some errors come with a body.
+   */
   exchange(request: IpcRequest): Promise<IpcReply> {
     return this.#exchange(this.#nextSeq(), request);
   }

@@ -103,7 +103,7 @@ export class IpcConnection {
     return !this.#isClosed && this.#running === undefined && !this.#isBlocked;
   }
 
-  /** The actions since the last call. */
+  /** Returns the actions that were queued since the last call, and empties the queue. */
   takeActions(): readonly IpcAction[] {
     const actions = this.#actions;
     this.#actions = [];

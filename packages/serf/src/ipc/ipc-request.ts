@@ -22,8 +22,8 @@ export type IpcOperation =
   | {
       readonly type: 'members-filtered';
       /**
-       * Expressions (RE2) that must match the whole value. An empty `status` or `name` matches all
-       * members.
+       * Regular expressions (RE2), by tag name, that must match the tag's whole value. `status` and
+       * `name` are such expressions too; if empty, they match all members.
        */
       readonly tags: Tags;
       readonly status: string;

@@ -75,7 +75,10 @@ export class IpcServer {
     return bound;
   }
 
-  /** Gives clients half a second to read the remaining bytes, then closes all connections. */
+  /**
+   * Closes all connections and the port. Clients get up to half a second to read the remaining
+   * bytes.
+   */
   async close(): Promise<void> {
     for (const stop of this.#stopListening.splice(0)) stop();
     const { clock } = this.#parts;

@@ -1,7 +1,7 @@
 import type { IpcLimits } from './ipc-limits.js';
 
 interface WaitingRecord {
-  /** The number of the stream, monitor or query. */
+  /** The sequence number of the request that opened the stream, monitor or query. */
   readonly seq: number;
   readonly bytes: Uint8Array;
   /**
@@ -33,7 +33,7 @@ export class RecordQueue {
     return count;
   }
 
-  /** @returns false when the record was dropped. */
+  /** Queues a record. @returns false if it was dropped instead, because a limit was reached. */
   add(record: WaitingRecord): boolean {
     const { seq, bytes, isKept } = record;
     const count = this.#counts.get(seq) ?? 0;

@@ -19,7 +19,10 @@ export function encodeRequest(seq: number, request: IpcRequest): Uint8Array {
   return writer.finish();
 }
 
-/** The fields in ascending order of their names. */
+/**
+ * The writers of a request's body fields, in ascending order of their names; undefined for a
+ * command without a body.
+ */
 function bodyOf(writer: MsgpackWriter, request: IpcRequest): Fields | undefined {
   const text = (value: string) => (): void => writer.writeString(value);
   const flag = (value: boolean) => (): void => writer.writeBool(value);

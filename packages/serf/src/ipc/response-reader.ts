@@ -108,7 +108,10 @@ export function readResponseHeader(
   return reader.failure === undefined ? header : undefined;
 }
 
-/** Whether a body follows the header of a command's response; true even for most errors. */
+/**
+ * Whether the response to this command has a body after its header. If so, it has one even for most
+ * errors.
+ */
 export function hasResponseBody(command: IpcCommand): boolean {
   return RESPONSES.has(command);
 }

@@ -124,7 +124,10 @@ function filterMembers(
   );
 }
 
-/** Puts anchors around the unchanged expression, as Serf does. So `a|b` becomes `^a|b$`. */
+/**
+ * Compiles an expression that must match a whole text. Like Serf, it adds anchors without grouping,
+ * so `a|b` becomes `^a|b$`. Throws if the expression is invalid.
+ */
 function wholeMatch(field: string, expression: string): (text: string) => boolean {
   const pattern: LinearPattern = compilePattern(`^${expression}$`);
   if (pattern.type === 'pattern') return pattern.test;
@@ -161,7 +164,7 @@ async function forceLeave(
   });
 }
 
-/** Joins a pool, with log messages. */
+/** Joins a pool and logs the attempt. A failure is returned as `error`, not thrown. */
 export async function join(
   { serf, logBook }: Pick<OperationParts, 'serf' | 'logBook'>,
   peers: readonly string[],

@@ -15,7 +15,7 @@ export class Subscriptions {
     this.#streamCountMax = streamCountMax;
   }
 
-  /** @returns the reason why the stream was refused, or undefined. */
+  /** Opens an event stream. @returns the reason why it was refused, or undefined on success. */
   openStream(seq: number, filter: string): string | undefined {
     const filters = parseEventFilters(filter);
     if (filters === undefined) return 'Invalid event filter';
@@ -27,7 +27,7 @@ export class Subscriptions {
     return undefined;
   }
 
-  /** @returns the reason why the monitor was refused, or undefined. */
+  /** Opens the log monitor. @returns the reason why it was refused, or undefined on success. */
   openMonitor(seq: number, logLevel: string): string | undefined {
     const levelMin = parseLogLevel(logLevel);
     if (levelMin === undefined) return `Unknown log level: ${logLevel.toUpperCase()}`;
@@ -50,7 +50,10 @@ export class Subscriptions {
     return wanting.map(([seq]) => seq);
   }
 
-  /** The number of the monitor, if it shows this line. */
+  /**
+   * The sequence number of the log monitor; undefined if there is none, or if this line is below
+   * its level.
+   */
   monitorFor({ level }: LogLine): number | undefined {
     const monitor = this.#monitor;
     return monitor !== undefined && isShown(level, monitor.levelMin) ? monitor.seq : undefined;

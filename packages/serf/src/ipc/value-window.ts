@@ -65,7 +65,10 @@ export class ValueWindow {
     this.#end = wanted;
   }
 
-  /** The next whole value. Its bytes are valid until the next `push`. */
+  /**
+   * Takes the next whole value, whose bytes are valid until the next `push`. If there is none,
+   * returns the reason.
+   */
   take(bytesMax: number): Uint8Array | WindowState {
     while (this.#lacking > 0) {
       const problem = this.#scanOne(bytesMax);

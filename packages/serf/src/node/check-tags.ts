@@ -3,7 +3,10 @@ import type { SerfCodec } from '../core/codec.js';
 import type { Tags } from '../core/messages.js';
 import { SerfError } from '../errors.js';
 
-/** @throws SerfError TOO_LARGE when the tags do not fit into an announcement. */
+/**
+ * @throws SerfError TOO_LARGE when the encoded tags exceed the limit for a member's metadata,
+ * `META_BYTES_MAX`.
+ */
 export function checkTagsSize(tags: Tags, codec: SerfCodec): void {
   const { length } = codec.encodeTags(tags);
   if (length > META_BYTES_MAX) {

@@ -14,8 +14,9 @@ const TIME: OptionRule = option.rule(
 );
 
 /**
- * Wraps the host's checks so that their errors do not stop the member. A check that throws or returns a wrong
- * type counts as a refusal. For `reapTimeoutMs`, the configured time is used instead.
+ * Wraps the host's callbacks so that their errors do not stop the member. If `validateMember` or
+ * `validateMerge` throws or returns a wrong type, that counts as a refusal. If `reapTimeoutMs`
+ * does, the configured time is used.
  */
 export function guardedChecks(options: SerfOptions, logger: Logger): HostChecks {
   const { validateMember, validateMerge, reapTimeoutMs } = options;

@@ -16,7 +16,7 @@ export interface SnapshotRecovery {
 
 /**
  * Opens and reads a snapshot. A file that is not a snapshot is refused and left unchanged: the
- * operator may have given the wrong path, and the file would soon be overwritten.
+ * operator may have given a wrong path, and using it would overwrite an unrelated file.
  *
  * @throws SerfError SNAPSHOT_LOCKED, SNAPSHOT_UNUSABLE.
  */

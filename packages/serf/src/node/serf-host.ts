@@ -98,7 +98,7 @@ export class SerfHost {
     this.#snapshot = this.#createSnapshot();
   }
 
-  /** Aborted when the member stops; it ends joins with retries. */
+  /** Aborted when the member stops, which ends running calls of `retryJoin`. */
   get stopped(): AbortSignal {
     return this.#stopped.signal;
   }

@@ -158,7 +158,7 @@ export class SnapshotFile {
   }
 
   async #runAll(): Promise<void> {
-    // Wait a moment, so that all lines of one turn are written together.
+    // Wait one microtask, so that all lines of one turn of the event loop are written together.
     await Promise.resolve();
     try {
       while (this.#waiting.length > 0) {

@@ -70,7 +70,10 @@ function writeMember(writer: MsgpackWriter, answer: ConflictAnswer): void {
   }
 }
 
-/** Reads an answer with its type byte; undefined when it is invalid. */
+/**
+ * Reads the answer to a name conflict query, with its type byte. Returns `none` if the answer names
+ * no member, and undefined when it is invalid.
+ */
 export function readConflictAnswer(
   reader: MsgpackReader,
   payload: Uint8Array,

@@ -27,8 +27,8 @@ export function writeCoordinate(writer: MsgpackWriter, coordinate: Coordinate): 
 }
 
 /**
- * Reads a coordinate with the right number of dimensions. The receiver checks whether
- * its numbers are plausible.
+ * Reads a coordinate; undefined if the payload is malformed, or has an unknown version or the wrong
+ * number of dimensions. The caller checks whether its numbers are plausible.
  */
 export function readCoordinate(reader: MsgpackReader, payload: Uint8Array): Coordinate | undefined {
   if (payload[0] !== PING_PAYLOAD_VERSION) return undefined;

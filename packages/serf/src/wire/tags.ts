@@ -26,7 +26,10 @@ export function writeTags(writer: MsgpackWriter, tags: Tags, protocolVersion: nu
   return writer.finish();
 }
 
-/** Reads the tags of any protocol version; none when they cannot be read. */
+/**
+ * Reads the tags from a member's metadata, in the format of any protocol version. Returns no tags
+ * when they cannot be read.
+ */
 export function readTags(reader: MsgpackReader, meta: Uint8Array): Tags {
   if (meta[0] !== TAGS_MAGIC) return meta.length === 0 ? {} : { [ROLE]: decoder.decode(meta) };
   const tags = readTagMap(reader.reset(meta, 1));

@@ -6,8 +6,8 @@ import { sorted } from './statistics.js';
 export interface CdfSeries {
   readonly label: string;
   /**
-   * The samples, in any order. A value that is not finite still counts toward the total, so the
-   * curve then ends below 1.
+   * The samples, in any order. A value that is not finite is not drawn but still counts toward the
+   * total, so the curve then ends below 1.
    */
   readonly values: readonly number[];
 }

@@ -34,7 +34,7 @@ export interface ScaleOptions {
 
 const DEFAULT_TICK_COUNT = 6;
 const LOG_DECADES_MAX = 12;
-/** Larger values are not drawn: differences between them could overflow. */
+/** Values of a larger magnitude are not drawn: differences between them could overflow. */
 const SIZE_MAX = 1e100;
 /** Values that differ by less than this share of their size count as equal. */
 const RESOLUTION = 1e-9;

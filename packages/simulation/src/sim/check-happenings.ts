@@ -19,9 +19,9 @@ type Described = Pick<SimulationDescription, 'groups' | 'actions' | 'faults' | '
 const seconds = (ms: number): string => `${Math.round(ms) / 1000}s`;
 
 /**
- * Goes through a description in time order and finds the first event that would have no effect.
- * Such an event comes after the end of the run, targets a member that has not joined yet or is
- * gone, or names the same member twice.
+ * Finds the first problem with the events of a description: an event that comes after the end of
+ * the run, targets a member that has not joined yet or is gone, or names the same member twice.
+ * Returns undefined if there is none.
  */
 export function findHappeningProblem(described: Described): HappeningProblem | undefined {
   return findLateProblem(described) ?? new Rehearsal(described).findProblem();
@@ -93,8 +93,9 @@ class Rehearsal {
   }
 
   /**
-   * Applies a kill or a leave. If the action names a site, it affects those members of the site
-   * that are present. If it names a single member, that member must be present.
+   * Applies a kill or a leave to the dry run, and returns why it is impossible, or undefined. If
+   * the action names a site, it affects those members of the site that are present, and at least
+   * one must be. If it names a single member, that member must be present.
    */
   #act({ type, atMs, who }: SimulationAction): string | undefined {
     const doubled = this.#findDoubled(who);

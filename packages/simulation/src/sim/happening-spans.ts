@@ -2,7 +2,9 @@ import type { Fault } from '../fault-plan.js';
 import type { Span } from '../report/spans.js';
 import { memberNames, type SimulationDescription } from './description.js';
 
-/** The events of a description, as marks for plots with an axis in seconds. */
+/**
+ * The joins, kills, leaves and faults of a description, as marks for plots with an axis in seconds.
+ */
 export function happeningSpans(description: SimulationDescription): Span[] {
   const { groups, actions, faults } = description;
   const siteSizes = new Map<string, number>();

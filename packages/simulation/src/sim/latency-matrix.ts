@@ -80,8 +80,8 @@ function withoutNames(rows: readonly Row[], places: readonly string[]): readonly
 }
 
 /**
- * A zero outside the diagonal means that nothing was measured. The largest latency
- * of the row takes its place.
+ * Replaces each zero outside the diagonal, which means that nothing was measured, by the largest
+ * latency of its row.
  */
 function fillGaps(row: readonly number[], self: number): number[] {
   const worst = row.reduce((largest, value) => Math.max(largest, value), 0);

@@ -141,7 +141,10 @@ const DIRECTIVES: Readonly<Record<string, Directive>> = {
   at: readHappening,
 };
 
-/** Refuses a second value for the same setting, which is most likely a mistake. */
+/**
+ * Notes that a setting has been given. Throws if it was given before, which is most likely a
+ * mistake.
+ */
 function settle(draft: Draft, what: string): void {
   if (draft.settled.has(what)) throw new Error(`${what} was given before; it is given once`);
   draft.settled.add(what);

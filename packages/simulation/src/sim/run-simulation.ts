@@ -24,7 +24,7 @@ export interface SimulationResult {
   readonly load: ReadonlyMap<string, Load>;
   /** Number of events of the virtual clock. */
   readonly eventCount: number;
-  /** Equal for two runs only if their whole traces are equal. */
+  /** A hash of the run's whole trace. Compare it to check that two runs were identical. */
   readonly traceHash: string;
 }
 

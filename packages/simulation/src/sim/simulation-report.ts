@@ -44,7 +44,10 @@ export function summaryLines(results: readonly SimulationResult[]): readonly str
   return figures(results).map(([name, value]) => `${name.padEnd(44)} ${value}`);
 }
 
-/** The first instant at which every member had the right view; NaN when there was none. */
+/**
+ * The first sampled instant at which all members were running and each saw exactly the present
+ * members; NaN when there was none.
+ */
 function convergedAtMs({ views }: SimulationResult, memberCount: number): number {
   const found = views.find(
     ({ runningCount, joiningCount, correctRatio }) =>

@@ -3,7 +3,10 @@ import type { Fault } from '../fault-plan.js';
 /** The names of the members of each site. */
 export type SiteMembers = Map<string, string[]>;
 
-/** Replaces the sites in a fault by their members. */
+/**
+ * Replaces the site names in a fault by the names of their members. A fault of a single node
+ * becomes one fault for each member of the site.
+ */
 export function expandFault(fault: Fault, sites: SiteMembers): readonly Fault[] {
   const members = (word: string): readonly string[] => sites.get(word) ?? [word];
   switch (fault.type) {

@@ -36,7 +36,10 @@ export interface ViewSample {
  */
 const JOINING_MS = 5_000;
 
-/** A hash of 64 bits in two parts, so that different views do not get the same hash by chance. */
+/**
+ * A 64-bit hash of a view, as two 32-bit numbers. It is that wide so that different views do not
+ * get the same hash by chance.
+ */
 interface Digest {
   low: number;
   high: number;
@@ -61,7 +64,10 @@ export class ViewTracker {
   readonly #idOf = new Map<string, number>();
   readonly #digests: Digest[] = [];
   readonly #views: View[] = [];
-  /** The right view: all members that are running and have not left. */
+  /**
+   * The correct view, with which all others are compared: the members that are running and have not
+   * left.
+   */
   readonly #truth: Digest & { readonly seen: Set<number> } = { low: 0, high: 0, seen: new Set() };
 
   /**

@@ -20,8 +20,8 @@ export function expandAddress(bytes: AddressBytes): Uint8Array {
 }
 
 /**
- * Whether two addresses are the same place. The 4-byte and the v4-mapped form of an IPv4 address are equal,
- * because members bound to a wildcard announce the long form.
+ * Whether two IP addresses are equal. The 4-byte and the v4-mapped form of an IPv4 address are
+ * equal, because members bound to a wildcard announce the long form.
  */
 export function isSameAddress(left: AddressBytes, right: AddressBytes): boolean {
   if (left.length === right.length) return isSameBytes(left, right);
@@ -45,7 +45,10 @@ export function formatAddress(bytes: AddressBytes): string {
   return formatIpv6(bytes);
 }
 
-/** @returns 4 or 16 bytes, or undefined when the text is not an IP address. A zone is ignored. */
+/**
+ * Parses an IP address. An IPv6 zone, such as `%eth0`, is ignored.
+ * @returns 4 or 16 bytes, or undefined when the text is not an IP address.
+ */
 export function parseAddress(text: string): AddressBytes | undefined {
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
 }

@@ -88,8 +88,8 @@ function withPort(context: SwimContext, message: AliveMessage): AliveMessage {
 }
 
 /**
- * The reason to reject an announcement, from the checks that do not depend on which member it is
- * about.
+ * Returns the reason to reject an announcement: an invalid name, address, meta or version bytes, or
+ * the delegate's veto. Returns undefined if there is none.
  */
 function findFlaw(context: SwimContext, message: AliveMessage): SwimRejectReason | undefined {
   if (!isMemberName(message.node)) return 'bad-name';
@@ -162,7 +162,11 @@ function isSamePlace(record: MemberRecord, message: Place): boolean {
   return record.port === message.port && isSameAddress(record.address, message.address);
 }
 
-/** Handles a known name at a new address: the member has moved, or a second member uses the name. */
+/**
+ * Handles a known name at a new address. If the member has left, or has been dead for longer than
+ * `deadNodeReclaimMs` (unless that is 0), it has moved, and the address is accepted. Otherwise this
+ * is a name conflict, which is reported and rejected.
+ */
 function move(
   context: SwimContext,
   record: MemberRecord,
@@ -271,9 +275,9 @@ function accept(
 
 /**
  * Answers a member whose announced incarnation is too low to refute an accusation against it. After
- * a restart it may not know that others consider it dead. We send it the accusation so that it can
- * refute it; otherwise it would stay dead. This is an extension: memberlist does not answer
- * (memberlist#311).
+ * a restart it may not know that others consider it dead. We send it the accusation, at most once
+ * per probe interval, so that it can refute it; otherwise it would stay dead. memberlist does not
+ * do this (memberlist#311).
  */
 function answerStale(context: SwimContext, record: MemberRecord): void {
   if (!context.config.isRecoveryEager) return;

@@ -38,7 +38,10 @@ export class Audience {
     else if (this.#told.length < RECORDED_COUNT_MAX) this.#told.push(receiver);
   }
 
-  /** Forgets the members that we sent the update to. @returns false when there were none. */
+  /**
+   * Forgets the members that we sent the update to, so that it can be sent to them again.
+   * @returns false when there were none.
+   */
   startOver(): boolean {
     if (this.#told === undefined) return false;
     this.#told = undefined;

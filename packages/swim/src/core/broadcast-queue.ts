@@ -56,8 +56,8 @@ class Queued {
   readonly onFinished: (() => void) | undefined;
   readonly sendCountMax: number | undefined;
   /**
-   * The number of transmissions so far. An update with a `sendCountMax` starts at a higher count,
-   * so that it is sent after updates with more transmissions left.
+   * The number of transmissions so far, by which the queue is ordered. An update with a low
+   * `sendCountMax` starts above 0, so that it is sent after updates with more transmissions left.
    */
   transmitCount: number;
   /** The update is finished at this count, even if the general limit is higher. */
@@ -83,9 +83,9 @@ class Queued {
  * fit into a packet, shorter ones are taken. If the caller names the receiver, updates that came
  * from it or were already sent to it are skipped.
  *
- * Source: SWIM 4.1; order and selection are those of memberlist's `TransmitLimitedQueue`.
- * Remembering receivers is an extension: if every packet goes to random members, some member soon
- * misses an update.
+ * Source: SWIM 4.1; order and selection are those of memberlist's `TransmitLimitedQueue`. Neither
+ * remembers receivers; but if every packet goes to random members, some member soon misses an
+ * update.
  */
 export class BroadcastQueue {
   readonly #options: BroadcastQueueOptions;
@@ -120,7 +120,7 @@ export class BroadcastQueue {
     if (queued.name !== undefined) this.#named.set(queued.name, queued);
   }
 
-  /** Finishes the update with this name, if there is one, because it is outdated. */
+  /** Removes the update with this name, if there is one, and calls its `onFinished`. */
   drop(name: string): void {
     const outdated = this.#named.get(name);
     if (outdated !== undefined) this.#finish(outdated);

@@ -4,8 +4,9 @@ import type { PushPull } from './push-pull.js';
 import type { SwimTimer } from './timer.js';
 
 /**
- * An extra push-pull exchange is made when this share of the cluster has changed. After that many
- * changes, gossip has probably failed to reach some members.
+ * An extra push-pull exchange is made when the number of membership changes in one burst reaches
+ * this share of the cluster's size. After that many changes, gossip has probably failed to reach
+ * some members.
  */
 const BURST_RATIO = 1 / 8;
 /**
@@ -63,8 +64,8 @@ export class CatchUp {
   }
 
   /**
-   * Counts the changes of the last call, and schedules an exchange if there were
-   * enough. Called after each step.
+   * Counts the membership changes of the last step, and schedules an extra push-pull exchange if
+   * the burst is large enough and the token bucket allows one. Called after each step.
    */
   arrange(): void {
     const { changeCount, nowMs, config, table, deadlines } = this.#context;

@@ -29,8 +29,8 @@ export type StreamDecoding =
   | { readonly type: 'incomplete' }
   | { readonly type: 'message'; readonly message: StreamMessage }
   /**
-   * `answer` is an encoded error message for the dialler, to be sent before the stream is closed;
-   * undefined if none is due.
+   * The bytes were rejected. `answer` is an encoded error message for the dialler, to be sent
+   * before the stream is closed; undefined if none is due.
    */
   | { readonly type: 'reject'; readonly reason: RejectReason; readonly answer?: Uint8Array };
 

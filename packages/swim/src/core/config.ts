@@ -140,8 +140,8 @@ export interface SwimConfig {
   readonly eagerGossipBurstCount: number;
 
   /**
-   * Time between exchanges of full state in clusters of up to 32 members. Default 30,000 (WAN 60,000, local
-   * 15,000). 0 turns them off.
+   * Time between exchanges of full state in clusters of up to 32 members; larger clusters use a
+   * longer time. Default 30,000 (WAN 60,000, local 15,000). 0 turns them off.
    */
   readonly pushPullIntervalMs: number;
   /**

@@ -18,7 +18,10 @@ import type { SwimTimer } from './timer.js';
 export interface NewsOrigin {
   /** The peer that we received the update from. The update is not sent back to it. */
   readonly from?: Endpoint | undefined;
-  /** The largest number of transmissions; 0 if all other members get the update from elsewhere. */
+  /**
+   * The most times that we gossip the update; 0 to not gossip it, because all other members get it
+   * from elsewhere.
+   */
   readonly sendCountMax?: number | undefined;
   /** Called when the update was sent often enough, or was replaced. */
   readonly onSpread?: (() => void) | undefined;
@@ -30,8 +33,8 @@ export interface NewsOrigin {
 export interface NameHolder {
   readonly endpoint: Endpoint;
   /**
-   * When we last heard of that member. Negative infinity if it is dead, because a join need not
-   * report a dead one.
+   * When we last heard of that member. Negative infinity if peers list it as dead, so that a join
+   * does not report it as a conflict.
    */
   readonly heardAtMs: number;
 }
@@ -174,7 +177,10 @@ export class SwimContext {
     this.emit({ type: 'measure', measurement: { kind, name, value } });
   }
 
-  /** Spreads a membership update. It replaces the queued update about the same member. */
+  /**
+   * Queues a membership update for gossip, in place of the queued update about the same member. If
+   * `origin.sendCountMax` is 0, it only drops the queued one.
+   */
   spread(name: string, message: PacketMessage, origin: NewsOrigin = {}): void {
     const { from, sendCountMax, onSpread } = origin;
     if (sendCountMax === 0) {

@@ -5,7 +5,8 @@ import { refute, refuteAgain } from './refutation.js';
 import { endSuspicion } from './suspicion-timer.js';
 
 /**
- * Handles the message that a member is dead, or its own announcement that it leaves.
+ * Handles the message that a member is dead, or its own announcement that it leaves. If the message
+ * is about us and we are not leaving, we refute it.
  *
  * Source: SWIM 4.2; the order of checks is that of memberlist's `deadNode`.
  *

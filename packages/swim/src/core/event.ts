@@ -12,8 +12,8 @@ export type MemberEvent =
   /** The member's meta changed. */
   | { readonly type: 'member-updated'; readonly member: Member }
   /**
-   * The member does not answer, and `from` suspects it. The member can still refute that. This
-   * event is an extension: memberlist does not report suspicions.
+   * The member does not answer, and `from` suspects it. The member can still refute that.
+   * memberlist does not report suspicions.
    */
   | { readonly type: 'member-suspected'; readonly member: Member; readonly from: string }
   /** The member refuted the suspicion in time. Our addition to SWIM: memberlist does not report this. */

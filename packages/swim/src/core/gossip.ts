@@ -12,10 +12,10 @@ const SPEED_UP_MAX = 16;
 
 /**
  * Sends new updates to random members in rounds. Without updates there are no rounds. A new update
- * starts an extra round within milliseconds, unless there were too many extra rounds lately. Extra
- * rounds are an extension; for peers, the update merely arrives earlier.
+ * starts an extra round within milliseconds, unless there were too many extra rounds lately. For
+ * peers, the update then merely arrives earlier.
  *
- * Source: SWIM 4.1; memberlist's gossip rounds.
+ * Source: SWIM 4.1; memberlist's gossip rounds. Neither has extra rounds.
  */
 export class Gossiper {
   readonly #context: SwimContext;
@@ -65,8 +65,9 @@ export class Gossiper {
   }
 
   /**
-   * Whether an extra round is allowed. If more membership updates wait than fit into one packet,
-   * new ones wait for the next regular round, where they share packets.
+   * Whether an extra gossip round is allowed: eager gossip is on, datagrams can be sent, and the
+   * waiting membership updates fit into one packet. If more of them wait, new ones wait for the
+   * next regular round, where they share packets.
    */
   #mayHurry(): boolean {
     const { config, areDatagramsBlocked, updates } = this.#context;

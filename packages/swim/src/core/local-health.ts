@@ -23,7 +23,7 @@ export class LocalHealth {
     return this.#score + 1;
   }
 
-  /** @returns whether the score changed. */
+  /** Adds `delta` to the score, within its bounds. @returns whether the score changed. */
   apply(delta: number): boolean {
     const score = Math.min(this.#scoreMax, Math.max(0, this.#score + delta));
     if (score === this.#score) return false;

@@ -16,8 +16,8 @@ export function answerTo(source: ProbeSource | undefined, from: Endpoint): Endpo
 }
 
 /**
- * Answers a ping, unless it is addressed to another member's name. That member may have had our
- * address before.
+ * Answers a ping, unless it is addressed to another member's name, as happens when that member had
+ * our address before.
  */
 export function onPing(context: SwimContext, ping: PingMessage, from: Endpoint): void {
   if (isForOther(context, ping)) {

@@ -42,7 +42,10 @@ export class ProbeSchedule {
     );
   }
 
-  /** Forgets members that have been gone for long, and begins the next pass through the table. */
+  /**
+   * Forgets members that have been dead or left for longer than `gossipToTheDeadMs`, shuffles the
+   * rest, and begins the next pass through the table.
+   */
   #restart(): void {
     const { table, config, nowMs, rng } = this.#context;
     this.#index = 0;

@@ -17,8 +17,8 @@ const STREAM_PING_PROTOCOL = 3;
  * such probe attempt is called a look. If an attempt fails, the next round probes the same member
  * again before suspecting it.
  *
- * Source: SWIM 3.1 and 4.3; Lifeguard IV-A for nacks and health, IV-C for the buddy system. The
- * second attempt is an extension.
+ * Source: SWIM 3.1 and 4.3; Lifeguard IV-A for nacks and health, IV-C for the buddy system. Neither
+ * has the second attempt.
  */
 export class Prober {
   readonly #context: SwimContext;
@@ -51,7 +51,10 @@ export class Prober {
     deadlines.schedule(firstMs, { type: 'probe-round' });
   }
 
-  /** Starts a round when the probe interval ends. */
+  /**
+   * Called when a probe interval ends. Starts the next probe, or, if one is still running, notes
+   * that the next must follow it at once.
+   */
   onRound(deadline: Deadline<SwimTimer>): void {
     const { nowMs, deadlines } = this.#context;
     if (this.#look === undefined) this.#begin();
@@ -61,8 +64,8 @@ export class Prober {
 
   /**
    * Time between probe rounds. It is shorter while a small cluster has members that were never
-   * probed, so that their reachability and round-trip time are known early. This is an extension:
-   * at the WAN interval, probing six members would take half a minute.
+   * probed, so that their reachability and round-trip time are known early: at the WAN interval,
+   * probing six members would take half a minute. Not in SWIM or memberlist.
    */
   #roundMs(): number {
     const { config } = this.#context;
@@ -106,13 +109,18 @@ export class Prober {
         : deadlines.schedule(deadlineMs, { type: 'probe-deadline', seqNo });
   }
 
-  /** Ends the probe attempt: decides whether the member is reachable. */
+  /**
+   * Ends a probe attempt that got no ack by datagram. It still succeeds if the member has answered
+   * over a stream. Otherwise the member is suspected, or is probed again if too few attempts have
+   * failed so far.
+   */
   onDeadline(seqNo: number): void {
     const look = this.#look;
     if (look?.seqNo !== seqNo) return;
     for (const { isStreamAnswered } of looksOf(look)) {
       if (!isStreamAnswered) continue;
-      // The member answered over a stream but not by datagrams. The fault lies in the network or a firewall.
+      // The member answered over a stream but not by datagrams. It is alive, and the fault lies in
+      // the network or a firewall.
       this.#context.count('probe.stream_only');
       this.#succeed();
       return;
@@ -165,8 +173,8 @@ export class Prober {
   }
 
   /**
-   * The failed probe attempt that is to be repeated, unless the member has announced a new
-   * incarnation or is gone.
+   * Takes the failed probe attempt that is to be repeated. Returns undefined if there is none, or
+   * if the member has since announced a new incarnation or is gone.
    */
   #takeDoubt(): Look | undefined {
     const doubt = this.#doubt;

@@ -104,7 +104,10 @@ export class PushPull {
     });
   }
 
-  /** Answers a peer's exchange with our state before the peer's state is merged. */
+  /**
+   * Answers a push-pull exchange that a peer started: sends our state first, and then merges the
+   * peer's. A join from outside the allowed networks gets an error instead.
+   */
   onRequest(request: InboundRequest, message: PushPullMessage): void {
     const foreignness = this.#foreignness(message);
     if (foreignness !== undefined) {
@@ -142,7 +145,10 @@ export class PushPull {
     };
   }
 
-  /** @returns the problem with the answer, or undefined when it was merged. */
+  /**
+   * Merges the peer's answer to our push-pull exchange.
+   * @returns why it was not merged, or undefined on success.
+   */
   #takeAnswer(from: Endpoint, message: StreamMessage): string | undefined {
     if (message.type === 'push-pull') {
       return this.#merge({ from, sendCountMax: this.#worthOfAnswer(message) }, message);
@@ -195,7 +201,10 @@ export class PushPull {
     return undefined;
   }
 
-  /** The reason to reject a join if all members of the peer are outside the allowed networks. */
+  /**
+   * Returns a reason to reject a join if all members that the peer lists are outside the allowed
+   * networks. Returns undefined otherwise, and for exchanges that are not joins.
+   */
   #foreignness({ isJoin, nodes }: PushPullMessage): string | undefined {
     const { filter } = this.#context;
     const [first] = nodes;

@@ -30,8 +30,8 @@ export function refute(
 
 /**
  * Repeats our refutation when a peer still spreads an accusation that we have refuted, since the
- * refutation must have been lost. Does nothing if we refuted a moment ago. This is an extension:
- * memberlist refutes each accusation only once, so a healthy member whose refutation nobody
+ * refutation must have been lost. Does nothing if we refuted less than `probeTimeoutMs` ago.
+ * memberlist refutes each accusation only once, so there a healthy member whose refutation nobody
  * received is declared dead.
  */
 export function refuteAgain(context: SwimContext, local: MemberRecord): void {

@@ -8,7 +8,9 @@ import { sendWithPiggyback } from './packets.js';
 import { answerTo } from './ping.js';
 import type { SwimTimer } from './timer.js';
 
-/** Most pings for other members at one time; further requests are rejected. */
+/**
+ * The most indirect pings that we run for other members at one time; further requests are rejected.
+ */
 const RELAY_COUNT_MAX = 1_024;
 /**
  * Send a nack after this share of the timeout, so that it arrives before the asking member ends its

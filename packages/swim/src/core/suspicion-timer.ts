@@ -16,7 +16,7 @@ export interface SuspicionStart {
  * time counts toward the timeout. But the member always gets at least half of the minimum timeout
  * to refute.
  *
- * Source: Lifeguard IV-B; counting earlier time is an extension.
+ * Source: Lifeguard IV-B, which does not count the earlier time.
  */
 export function startSuspicion(
   context: SwimContext,

@@ -42,8 +42,8 @@ export class QueryAnswers {
   }
 
   /**
-   * Forwards a message for another member. The receiver must be a member, and the message
-   * must not be a relay itself.
+   * Forwards a relayed query answer to the asking member. Rejects it if the receiver is not a known
+   * member, or if the inner message is empty, too large or itself a relay message.
    */
   onRelay(message: RelayMessage, from: Endpoint): void {
     const { config } = this.#context;
@@ -52,7 +52,8 @@ export class QueryAnswers {
       message.message.length <= config.queryResponseBytesMax &&
       message.message[0] !== RELAY_TYPE;
     const receiver = isFit ? this.#findReceiver(message) : undefined;
-    // Refuse other receivers, so that nobody can use us to send packets to any address.
+    // Refuse a receiver that is not a known member, so that nobody can use us to send packets to
+    // arbitrary addresses.
     if (receiver === undefined) this.#context.reject('serf-relay-refused', from);
     else this.#context.send(receiver.view.endpoint, new Uint8Array(message.message));
   }
@@ -105,7 +106,8 @@ export class QueryAnswers {
   }
 
   /**
-   * Finds the receiver by name, or by address alone, because Serf releases before 0.9 send no name.
+   * Finds the member with this name, address and port. If the name is empty, as from Serf releases
+   * before 0.9, address and port alone decide.
    */
   #findReceiver({ node, address, port }: RelayMessage): MemberRecord | undefined {
     const isThere = (record: MemberRecord | undefined): boolean =>

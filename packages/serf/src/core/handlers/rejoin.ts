@@ -7,7 +7,7 @@ import type { Intents } from './intents.js';
  * random order, until one accepts. If none does and this member is still alone, they are tried
  * again about once per reconnect interval.
  *
- * Source: Serf, which tries only once. Trying again is an extension.
+ * Source: HashiCorp's Serf, except for the repetition: it tries each member only once.
  */
 export class Rejoin {
   readonly #context: SerfContext;

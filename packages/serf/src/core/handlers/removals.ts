@@ -20,7 +20,8 @@ export class Removals {
   }
 
   /**
-   * Forgets a member that is gone. A member that is still leaving is forgotten after it had time to leave.
+   * Forgets a member at once, unless its status is `leaving`. Such a member first gets time to
+   * finish its leave, and is kept if it is alive again by then.
    */
   prune(record: MemberRecord): void {
     if (record.status !== 'leaving') {

@@ -14,8 +14,7 @@ type UserEventCommand = Extract<SerfCommand, { readonly type: 'user-event' }>;
  * A member remembers only the last `eventBufferCount` Lamport times and rejects older events. So
  * while half that many events are still being gossiped, our own events wait, and `userEvent`
  * resolves later. At least one event per gossip interval is still sent, however many events other
- * members send. This backpressure is an extension: HashiCorp's Serf loses the oldest events of a
- * burst.
+ * members send. HashiCorp's Serf lacks this backpressure, and loses the oldest events of a burst.
  */
 export class UserEvents {
   readonly #context: SerfContext;
@@ -75,7 +74,10 @@ export class UserEvents {
     this.#context.complete(command.commandId, { type: 'done' });
   }
 
-  /** Encodes an event with the present time. If it is too large, the command fails. */
+  /**
+   * Encodes an event with the current Lamport time. If it is too large, fails the command and
+   * returns undefined.
+   */
   #encode({
     commandId,
     name,
@@ -96,7 +98,10 @@ export class UserEvents {
     return undefined;
   }
 
-  /** Handles an event. @returns whether it is new and must be passed on. */
+  /**
+   * Delivers an event to the host if it is new.
+   * @returns whether it is new and must be gossiped further.
+   */
   apply(message: UserEventMessage): boolean {
     const { eventClock, events } = this.#context;
     const { time, name, payload, canCoalesce } = message;
