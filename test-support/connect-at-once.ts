@@ -18,9 +18,11 @@ for (let at = 0; at < count; at += 1) {
 }`;
 
 /**
- * Connects 700 clients to a listener of this thread while the thread accepts none of them.
+ * Connects 700 clients to a listener of this thread while the thread is blocked and accepts none of
+ * them.
  *
- * @returns true when the system has kept all of them waiting.
+ * @returns true when all of them have connected within 20 s, which shows that the listener's
+ * backlog held them.
  */
 export async function connectAtOnce({
   host,

@@ -5,8 +5,9 @@ import { basename, join } from 'node:path';
 const PREFIX = 'konsul-run-';
 
 /**
- * Gives this process, and all processes that it starts, their own folder for temporary files. The
- * folder is removed when the process ends, so nothing is left behind even after a failure.
+ * Gives this process, and all processes that it starts, their own folder for temporary files,
+ * unless it has inherited such a folder. The folder is removed when the process ends, so nothing is
+ * left behind even after a failure.
  */
 export function useTemporaryFolder() {
   if (basename(tmpdir()).startsWith(PREFIX)) return;

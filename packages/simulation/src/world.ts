@@ -80,10 +80,7 @@ export class World {
     });
   }
 
-  /**
-   * Creates a random generator from the world's seed and the name `concern`. Drawing from it does
-   * not affect the generators of other names.
-   */
+  /** Creates a random generator for `concern` from the seed, independent of all other ones. */
   rng(concern: string): Rng {
     return seededRng(checksum(`${this.seed}/${concern}`));
   }

@@ -57,7 +57,7 @@ function Health({ service }: { readonly service: CountedService }): JSX.Element 
   const { Name, InstanceCount, InstancesPassing, InstancesWarning } = service;
   const usable = InstancesPassing + InstancesWarning;
   const isWell = InstancesPassing === InstanceCount;
-  // Red is for services that callers cannot use at all.
+  // The tone `bad` (red) is only for services that have no usable instance.
   const tone = usable === 0 ? 'bad' : isWell ? 'good' : 'warning';
   return (
     <Mark tone={tone} href={isWell ? undefined : linkTo('services', Name)}>

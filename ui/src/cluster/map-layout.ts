@@ -85,7 +85,10 @@ export function layOut(own: string, reached: readonly Reached[]): MapLayout {
   return { width, height, places: [...places.values()], links };
 }
 
-/** The network round-trip time of a call to the datacenter. */
+/**
+ * The network round-trip time of a call to the datacenter as text, or `broken` if there is no
+ * route.
+ */
 export function roundTripOf({ RTT }: Pick<Reached, 'RTT'>): string {
   return RTT < 0 ? 'broken' : shortTimeOf(RTT / 1e6);
 }

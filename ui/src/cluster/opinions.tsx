@@ -20,7 +20,9 @@ export interface Opinion {
   readonly Others: readonly Seen[];
 }
 
-/** Describes each pair of running servers in which one cannot call the other. */
+/**
+ * Returns a sentence for each pair of running servers in which at least one cannot call the other.
+ */
 export function disagreementsOf(opinions: readonly Opinion[]): readonly string[] {
   const fails = (from: string, to: string): boolean =>
     opinions.some(

@@ -4,7 +4,10 @@ import { ApiError, type AskOptions, ask, isDenied, storedToken } from './api';
 /** The shortest time between the starts of two requests, however much happens in the cluster. */
 const PACE_MS = 1000;
 const RETRY_MS = 2000;
-/** Retry a denied request rarely: permissions seldom change. */
+/**
+ * The pause before a request that was denied is repeated. It is long because permissions seldom
+ * change.
+ */
 const DENIED_RETRY_MS = 30_000;
 /**
  * The agent counts as frozen if its answer has not come this long after the blocking query's wait
@@ -111,7 +114,11 @@ export function caveatOf(headers: Pick<Headers, 'get'>, hasToken: boolean): Cave
   return headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true' ? 'filtered' : undefined;
 }
 
-/** The query parameter that makes the next request block until the answer differs from this one. */
+/**
+ * Returns the query parameter (`hash=` or `index=`) that makes the next request block until the
+ * answer differs from this one. Returns an empty text, so that the next request is answered at
+ * once, if the answer has neither header or its index is lower than in `before`.
+ */
 export function positionAfter(before: string, headers: Pick<Headers, 'get'>): string {
   const hash = headers.get('X-Consul-Contenthash');
   if (hash !== null) return `hash=${hash}&`;

@@ -1,4 +1,7 @@
-/** The shortest time of a suspicion. Source: Lifeguard IV-B; rounded like memberlist's integers. */
+/**
+ * The minimum timeout of a suspicion: how long a suspected member has to refute it, however many
+ * members accuse it. Source: Lifeguard IV-B; rounded like memberlist's integers.
+ */
 export function suspicionTimeoutMinMs(options: {
   readonly multiplier: number;
   readonly memberCount: number;
@@ -43,7 +46,10 @@ export interface SuspicionOptions {
   readonly startedAtMs: number;
   readonly timeoutMinMs: number;
   readonly timeoutMaxMs: number;
-  /** With 0 the minimum applies from the start, and further accusers change nothing. */
+  /**
+   * Number of accusers after the first that reduce the timeout to its minimum. With 0 the minimum
+   * applies from the start, and further accusers change nothing.
+   */
   readonly confirmationCountWanted: number;
 }
 

@@ -252,7 +252,10 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
     }
   }
 
-  /** Resumes the probe before gossip, so that its result can go out with the gossip. */
+  /**
+   * Called when datagrams can be sent again. Resumes the suspended timers: the probe's before that
+   * of gossip, so that the probe's result can go out with the gossip.
+   */
   #onWritable(): void {
     if (!this.#context.areDatagramsBlocked) return;
     this.#context.areDatagramsBlocked = false;
@@ -269,7 +272,7 @@ export class SwimCore implements ProtocolCore<SwimInput, SwimEffect> {
   /**
    * Detects a stall of our own process: a timer is far overdue. Members that seem silent may have
    * answered during the stall, so accusations are delayed until the messages in our sockets have
-   * been read. This is an extension, in the spirit of Lifeguard's local health.
+   * been read. Not in SWIM or memberlist, but in the spirit of Lifeguard's local health.
    */
   #noticeStall(): void {
     const { config, deadlines, nowMs } = this.#context;

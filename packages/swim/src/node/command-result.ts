@@ -27,7 +27,10 @@ export function commandResult(outcome: SwimOutcome): SwimSuccess | SwimError {
   return outcome;
 }
 
-/** Adds the peers that could not be resolved to the error of a failed join. */
+/**
+ * Adds the peers that could not be resolved to a JOIN_FAILED error. Any other error is returned
+ * unchanged.
+ */
 export function joinError(error: unknown, before: readonly JoinFailure[]): unknown {
   if (!isSwimError(error, 'JOIN_FAILED') || before.length === 0) return error;
   const joinFailures = [...before, ...error.joinFailures];

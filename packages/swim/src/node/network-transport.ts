@@ -22,8 +22,8 @@ export interface NetworkTransportOptions {
 }
 
 /**
- * How often to try binding. Another try is needed if the port that the system chose for TCP is not
- * free for UDP.
+ * The most attempts to bind when the port is 0. Another attempt is needed if the port that the
+ * system chose for TCP is not free for UDP.
  */
 const ATTEMPT_COUNT_MAX = 16;
 

@@ -1,6 +1,9 @@
 import { type Clock, type Endpoint, type Rng, randomBetween } from '@konsul/runtime';
 
-/** The first pause is short: members that are started together are not all running at the first attempt. */
+/**
+ * The longest first pause between attempts to join. It is short because members that are started
+ * together are often not all running at the first attempt.
+ */
 const FIRST_RETRY_MS = 250;
 const DEFAULT_INTERVAL_MS = 10_000;
 
@@ -24,8 +27,9 @@ export interface RetryJoin<Result> extends Omit<RetryJoinOptions, 'signal'> {
 }
 
 /**
- * Tries until an attempt succeeds. The first pause is at most 250 ms, and each further
- * one may be twice as long.
+ * Tries until an attempt succeeds. Rejects if a signal is aborted, or on an error for which
+ * `isPassing` is false. The first pause is at most 250 ms, and each further one may be twice as
+ * long, up to `intervalMs`.
  */
 export async function retryJoin<Result>(options: RetryJoin<Result>): Promise<Result> {
   const { attempt, isPassing, signals, clock, rng, intervalMs = DEFAULT_INTERVAL_MS } = options;

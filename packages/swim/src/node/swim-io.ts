@@ -82,7 +82,10 @@ export class SwimIo {
     await Promise.all([datagrams.close(), streams.close()]);
   }
 
-  /** Call this after the inputs of a turn were handled, so that datagrams of the next turn are accepted. */
+  /**
+   * Resets the count of datagrams that `datagramCountPerTurnMax` limits. Call this after the inputs
+   * of a turn were handled.
+   */
   endTurn(): void {
     this.#datagramCount = 0;
   }

@@ -31,7 +31,10 @@ export class Compression {
   readonly #writer = new MsgpackWriter();
   readonly #reader = new MsgpackReader();
 
-  /** @returns undefined when the envelope would be larger than `envelopeBytesMax`. */
+  /**
+   * Compresses bytes and wraps them in a compress envelope.
+   * @returns undefined when the envelope would be larger than `envelopeBytesMax`.
+   */
   compress(plain: Uint8Array, envelopeBytesMax: number): Uint8Array | undefined {
     const compressed = this.#encoder.encode(plain, envelopeBytesMax);
     if (compressed === undefined) return undefined;
@@ -75,7 +78,10 @@ export class Compression {
     return { type: 'content', compressed };
   }
 
-  /** Decompresses to at most `plainBytesMax` bytes. */
+  /**
+   * Decompresses the data, or returns the reason to reject them: they are corrupt, or would expand
+   * to more than `plainBytesMax` bytes.
+   */
   expand(compressed: Uint8Array, plainBytesMax: number): Buffer | RejectReason {
     const decoding = this.#decoder.decode(compressed, plainBytesMax);
     return decoding.type === 'bytes' ? decoding.bytes : decoding.reason;

@@ -93,7 +93,10 @@ function padding(plainBytes: number): Buffer {
   return Buffer.alloc(length, length);
 }
 
-/** Whether the first byte is a known version. Otherwise the bytes are not encrypted. */
+/**
+ * Whether the first byte is a known encryption version, 0 or 1. If not, the bytes are certainly not
+ * encrypted; if so, they may be.
+ */
 export function looksSealed(bytes: Uint8Array): boolean {
   return bytes[0] === 0 || bytes[0] === 1;
 }

@@ -36,8 +36,8 @@ export class LzwDecoder {
   #outputBytes = 0;
 
   /**
-   * Decompresses to at most `outputBytesMax` bytes. Memory grows with the output. Bytes after
-   * the end code are ignored.
+   * Decompresses the input, or rejects it if it is corrupt or would expand to more than
+   * `outputBytesMax` bytes. Memory grows with the output. Bytes after the end code are ignored.
    */
   decode(input: Uint8Array, outputBytesMax: number): LzwDecoding {
     this.#output = this.#scratch;

@@ -140,7 +140,7 @@ class MemberlistCodec implements SwimCodec {
   readonly #keyring: Keyring;
   readonly #encryptionVersion: EncryptionVersion;
   readonly #verifyOutgoing: boolean;
-  /** Infinity if compression is off. */
+  /** The size from which packets are compressed; Infinity if compression is off. */
   readonly #packetCompressionBytesMin: number;
   readonly #isCompressing: boolean;
   readonly #randomNonce: () => Uint8Array;

@@ -46,7 +46,10 @@ export function encodePacketMessage(writer: MsgpackWriter, message: PacketMessag
   return writer.finish();
 }
 
-/** Decodes the message whose type byte is at `start`. Bytes after the message are ignored. */
+/**
+ * Decodes the message whose type byte is at `start`, or returns the reason to reject it. Bytes
+ * after the message are ignored.
+ */
 export function decodePacketMessage(
   reader: MsgpackReader,
   bytes: Buffer,

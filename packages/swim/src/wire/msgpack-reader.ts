@@ -326,7 +326,7 @@ export class MsgpackReader {
   }
 }
 
-/** @param width - at most 4. */
+/** Reads a big-endian unsigned integer. @param width - its size in bytes, at most 4. */
 function unsignedAt(bytes: Buffer, start: number, width: number): number {
   let value = 0;
   for (let index = 0; index < width; index += 1) {

@@ -36,7 +36,8 @@ const EXTENTS: readonly (Extent | undefined)[] = [
 ];
 
 /**
- * The end of the value at `start`, whatever its type.
+ * Returns the offset just after the value at `start`, whatever its type, or the reason why the
+ * value cannot be read.
  *
  * @remarks A counter of pending nested values replaces recursion, so deep nesting uses no stack.
  * The work is bounded by the available bytes.

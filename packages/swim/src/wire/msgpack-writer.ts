@@ -185,7 +185,10 @@ export class MsgpackWriter {
     this.#containerHeader(count, 0x90, 0xdc);
   }
 
-  /** @returns false, without having written anything, when the text is not ASCII. */
+  /**
+   * Fast path of `writeString` for a text of fewer than 32 characters.
+   * @returns false, and adds nothing to the message, when the text is not ASCII.
+   */
   #writeShortAscii(text: string): boolean {
     const length = text.length;
     const bytes = this.#room(1 + length);

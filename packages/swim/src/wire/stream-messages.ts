@@ -79,7 +79,11 @@ export class StreamMessageReader {
     this.#options = options;
   }
 
-  /** @param bytes - all bytes so far, from the type byte on. */
+  /**
+   * Continues to read the message. Returns it once it is complete, a reason to reject it, or
+   * undefined while bytes are missing.
+   * @param bytes - all bytes so far, from the type byte on.
+   */
   read(bytes: Buffer): StreamMessageReading {
     const type = bytes[0];
     if (type === undefined) return undefined;
