@@ -31,7 +31,7 @@ function run(command: string, args: readonly string[], cwd = folder): string {
 beforeAll(() => {
   const installing = ['run', 'install-into', '--', folder, ...publishedPackageNames()];
   run('npm', installing, rootDirectory);
-  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', `${NEWER_NODE}@24`]);
+  run('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', `${NEWER_NODE}@24.21.0`]);
   for (const name of EXAMPLES) {
     const { code } = transformSync(readText(`examples/${name}.ts`), { loader: 'ts' });
     writeFileSync(join(folder, `${name}.mjs`), code);

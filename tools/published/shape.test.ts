@@ -6,7 +6,6 @@ import { publint } from 'publint';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { publishedPackageNames, readManifest, rootDirectory } from '../checkout.js';
 
-const MINUTES = 60_000;
 const names = publishedPackageNames();
 const scratch = mkdtempSync(join(tmpdir(), 'konsul-published-'));
 const tarballs = new Map<string, string>();
@@ -41,7 +40,7 @@ beforeAll(() => {
     ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'],
     scratch,
   );
-}, 3 * MINUTES);
+});
 
 afterAll(() => {
   rmSync(scratch, { recursive: true, force: true });
@@ -52,32 +51,24 @@ test.each(names)('%s passes publint', async (name) => {
   expect(messages).toEqual([]);
 });
 
-test.each(names)(
-  'the types of %s resolve in every module mode',
-  (name) => {
-    const attw = `${rootDirectory}node_modules/.bin/attw`;
-    run(attw, [tarballs.get(name) ?? '', '--profile', 'node16'], scratch);
-  },
-  MINUTES,
-);
+test.each(names)('the types of %s resolve in every module mode', (name) => {
+  const attw = `${rootDirectory}node_modules/.bin/attw`;
+  run(attw, [tarballs.get(name) ?? '', '--profile', 'node16'], scratch);
+});
 
-test(
-  'every entry point of every tarball loads by import and by require',
-  () => {
-    const all = names.flatMap(specifiers);
-    writeFileSync(
-      join(scratch, 'load.mjs'),
-      `for (const name of ${JSON.stringify(all)}) await import(name);`,
-    );
-    writeFileSync(
-      join(scratch, 'load.cjs'),
-      `for (const name of ${JSON.stringify(all)}) require(name);`,
-    );
-    run(process.execPath, ['load.mjs'], scratch);
-    run(process.execPath, ['load.cjs'], scratch);
-  },
-  MINUTES,
-);
+test('every entry point of every tarball loads by import and by require', () => {
+  const all = names.flatMap(specifiers);
+  writeFileSync(
+    join(scratch, 'load.mjs'),
+    `for (const name of ${JSON.stringify(all)}) await import(name);`,
+  );
+  writeFileSync(
+    join(scratch, 'load.cjs'),
+    `for (const name of ${JSON.stringify(all)}) require(name);`,
+  );
+  run(process.execPath, ['load.mjs'], scratch);
+  run(process.execPath, ['load.cjs'], scratch);
+});
 
 test('every tarball carries its licence, its README and no sources of tests', () => {
   for (const name of names) {

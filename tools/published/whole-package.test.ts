@@ -32,7 +32,7 @@ function project(name: string): string {
 
 beforeAll(() => {
   run('npm', ['pack', '--pack-destination', scratch], rootDirectory);
-  run('npm', ['install', ...quiet, `${YARN}@4`], project('yarn'));
+  run('npm', ['install', ...quiet, `${YARN}@4.19.0`], project('yarn'));
 });
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
