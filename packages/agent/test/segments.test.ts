@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
-import { start, stopAgentsAfterEach } from './federation/agents.js';
+import { start, stopAgentsAfterEach, temporaryDirectory } from './federation/agents.js';
 
 stopAgentsAfterEach();
 
@@ -46,4 +46,36 @@ test('the leader sees a client that joined a follower on a segment, and forgets 
     expect(await leader.put(`/v1/agent/force-leave/${name}?prune`)).toMatchObject({ status: 200 });
   }
   await eventually(async () => expect(await lists()).toEqual([['leader'], ['leader']]));
+});
+
+test('a client that moves into a segment is alive there, and is pruned from both pools', async () => {
+  const host = '127.0.179.4';
+  const server = await start({ host, hcl: SERVER });
+  const directory = await temporaryDirectory();
+  const startClient = (settings: string) => {
+    const hcl = `${QUICK}\n${settings}\nretry_interval = "1s"`;
+    return start({ host: '127.0.179.5', name: 'mover', isClient: true, directory, hcl });
+  };
+  const becomes = (Status: string) =>
+    eventually(async () => {
+      expect(await server.get('/v1/health/node/mover')).toMatchObject([{ Status }]);
+    });
+  const before = await startClient(`retry_join = ["${host}"]`);
+  await becomes('passing');
+  await before.stop();
+  await becomes('critical');
+
+  const after = await startClient(`segment = "alpha"\nretry_join = ["${host}:8303"]`);
+  await becomes('passing');
+  await eventually(async () => {
+    const members = await server.get<readonly { Name: string }[]>('/v1/agent/members?segment=_all');
+    expect(members.filter(({ Name }) => Name === 'mover')).toMatchObject([
+      { Tags: { segment: 'alpha' } },
+    ]);
+  });
+
+  await after.stop();
+  await becomes('critical');
+  await server.put('/v1/agent/force-leave/mover?prune');
+  await eventually(async () => expect(await server.get('/v1/health/node/mover')).toEqual([]));
 });

@@ -1,5 +1,6 @@
 import { type Clock, type Logger, parseEndpoint } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
+import { withoutFormerSegments } from '../cluster/gossip/former-names.js';
 import { heldNameNotice, joinReason, turnedAwayNotice } from '../cluster/gossip/join-reason.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { isJoinQuery } from '../config/join-query.js';
@@ -102,12 +103,7 @@ function membersOf(
   if (request.segment !== undefined && request.segment !== '')
     return segments.get(request.segment)?.members();
   if (request.segment === '') return lan.members();
-  const byName = new Map<string, AgentMember>();
-  for (const pool of [lan, ...segments.values()]) {
-    for (const member of pool.members())
-      if (!byName.has(member.name)) byName.set(member.name, member);
-  }
-  return [...byName.values()];
+  return withoutFormerSegments([lan, ...segments.values()].map((pool) => pool.members()));
 }
 
 async function joinPool(
@@ -141,15 +137,15 @@ async function forceLeave(
 ): Promise<void> {
   const { name, isPruned: prune, isWan } = request;
   const wanName = name.includes('.') ? name : `${name}.${config.datacenter}`;
-  const pool = [lan, ...segments.values()].find((one) => one.member(name) !== undefined) ?? lan;
-  const inLan = isWan ? undefined : pool.member(name);
+  // Several pools may list the name: a server is in all of them, and a client may have moved.
+  const pools = isWan ? [] : [lan, ...segments.values()].filter((pool) => pool.member(name));
   const inWan = wan?.member(wanName);
-  if (inLan === undefined && inWan === undefined) {
+  if (pools.length === 0 && inWan === undefined) {
     throw new RequestError('INTERNAL', `agent: No node found with name '${name}'`);
   }
-  for (const member of [inLan, inWan]) {
+  for (const member of [...pools.map((pool) => pool.member(name)), inWan]) {
     if (member?.status === 'alive') askedLeaves.note(member.name);
   }
-  if (inLan !== undefined) await pool.forceLeave(name, { prune });
+  await Promise.all(pools.map((pool) => pool.forceLeave(name, { prune })));
   if (inWan !== undefined) await wan?.forceLeave(wanName, { prune });
 }

@@ -1,8 +1,9 @@
+import { decodeServerTags } from './member-tags.js';
 import type { PoolMember, PoolMemberStatus } from './pool-member.js';
 
 /**
- * The precedence of statuses. If several members have the same id, only the one whose status has
- * the highest weight is kept.
+ * The precedence of statuses. Of several entries for one machine, only the one whose status has the
+ * highest weight is kept.
  */
 const WEIGHTS: Readonly<Record<PoolMemberStatus, number>> = {
   left: 0,
@@ -29,4 +30,25 @@ export function withoutFormerNames<Member extends PoolMember>(
   return members.filter(
     ({ status, tags }) => WEIGHTS[status] >= (heaviest.get(tags['id'] ?? '') ?? 0),
   );
+}
+
+/**
+ * Merges the members of the LAN pool and of the segments, with one entry for each name. A server is
+ * in all these pools, and its first entry is kept. A client that has moved to another segment stays
+ * in its old pool for days, as failed or left, so its entry with the highest weight is kept.
+ *
+ * @param pools - the members of each pool, beginning with the LAN pool.
+ */
+export function withoutFormerSegments<Member extends PoolMember>(
+  pools: readonly (readonly Member[])[],
+): Member[] {
+  const byName = new Map<string, Member>();
+  for (const member of pools.flat()) {
+    const kept = byName.get(member.name);
+    const isBetter =
+      kept === undefined ||
+      (WEIGHTS[member.status] > WEIGHTS[kept.status] && !decodeServerTags(member.tags));
+    if (isBetter) byName.set(member.name, member);
+  }
+  return [...byName.values()];
 }

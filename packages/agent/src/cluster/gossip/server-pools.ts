@@ -4,6 +4,8 @@ import { openListener } from '../../kit/open-listener.js';
 import { allDone } from '../all-done.js';
 import { serversForSegment, serversToFlood } from '../flood-rule.js';
 import { lanTags } from './agent-tags.js';
+import { withoutFormerSegments } from './former-names.js';
+import { decodeServerTags } from './member-tags.js';
 import type { PoolMember } from './pool-member.js';
 import {
   createLanPool,
@@ -55,15 +57,9 @@ export class ServerPools {
   /** Members of the LAN pool and of all segments, without duplicates. */
   lanMembers(): ReturnType<Serf['members']> {
     if (this.segments.size === 0) return this.lan.members();
-    const own = this.lan.members();
-    const known = new Set(own.map(({ name }) => name));
-    // Servers are in every segment's pool. Count each server once, with its entry in the LAN pool.
-    return [
-      ...own,
-      ...[...this.segments.values()]
-        .flatMap((pool) => pool.members())
-        .filter(({ name }) => !known.has(name)),
-    ];
+    return withoutFormerSegments(
+      [this.lan, ...this.segments.values()].map((pool) => pool.members()),
+    );
   }
 
   /** Opens the ports of all pools, and tells the router about the members that appear. */
@@ -118,7 +114,8 @@ export class ServerPools {
   #pruneInSegments(forgotten: readonly PoolMember[]): void {
     for (const { name } of forgotten.filter(({ status }) => status === 'left')) {
       for (const pool of this.segments.values()) {
-        if (pool.member(name) === undefined) continue;
+        // Spare a client of this name: it has moved from the LAN pool into the segment.
+        if (!decodeServerTags(pool.member(name)?.tags ?? {})) continue;
         pool.forceLeave(name, { prune: true }).catch((error: unknown) => {
           this.#context.logger.warn('a pruned server stays in a segment', { node: name, error });
         });
