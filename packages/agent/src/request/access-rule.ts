@@ -159,13 +159,15 @@ export function listOf<Item>(
   };
 }
 
+/** The beginning of the text of {@link unknownRights}, by which callers recognize it. */
+export const UNKNOWN_RIGHTS = 'Permission denied: no server says what the token may do';
+
 /**
  * The error text for a caller whose rights could not be looked up. List requests also fail with it,
  * because an empty list would wrongly suggest that everything is gone.
  */
 export function unknownRights(cause: string): string {
-  const refusal = 'Permission denied: no server says what the token may do';
-  return `${refusal}, and nothing is allowed until one does: ${cause}`;
+  return `${UNKNOWN_RIGHTS}, and nothing is allowed until one does: ${cause}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { expect, test } from 'vitest';
+import { unknownRights } from '../../request/access-rule.js';
 import { proxyFlagOf, proxySettingOf } from './commands/connect/port-advice.js';
 import { FakeHost } from './testing/fake-host.js';
 
@@ -75,6 +76,26 @@ test('connect proxy waits while the cluster is not ready, and logs each reason o
   const { code, stdout, stderr } = await host.run(...PROXY);
   expect(stdout.match(/answers \d+/g)).toEqual(['answers 500', 'answers 429']);
   expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(denied.text) });
+});
+
+const NO_RIGHTS_YET = { status: 403, text: unknownRights('No known Consul servers') };
+
+test('connect proxy waits for a server that knows its token, before it looks for its registration', async () => {
+  const selves = [NO_RIGHTS_YET, NO_RIGHTS_YET, ANSWERS[SELF]];
+  const host = new FakeHost({
+    get [SELF]() {
+      return selves.shift();
+    },
+    'GET /v1/agent/services': {},
+  });
+  const { stdout, requests } = await host.run('connect', 'proxy', '-sidecar-for=web');
+  expect(requests).toEqual([SELF, SELF, SELF, 'GET /v1/agent/services']);
+  expect(stdout.match(/No known Consul servers/g)).toHaveLength(1);
+});
+
+test('connect proxy asks again for a certificate if no server knew its token', async () => {
+  const host = hostWithLeaves([NO_RIGHTS_YET, { status: 403, text: 'ACL not found' }]);
+  expect((await host.run(...PROXY)).stderr).toContain('ACL not found');
 });
 
 test('connect proxy does not wait for a mesh that is switched off', async () => {

@@ -14,7 +14,7 @@ import type { CliCommand, CommandContext } from '../../command.js';
 import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
 import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
 import { proxyFlags, wishOf } from './proxy-flags.js';
-import { startProxy } from './start-proxy.js';
+import { startProxy, waitForRights } from './start-proxy.js';
 
 /** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
 const LEAVE_MS_MAX = 5000;
@@ -34,6 +34,7 @@ export const connectProxy: CliCommand = {
     if (context.flags.text('pprof-addr') !== undefined) {
       context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
     }
+    if (!(await waitForRights(context, world))) return 0;
     if (wish.type === 'flags') return await runPlan(context, world, wish.plan, wish.registerId);
     const id = wish.type === 'proxy' ? wish.id : await sidecarOf(context, wish.id);
     return await runRegistered(context, world, id);
