@@ -11,7 +11,7 @@ export interface DemoDnsQuery {
   readonly type: 'A' | 'SRV';
 }
 
-const LOOKUP_TIMEOUT_MS = 2000;
+const LOOKUP_TIMEOUT_MS = 15_000;
 const QUERY_ID = 1;
 /** Allows answers of more than 512 bytes, as `dig` does. */
 const EXTENSION: Answer = {
@@ -25,7 +25,7 @@ const EXTENSION: Answer = {
   options: [],
 };
 
-/** Sends one query by UDP. Rejects if there is no answer within two seconds. */
+/** Sends one query by UDP. Rejects if there is no answer within 15 seconds. */
 export function lookUp(
   { address, port, name, type }: DemoDnsQuery,
   clock: Clock,

@@ -2,8 +2,6 @@ import type { DecodedPacket } from 'dns-packet';
 import { formatAnswer, lookUp } from './dns-lookup.js';
 import type { CommandTarget, DemoStage } from './stage.js';
 
-const RESOLVED_WITHIN_MS = 5000;
-
 /**
  * Sends a request to the HTTP API of an agent, and shows it. Rejects if the agent refuses it.
  */
@@ -51,7 +49,7 @@ export async function dig(
   const { address, ports } = stage.cluster.places(stage.nodeOf(agent));
   const port = ports.dns;
   let packet = await lookUp({ address, port, name, type }, stage.clock);
-  await stage.until(RESOLVED_WITHIN_MS, async () => {
+  await stage.until(async () => {
     if (isWanted(packet)) return true;
     packet = await lookUp({ address, port, name, type }, stage.clock);
     return undefined;

@@ -15,7 +15,7 @@ import { runSteps, type StepsReport } from './run-steps.js';
 import { formatSeconds, type Screen } from './screen.js';
 import { DemoStage, type StageOptions } from './stage.js';
 
-const COMMAND_TIMEOUT_MS = 10_000;
+const COMMAND_TIMEOUT_MS = 30_000;
 const PRESENCE_INTERVAL_MS = 60_000;
 /** The exit code of a process that was ended by Ctrl-C, as shells define it. */
 const EXIT_INTERRUPTED = 130;

@@ -31,7 +31,10 @@ export interface StageOptions {
 }
 
 const POLL_INTERVAL_MS = 100;
-const HTTP_TIMEOUT_MS = 5000;
+/** The time limit of a request. It is longer than an agent holds a request during an election. */
+const HTTP_TIMEOUT_MS = 15_000;
+/** The longest wait of a step. It leaves room for a busy machine, and only a failing step needs it all. */
+const WAIT_MS_MAX = 60_000;
 
 /**
  * The agent that runs a command: either a specific agent, or a datacenter's name, which stands for
@@ -101,7 +104,7 @@ export class DemoStage {
   }
 
   /**
-   * Sends a request to the HTTP API of an agent. Rejects if there is no answer within five seconds.
+   * Sends a request to the HTTP API of an agent. Rejects if there is no answer within 15 seconds.
    */
   async http(node: DemoNode, path: string, request: RequestInit = {}): Promise<HttpAnswer> {
     this.signal.throwIfAborted();
@@ -114,8 +117,13 @@ export class DemoStage {
   /**
    * Repeats a request until it gives a result. Resolves with undefined if there was none in time.
    */
-  until<T>(timeoutMs: number, probe: () => Promise<T | undefined>): Promise<T | undefined> {
+  until<T>(probe: () => Promise<T | undefined>): Promise<T | undefined> {
     const { clock, signal } = this;
-    return waitUntil(probe, { clock, signal, timeoutMs, intervalMs: POLL_INTERVAL_MS });
+    return waitUntil(probe, {
+      clock,
+      signal,
+      timeoutMs: WAIT_MS_MAX,
+      intervalMs: POLL_INTERVAL_MS,
+    });
   }
 }

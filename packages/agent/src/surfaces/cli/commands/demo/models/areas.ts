@@ -6,7 +6,6 @@ import { type DemoNode, datacenter } from '../topology.js';
 
 const nodes = ['amsterdam', 'new-york', 'singapore'].flatMap((name) => datacenter(name, 1));
 const newYork = nodes[1] as DemoNode;
-const MET_WITHIN_MS = 20_000;
 
 /** A demo of datacenters that are connected in pairs, by network areas. */
 export const areas: DemoModel = {
@@ -80,7 +79,7 @@ async function connect(
   await stage.konsul(other, 'operator', 'area', 'create', area(one));
   await stage.konsul(one, 'operator', 'area', 'join', area(other), `${address}:${ports.server}`);
   const list = ['operator', 'area', 'members', area(one)];
-  const hasMet = await stage.until(MET_WITHIN_MS, async () => {
+  const hasMet = await stage.until(async () => {
     const { text } = await stage.ask(stage.nodeOf(other), ...list);
     const alive = parseTable(text).filter((member) => member['Status'] === 'alive');
     return alive.length === 2 ? true : undefined;

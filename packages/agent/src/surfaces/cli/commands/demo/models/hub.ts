@@ -7,8 +7,6 @@ import { type DemoNode, datacenter } from '../topology.js';
 const SPOKES = ['shop', 'billing', 'partner'];
 const nodes = ['hub', ...SPOKES].flatMap((name) => datacenter(name, 1));
 const [hubNode, shopNode] = nodes as [DemoNode, DemoNode];
-const LINKED_WITHIN_MS = 20_000;
-const ALLOWED_WITHIN_MS = 10_000;
 
 /**
  * A demo of datacenters that reach each other only through a hub, which decides which calls it
@@ -29,7 +27,7 @@ export const hub: DemoModel = {
           await stage.konsul('hub', 'operator', 'area', 'create', `-peer-datacenter=${spoke}`);
           await stage.konsul(spoke, 'operator', 'area', 'create', '-peer-datacenter=hub', door);
         }
-        const areLinked = await stage.until(LINKED_WITHIN_MS, async () => {
+        const areLinked = await stage.until(async () => {
           const { text } = await stage.ask(hubNode, 'operator', 'area', 'members');
           const alive = parseTable(text).filter((member) => member['Status'] === 'alive');
           return alive.length === 2 * SPOKES.length ? true : undefined;
@@ -61,7 +59,7 @@ export const hub: DemoModel = {
         const update = ['operator', 'area', 'update'];
         await stage.konsul('hub', ...update, '-peer-datacenter=shop', '-relay-to=billing');
         await stage.konsul('hub', ...update, '-peer-datacenter=billing', '-relay-to=shop');
-        await stage.until(ALLOWED_WITHIN_MS, async () => {
+        await stage.until(async () => {
           const answer = await stage.ask(shopNode, 'kv', 'get', '-datacenter=billing', 'vat');
           return answer.exitCode === 0 ? true : undefined;
         });

@@ -6,11 +6,6 @@ import { type DemoNode, datacenter, SERVER_COUNT } from '../topology.js';
 
 const nodes = datacenter('dc1', SERVER_COUNT, { 'client-1': '', 'client-2': '' });
 const [one, two] = nodes.filter(({ isServer }) => !isServer) as [DemoNode, DemoNode];
-/**
- * The time limit for a killed member to be listed as failed. Gossip first suspects it for some
- * seconds.
- */
-const FAILED_WITHIN_MS = 30_000;
 const QUESTION = { name: 'web.service.consul', type: 'SRV' } as const;
 
 /** A single datacenter: all its agents are members of one gossip pool. */
@@ -58,7 +53,7 @@ export const lan: DemoModel = {
         const lost = stage.cluster.children.find(({ node }) => node === one);
         await lost?.kill();
         stage.show(one, `kill -9 ${lost?.pid}`, '');
-        await stage.until(FAILED_WITHIN_MS, async () => {
+        await stage.until(async () => {
           const { text } = await stage.ask(two, 'members', '-status=failed');
           return text.includes(one.name) ? true : undefined;
         });

@@ -6,7 +6,6 @@ import { type DemoNode, datacenter } from '../topology.js';
 
 const nodes = ['new-york', 'san-francisco', 'amsterdam'].flatMap((name) => datacenter(name, 1));
 const [newYork, sanFrancisco, amsterdam] = nodes as [DemoNode, DemoNode, DemoNode];
-const MET_WITHIN_MS = 20_000;
 const QUERY = JSON.stringify({
   Name: 'redis',
   Service: { Service: 'redis', Failover: { Datacenters: ['san-francisco', 'amsterdam'] } },
@@ -27,7 +26,7 @@ export const wan: DemoModel = {
           return `${address}:${ports.wan}`;
         });
         await stage.konsul('new-york', 'join', '-wan', ...others);
-        const hasMet = await stage.until(MET_WITHIN_MS, async () => {
+        const hasMet = await stage.until(async () => {
           const lists = await Promise.all(nodes.map((node) => stage.ask(node, 'members', '-wan')));
           const counts = lists.map(({ text }) => parseTable(text).length);
           return counts.every((count) => count === nodes.length) ? true : undefined;

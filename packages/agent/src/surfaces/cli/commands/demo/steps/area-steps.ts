@@ -4,8 +4,6 @@ import { parseTable, type TableRow } from '../table-text.js';
 import type { DemoNode } from '../topology.js';
 import { type DemoDatacenter, demoNodes, serversOf } from '../tour-topology.js';
 
-const AREA_STARTS_WITHIN_MS = 10_000;
-const AREA_COMPLETE_WITHIN_MS = 20_000;
 const CREATED = /^Created area "[0-9a-f-]{36}" with peer datacenter "dc[12]"!$/;
 
 const servers: readonly DemoNode[] = demoNodes.filter(({ isServer }) => isServer);
@@ -30,7 +28,7 @@ export const areaSteps: readonly DemoStep<DemoStage>[] = [
     async run(stage) {
       // Wait for the servers of the other datacenter, too: they must have the area before they can
       // be joined.
-      const late = await untilAllSee(stage, AREA_STARTS_WITHIN_MS, {
+      const late = await untilAllSee(stage, {
         memberCount: 3,
         isComplete: isAlive,
       });
@@ -58,7 +56,7 @@ export const areaSteps: readonly DemoStep<DemoStage>[] = [
     agents: servers,
     async run(stage) {
       const isComplete = (member: TableRow): boolean => isAlive(member) && isMeasured(member);
-      const late = await untilAllSee(stage, AREA_COMPLETE_WITHIN_MS, {
+      const late = await untilAllSee(stage, {
         memberCount: 6,
         isComplete,
       });
@@ -79,7 +77,6 @@ async function showMembers(stage: DemoStage): Promise<readonly TableRow[]> {
  */
 async function untilAllSee(
   stage: DemoStage,
-  timeoutMs: number,
   wanted: { readonly memberCount: number; readonly isComplete: (member: TableRow) => boolean },
 ): Promise<readonly DemoNode[]> {
   const isThere = async (server: DemoNode): Promise<true | undefined> => {
@@ -90,7 +87,7 @@ async function untilAllSee(
   };
   const late = await Promise.all(
     servers.map(async (server) =>
-      (await stage.until(timeoutMs, () => isThere(server))) === true ? [] : [server],
+      (await stage.until(() => isThere(server))) === true ? [] : [server],
     ),
   );
   return late.flat();

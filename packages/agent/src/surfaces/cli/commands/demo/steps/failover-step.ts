@@ -14,8 +14,6 @@ const IN_FLIGHT_COUNT_MAX = 100;
  * known.
  */
 const SETTLED_WRITE_COUNT = 100;
-const WRITES_START_WITHIN_MS = 10_000;
-const FAILOVER_WITHIN_MS = 20_000;
 const KEY_PREFIX = 'failover/';
 
 /** Kills the leader of dc2 while dc1 writes to dc2. */
@@ -29,10 +27,7 @@ export const failoverStep: DemoStep<DemoStage> = {
     const writer = createWriter(stage);
     writer.start();
     try {
-      await untilWritten(stage, writer, {
-        count: SETTLED_WRITE_COUNT,
-        withinMs: WRITES_START_WITHIN_MS,
-      });
+      await untilWritten(stage, writer, SETTLED_WRITE_COUNT);
       return await killAndWatch(stage, writer, leader);
     } finally {
       await writer.stop();
@@ -52,7 +47,7 @@ async function killAndWatch(
   const successor = await untilReplaced(stage, leader);
   if (successor === undefined) return { holds: false, saw: 'no other leader' };
   const count = writer.acknowledged.length + SETTLED_WRITE_COUNT;
-  await untilWritten(stage, writer, { count, withinMs: FAILOVER_WITHIN_MS });
+  await untilWritten(stage, writer, count);
   await writer.stop();
 
   const gap = longestGap(
@@ -92,24 +87,20 @@ function createWriter(stage: DemoStage): SteadyWriter {
 }
 
 /** Waits for a number of acknowledged writes. Rejects when they take too long. */
-async function untilWritten(
-  stage: DemoStage,
-  writer: SteadyWriter,
-  { count, withinMs }: { readonly count: number; readonly withinMs: number },
-): Promise<void> {
-  const isWritten = await stage.until(withinMs, async () =>
+async function untilWritten(stage: DemoStage, writer: SteadyWriter, count: number): Promise<void> {
+  const isWritten = await stage.until(async () =>
     writer.acknowledged.length >= count ? true : undefined,
   );
   if (isWritten !== undefined) return;
   const { acknowledged, failedCount } = writer;
   throw new Error(
-    `${acknowledged.length} writes acknowledged and ${failedCount} failed, waiting for ${count} within ${formatSeconds(withinMs)}`,
+    `${acknowledged.length} writes acknowledged and ${failedCount} failed, but ${count} were awaited`,
   );
 }
 
 /** Waits for the next leader of dc2. @returns its address, as dc1 sees it. */
 function untilReplaced(stage: DemoStage, former: AgentChild): Promise<string | undefined> {
-  return stage.until(FAILOVER_WITHIN_MS, async () => {
+  return stage.until(async () => {
     try {
       const { status, text } = await stage.http(clientOf('dc1'), '/v1/status/leader?dc=dc2');
       const leader = status === 200 ? String(JSON.parse(text)) : '';

@@ -5,8 +5,6 @@ import { parseTable } from '../table-text.js';
 import { clientOf, demoNodes, serversOf } from '../tour-topology.js';
 import { rolloutStep } from './rollout-step.js';
 
-const LEVEL_WITHIN_MS = 20_000;
-const RETURN_WITHIN_MS = 60_000;
 const FEDERATE = ['datacenter', 'federate', '-primary=dc1', '-yes'];
 
 /** Shows global data, and how it survives the loss of the primary datacenter. */
@@ -53,7 +51,7 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
       cluster.restart(serversOf('dc1'));
       const hasReturned = await untilStanding(stage, 'dc1', 'secondary', 'level');
       // The client agent notices a moment later than the servers that they are back.
-      await stage.until(RETURN_WITHIN_MS, async () => {
+      await stage.until(async () => {
         const { exitCode } = await stage.ask(clientOf('dc1'), 'kv', 'get', 'motd');
         return exitCode === 0 ? true : undefined;
       });
@@ -71,8 +69,7 @@ async function untilStanding(
   role: string,
   state: string,
 ): Promise<boolean> {
-  const withinMs = datacenter === 'dc1' ? RETURN_WITHIN_MS : LEVEL_WITHIN_MS;
-  const isThere = await stage.until(withinMs, async () => {
+  const isThere = await stage.until(async () => {
     // Ask one server after the other, since an earlier step may have killed one.
     for (const server of serversOf(datacenter)) {
       const { exitCode, text } = await stage.ask(server, 'datacenter', 'list');

@@ -6,11 +6,6 @@ import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, demoNodes } from '../tour-topology.js';
 
-/**
- * Time limit for a call through the mesh. Issuing certificates may take a moment, because the
- * primary has just changed, and so has the root certificate.
- */
-const CALL_WITHIN_MS = 30_000;
 const CALL_MS_MAX = 5000;
 const GREETING = 'hello from db in dc2';
 const REGISTER = '/v1/agent/service/register';
@@ -41,7 +36,7 @@ export const meshStep: DemoStep<DemoStage> = {
     const callUnder = async (action: string, wanted: string): Promise<string> => {
       await stage.konsul('dc1', 'intention', 'create', '-replace', action, 'app', 'db');
       let answer = '';
-      await stage.until(CALL_WITHIN_MS, async () => {
+      await stage.until(async () => {
         answer = await call(near, port ?? 0);
         return answer === wanted || undefined;
       });

@@ -5,7 +5,6 @@ import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';
 
 const KEY = 'global/shop/currency';
 const SHOP = JSON.stringify({ Name: 'shop', Check: { TTL: '1h', Status: 'passing' } });
-const WITHIN_MS = 20_000;
 
 /** Shows how a value that crashes a service is rolled back before it gets past the first wave. */
 export const rolloutStep: DemoStep<DemoStage> = {
@@ -32,7 +31,7 @@ export const rolloutStep: DemoStep<DemoStage> = {
     await send(stage, 'dc2', { path: '/v1/agent/check/fail/service:shop?note=no+such+currency' });
     const isBack = await becomes(stage, 'EUR');
     await stage.konsul('dc2', 'kv', 'get', KEY);
-    await stage.until(WITHIN_MS, async () => {
+    await stage.until(async () => {
       const { text } = await stage.ask(clientOf('dc1'), 'rollout', 'list');
       return text.includes('halted') || undefined;
     });
@@ -57,5 +56,5 @@ async function read(
 async function becomes(stage: DemoStage, value: string): Promise<boolean> {
   const isThere = async (): Promise<true | undefined> =>
     (await read(stage, 'dc2')).value === value || undefined;
-  return (await stage.until(WITHIN_MS, isThere)) === true;
+  return (await stage.until(isThere)) === true;
 }

@@ -6,7 +6,6 @@ import { abridge } from '../screen.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, serversOf } from '../tour-topology.js';
 
-const REGISTERED_WITHIN_MS = 10_000;
 const SHOWN_LENGTH_MAX = 400;
 const WEB = JSON.stringify({ Name: 'web', Port: 8080 });
 /**
@@ -78,7 +77,7 @@ async function discover(stage: DemoStage): Promise<readonly JsonView[]> {
   const node = clientOf('dc1');
   const path = '/v1/health/service/web?dc=dc2';
   let text = '';
-  const instances = await stage.until(REGISTERED_WITHIN_MS, async () => {
+  const instances = await stage.until(async () => {
     const answer = await stage.http(node, path);
     text = answer.text;
     if (answer.status !== 200) return undefined;
