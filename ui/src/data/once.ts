@@ -31,6 +31,20 @@ export function useOnce<T>(
   return result;
 }
 
+/**
+ * A number that rises at each interval while the tab is visible. As part of the `version` of
+ * {@link useOnce}, it repeats the read.
+ */
+export function useRound(intervalMs: number, isOn: boolean): number {
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    if (!isOn) return;
+    const timer = setInterval(() => document.hidden || setRound((count) => count + 1), intervalMs);
+    return () => clearInterval(timer);
+  }, [intervalMs, isOn]);
+  return round;
+}
+
 /** A write that the user starts. */
 export interface Action {
   /** Why the last attempt failed; empty if it did not fail. */

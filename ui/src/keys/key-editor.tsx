@@ -108,13 +108,18 @@ function Value({ name, present }: ValueProps): JSX.Element {
               {present === undefined ? 'Create' : 'Edit'}
             </button>
             {present !== undefined && (
-              <button type="button" onClick={() => write(present, undefined)}>
+              <button
+                type="button"
+                disabled={action.isBusy}
+                onClick={() => write(present, undefined)}
+              >
                 Delete
               </button>
             )}
             {undoable !== undefined && (
               <button
                 type="button"
+                disabled={action.isBusy}
                 onClick={() =>
                   write(present, undoable.before && textOf(undoable.before), undoable.before?.Flags)
                 }

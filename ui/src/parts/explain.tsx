@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { isDenied, reasonOf } from '../data/api';
-import { useOnce } from '../data/once';
+import { useOnce, useRound } from '../data/once';
 
 export interface ExplainedCause {
   readonly Cause: string;
@@ -17,6 +17,11 @@ interface Explanation {
 
 /** The most subjects that are listed for one kind of cause. */
 const SHOWN_COUNT_MAX = 3;
+/**
+ * The cause of a failure is looked for again at this interval: a search can fail or time out, and
+ * the cause can change while the failure lasts.
+ */
+const REFRESH_MS = 20_000;
 
 interface ExplainProps {
   /**
@@ -44,9 +49,10 @@ export function Explain({
   known,
   children,
 }: ExplainProps): JSX.Element | null {
+  const round = useRound(REFRESH_MS, !isQuiet);
   const { value, error } = useOnce<Explanation>(
     `internal/explain/${encodeURIComponent(name)}`,
-    version,
+    `${round} ${version}`,
   );
   const found = withoutConsequences(value?.Causes ?? []).filter(({ Cause }) => Cause !== known);
   const isSaid = found.length === 0 && (value?.Causes.length ?? 0) > 0;

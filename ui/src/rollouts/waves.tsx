@@ -1,6 +1,5 @@
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { useOnce } from '../data/once';
+import { useOnce, useRound } from '../data/once';
 import { momentOf } from '../data/words';
 import { Mark, type Tone } from '../parts/mark';
 import { durationOf, isActive, type Rollout, type Wave } from './rollout-answer';
@@ -29,12 +28,7 @@ export function Waves({
   readonly rollout: Rollout;
 }): JSX.Element {
   const isPolled = isActive(rollout);
-  const [round, setRound] = useState(0);
-  useEffect(() => {
-    if (!isPolled) return;
-    const timer = setInterval(() => document.hidden || setRound((count) => count + 1), POLL_MS);
-    return () => clearInterval(timer);
-  }, [isPolled]);
+  const round = useRound(POLL_MS, isPolled);
   const version = `${round} ${rollout.State} ${rollout.Wave}`;
   const { value: reports = [] } = useOnce<readonly Report[]>(`${path}/datacenters`, version);
   return (
