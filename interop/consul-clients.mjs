@@ -2,13 +2,14 @@
 // run build`:
 //   node interop/consul-clients.mjs
 // Ends with 1 when a check fails, and prints SKIPPED when a language or its client is missing.
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { endProgram, eventually } from './releases/agent-process.mjs';
 
 const KONSUL = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
 const PRELOAD = new URL('../packages/agent/test/cluster/end-with-parent.mjs', import.meta.url).href;
@@ -19,7 +20,6 @@ const ADDRESS = `${HOST}:8500`;
 /** The address of an agent that allows nothing without a token. */
 const CLOSED_HOST = '127.0.35.9';
 const CLOSED = 'acl { enabled = true default_policy = "deny" }';
-const LIMIT_MS = 60_000;
 const env = {
   ...process.env,
   CONSUL_HTTP_ADDR: ADDRESS,
@@ -67,15 +67,12 @@ async function tryPython(folder) {
   return code === 0 ? undefined : 'the Python client found something else than Consul';
 }
 
-async function ready(host) {
-  for (const endMs = Date.now() + LIMIT_MS; ; await delay(100)) {
-    const leader = await fetch(`http://${host}:8500/v1/status/leader`).then(
-      (answer) => answer.json(),
-      () => '',
-    );
-    if (leader !== '') return;
-    if (Date.now() > endMs) throw new Error(`the agent did not answer within ${LIMIT_MS} ms`);
-  }
+/** Waits until an agent answers a read with a string or a list that is not empty. */
+function untilFilled(host, path) {
+  return eventually(`${host} has ${path}`, async () => {
+    const answer = await fetch(`http://${host}:8500/v1/${path}`);
+    assert((await answer.json()).length > 0);
+  });
 }
 
 function startAgent(host, ...further) {
@@ -88,16 +85,15 @@ function startAgent(host, ...further) {
 const agents = [startAgent(HOST), startAgent(CLOSED_HOST, `-hcl=${CLOSED}`)];
 const folder = await mkdtemp(join(tmpdir(), 'konsul-python-'));
 try {
-  await Promise.all([ready(HOST), ready(CLOSED_HOST)]);
+  // Sessions and queries need the agent's node in the catalogue, where the leader adds it.
+  await untilFilled(HOST, 'health/service/consul?passing');
+  await untilFilled(CLOSED_HOST, 'status/leader');
   for (const problem of [await tryGo(), await tryPython(folder)]) {
     if (problem === undefined) continue;
     console.log(problem);
     if (!problem.startsWith('SKIPPED')) process.exitCode = 1;
   }
 } finally {
-  for (const agent of agents) {
-    agent.kill();
-    await once(agent, 'exit');
-  }
+  await Promise.all(agents.map((agent) => endProgram(agent)));
   await rm(folder, { recursive: true, force: true });
 }

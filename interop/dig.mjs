@@ -18,7 +18,7 @@ const PRELOAD = new URL('../packages/agent/test/cluster/end-with-parent.mjs', im
 const HOST = '127.0.3.171';
 const HTTP = `http://${HOST}:8500`;
 const DNS_PORT = 8600;
-const LIMIT_MS = 20_000;
+const LIMIT_MS = 60_000;
 const INSTANCE_COUNT = 30;
 
 /** Waits until an agent has started, or until a change is visible. */
@@ -84,7 +84,7 @@ function message({ status, flags, answers, additionals }) {
 
 /** Queries with dig. `options` are dig's own, such as `+tcp`. */
 async function dig(name, type, ...options) {
-  const shown = ['+noall', '+comments', '+answer', '+additional', '+tries=1', '+time=5'];
+  const shown = ['+noall', '+comments', '+answer', '+additional', '+tries=1', '+time=60'];
   const { stdout } = await run('dig', [
     `@${HOST}`,
     '-p',

@@ -18,7 +18,7 @@ import { tryAgainstSerf } from './serf-processes.mjs';
  * The test takes about a minute, most of it until dead members are noticed, and several times as
  * long on a busy machine.
  */
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 900_000;
 const KEYS = ['0123456789abcdef', 'fedcba9876543210', '0123456789abcdefghijklmnopqrstuv'].map(
   (text) => Buffer.from(text).toString('base64'),
 );
@@ -27,6 +27,7 @@ async function compareAll(trial) {
   const cluster = await Cluster.open(trial, KEYS.slice(0, 1));
   await form(cluster);
   const monitors = new Monitors(cluster.pick('go-1', 'ts-1'));
+  await monitors.ready();
   await changeTags(cluster);
   await tell(cluster);
   await ask(cluster);

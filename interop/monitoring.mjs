@@ -41,17 +41,13 @@ async function panelQueries() {
 /** Keeps the fleet busy until each query has a result. */
 async function awaitResults(fleet, queries) {
   let open = queries;
-  await eventually(
-    'every query has a result',
-    async () => {
-      await delay(400);
-      await fleet.work();
-      const answers = await Promise.all(open.map((query) => askPrometheus('query', { query })));
-      open = open.filter((_, at) => answers[at].result.every(({ value }) => value[1] === 'NaN'));
-      assert.deepEqual(open, []);
-    },
-    60_000,
-  );
+  await eventually('every query has a result', async () => {
+    await delay(400);
+    await fleet.work();
+    const answers = await Promise.all(open.map((query) => askPrometheus('query', { query })));
+    open = open.filter((_, at) => answers[at].result.every(({ value }) => value[1] === 'NaN'));
+    assert.deepEqual(open, []);
+  });
 }
 
 /** The alerts whose condition holds. Their waiting times are tested by promtool. */
@@ -75,29 +71,21 @@ async function run(directory) {
   passed("the agents' metrics follow the conventions of Prometheus");
 
   const expected = ['KonsulAgentDown', 'KonsulDatacenterDisconnected', 'KonsulGatewayDown'];
-  await eventually(
-    'the alerts about lost parts are silent',
-    async () => {
-      const active = await activeAlerts();
-      assert.deepEqual(
-        expected.filter((name) => active.has(name)),
-        [],
-      );
-    },
-    30_000,
-  );
+  await eventually('the alerts about lost parts are silent', async () => {
+    const active = await activeAlerts();
+    assert.deepEqual(
+      expected.filter((name) => active.has(name)),
+      [],
+    );
+  });
   await Promise.all([fleet.far.stop('SIGKILL'), endProgram(fleet.gateway, 'SIGKILL')]);
-  await eventually(
-    'the loss of dc2 raises alerts',
-    async () => {
-      const active = await activeAlerts();
-      assert.deepEqual(
-        expected.filter((name) => !active.has(name)),
-        [],
-      );
-    },
-    30_000,
-  );
+  await eventually('the loss of dc2 raises alerts', async () => {
+    const active = await activeAlerts();
+    assert.deepEqual(
+      expected.filter((name) => !active.has(name)),
+      [],
+    );
+  });
   passed(`the loss of dc2 raises ${expected.join(', ')}`);
 }
 

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createSerf } from '@konsul/serf';
 import { Keyring } from '@konsul/swim';
-import { SerfAgent, tryAgainstSerf, until } from './serf-processes.mjs';
+import { queryPatiently, SerfAgent, tryAgainstSerf, until } from './serf-processes.mjs';
 
 const KEY = Buffer.from('0123456789abcdef');
 const NEXT_KEY = Buffer.from('fedcba9876543210');
@@ -30,8 +30,6 @@ function ourMember(name, host, options = {}) {
     name,
     bind: { host, port: 17_946 },
     tags: { role: 'ours' },
-    // Real agents use the LAN profile. Shorten only the time until dead members are noticed.
-    swim: { suspicionMultiplier: 2 },
     ...options,
   });
 }
@@ -45,6 +43,11 @@ function viewOf(name, member) {
       .join('\n');
   };
   return { name, view };
+}
+
+async function askUptime(member, options) {
+  const query = await member.query('uptime', { wantsAck: true, ...options });
+  return await query.result();
 }
 
 async function plainPool(trial) {
@@ -90,21 +93,25 @@ async function plainPool(trial) {
       assert.equal(seen.filter((event) => event === 'restart go-1').length, 1);
     });
     await trial.check('a query of ours is acknowledged and answered by the agent', async () => {
-      const query = await ours.query('uptime', { wantsAck: true, filterNodes: ['go-1'] });
-      const { acks, responses } = await query.result();
+      const { acks, responses } = await queryPatiently(
+        (timeoutMs) => askUptime(ours, { filterNodes: ['go-1'], timeoutMs }),
+        (result) => result.acks.length > 0 && result.responses.length > 0,
+      );
       assert.deepEqual(acks, ['go-1']);
       assert.equal(Buffer.from(responses[0].payload).toString(), 'up for long\n');
     });
     await trial.check('a query filtered by tag finds only us', async () => {
-      const query = await ours.query('uptime', {
-        wantsAck: true,
-        filterTags: { role: '^ou' },
-        timeoutMs: 1_000,
-      });
-      assert.deepEqual((await query.result()).acks, ['ts-1']);
+      const { acks } = await queryPatiently(
+        (timeoutMs) => askUptime(ours, { filterTags: { role: '^ou' }, timeoutMs }),
+        (result) => result.acks.length > 0,
+      );
+      assert.deepEqual(acks, ['ts-1']);
     });
     await trial.check('a query of the agent is acknowledged and answered by us', async () => {
-      const output = await agent.tell('query', '-timeout=2s', '-relay-factor=1', 'who', 'payload');
+      const output = await queryPatiently(
+        (ms) => agent.tell('query', `-timeout=${ms}ms`, '-relay-factor=1', 'who', 'payload'),
+        (text) => text.includes("Ack from 'ts-1'") && text.includes("Response from 'ts-1'"),
+      );
       assert.match(output, /Ack from 'ts-1'/);
       assert.match(output, /Response from 'ts-1': asked by go-1/);
     });
@@ -157,10 +164,11 @@ async function encryptedPool(trial) {
     await trial.check('an encrypted pool forms, joined by the agent', async () => {
       await agent.tell('join', '127.0.2.4:17946');
       await third.join(['127.0.2.4:17946']);
-      await until(
-        'all alive',
-        () => ours.members().filter((m) => m.status === 'alive').length === 3,
-      );
+      // Wait for every member: a key command counts the replies of the members that its sender knows.
+      await until('all alive', async () => {
+        const lists = [ours.members(), third.members(), (await agent.members()) ?? []];
+        return lists.every((list) => list.filter(({ status }) => status === 'alive').length === 3);
+      });
     });
     await trial.check('the agent installs and uses a key on all members', async () => {
       const next = NEXT_KEY.toString('base64');

@@ -7,11 +7,18 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { PROGRAMS, SerfAgent, start, tryAgainstSerf, until } from './serf-processes.mjs';
+import {
+  PROGRAMS,
+  queryPatiently,
+  SerfAgent,
+  start,
+  tryAgainstSerf,
+  until,
+} from './serf-processes.mjs';
 
 const KEY = Buffer.from('0123456789abcdef').toString('base64');
 const NEXT_KEY = Buffer.from('fedcba9876543210').toString('base64');
-const LIMIT_MS = 300_000;
+const LIMIT_MS = 900_000;
 /** The key that every agent requires before it accepts a command. */
 const AUTH_KEY = 's3cret';
 
@@ -19,7 +26,7 @@ const AUTH_KEY = 's3cret';
 function startAgent({ kind, name, host, flags = [] }, { directory }) {
   const agent = new SerfAgent({ kind, name, host, directory, env: { SERF_RPC_AUTH: AUTH_KEY } });
   agent.start(
-    '-profile=local',
+    '-profile=lan',
     '-tag=role=web',
     `-tag=zone=${name}`,
     `-encrypt=${KEY}`,
@@ -79,19 +86,40 @@ function answers(text) {
 /**
  * Runs one command in three ways: their command with their agent, their command with our agent, and
  * our command with their agent. The results must be equal, after `view` has removed the parts that
- * may differ.
+ * may differ. `run` runs the command once.
  */
-async function compare(agents, [verb, ...args], view = sameText) {
+async function compare(agents, [verb, ...args], view = sameText, run = ask) {
   const { theirs, ours, trial } = agents;
-  const wanted = await ask(PROGRAMS.go, theirs, verb, ...args);
-  const got = await ask(PROGRAMS.go, ours, verb, ...args);
+  const wanted = await run(PROGRAMS.go, theirs, verb, ...args);
+  const got = await run(PROGRAMS.go, ours, verb, ...args);
   const what = `${verb} ${args.join(' ')}`.trim();
   const seen = ({ code, text }) => ({ code, seen: view(text) });
   assert.deepEqual(seen(got), seen(wanted), `serf ${what}, asked of our agent`);
-  const byUs = await ask(PROGRAMS.ts, theirs, verb, ...args);
+  const byUs = await run(PROGRAMS.ts, theirs, verb, ...args);
   assert.deepEqual(seen(byUs), seen(wanted), `konsul-serf ${what}, asked of their agent`);
   const short = what.length > 60 ? `${what.slice(0, 57)}...` : what;
   trial.note(`${short} (exit ${wanted.code})`);
+}
+
+/**
+ * Compares the results of a query.
+ *
+ * @param replyCount - the number of acknowledgements and responses that the query must get.
+ */
+async function compareQuery(agents, words, replyCount, view = answers) {
+  await compare(agents, ['query', ...words], view, async (program, agent, verb, ...args) => {
+    const result = await queryPatiently(
+      (timeoutMs) => ask(program, agent, verb, `-timeout=${timeoutMs}ms`, ...args),
+      ({ text }) => countReplies(text) >= replyCount,
+    );
+    assert.equal(countReplies(result.text), replyCount, result.text);
+    return result;
+  });
+}
+
+/** Counts the replies in the output of a query, as text or JSON: each has its sender in quotes. */
+function countReplies(text) {
+  return text.match(/['"]cmd-(go|ts)['"]/g)?.length ?? 0;
 }
 
 const keysOf = (text) => {
@@ -148,13 +176,12 @@ async function telling(agents) {
   trial.note('an event told to either is heard by the scripts of both (once)');
   await compare(agents, ['event', 'deploy', 'v2']);
   await compare(agents, ['event', 'x'.repeat(600)]);
-  const wait = '-timeout=2s';
-  await compare(agents, ['query', wait, 'who', 'payload'], answers);
-  await compare(agents, ['query', wait, '-node=cmd-ts', 'who'], answers);
-  await compare(agents, ['query', wait, '-tag', 'zone=-go$', 'who'], answers);
-  await compare(agents, ['query', wait, '-no-ack', '-relay-factor=1', 'who'], answers);
-  await compare(agents, ['query', wait, '-format=json', 'who'], sameJson);
-  await compare(agents, ['query', wait, 'nobody-answers'], answers);
+  await compareQuery(agents, ['who', 'payload'], 4);
+  await compareQuery(agents, ['-node=cmd-ts', 'who'], 2);
+  await compareQuery(agents, ['-tag', 'zone=-go$', 'who'], 2);
+  await compareQuery(agents, ['-no-ack', '-relay-factor=1', 'who'], 2);
+  await compareQuery(agents, ['-format=json', 'who'], 4, sameJson);
+  await compareQuery(agents, ['nobody-answers'], 2);
   await compare(agents, ['query', '_serf_reserved']);
 }
 
@@ -217,7 +244,10 @@ function watchedView({ code, lines }) {
   const log = lines
     .filter((line) => / agent(\.ipc)?: /.test(line) && /watched|starting|Accepted/.test(line))
     .map((line) => line.replace(/^[\d/]+ [\d:]+ /, '').replace(/:\d+$/, ':PORT'));
-  const fields = lines.filter((line) => /^\t(Event|Name|Payload|Coalesce): /.test(line));
+  // Skip the events about members: agents deliver them late, so an earlier join may still appear.
+  const fields = lines.filter((line) =>
+    /^\t(Event|Name|Payload|Coalesce): (?!"member-)/.test(line),
+  );
   return { code, log: [...new Set(log)].sort(), fields: [...new Set(fields)].sort() };
 }
 
@@ -231,7 +261,9 @@ async function removing(agents) {
   const flags = [`-join=${ours.gossip}`, `-encrypt=${NEXT_KEY}`];
   const third = startAgent({ kind: 'go', name: 'cmd-xx', host: '127.0.2.23', flags }, trial);
   try {
-    await until('third is alive', async () => (await ours.statusOf('cmd-xx')) === 'alive');
+    for (const agent of [theirs, ours]) {
+      await until('third is alive', async () => (await agent.statusOf('cmd-xx')) === 'alive');
+    }
     await third.kill();
     for (const agent of [theirs, ours]) {
       await until('third failed', async () => (await agent.statusOf('cmd-xx')) === 'failed');
@@ -286,10 +318,11 @@ async function compareAll(trial) {
       return (await ask(PROGRAMS.go, agent, 'rtt', 'cmd-go', 'cmd-ts')).code === 0;
     });
   }
+  // Start the monitors first: they must show an agent's first log line, and it keeps only 512.
+  await watching(agents);
   await reading(agents);
   await telling(agents);
   await changing(agents);
-  await watching(agents);
   await removing(agents);
   await leaving(agents);
 }

@@ -16,6 +16,7 @@ const COMMAND_MS_MAX = 60_000;
 /** The longest wait for anything, even on a busy machine. */
 export const WAIT_MS_MAX = 90_000;
 const POLL_MS = 150;
+const QUERY_TIMEOUTS_MS = [2000, 10_000, 30_000];
 const OUTPUT_CHARS_MAX = 200_000;
 const OUTPUT_LINES_SHOWN = 30;
 const running = new Set();
@@ -76,6 +77,21 @@ export async function untilNothing(what, find, limitMs = WAIT_MS_MAX) {
 /** Waits until a condition holds. */
 export async function until(what, condition, limitMs) {
   await untilNothing(what, async () => ((await condition()) ? undefined : ''), limitMs);
+}
+
+/**
+ * Runs a query with a short timeout, and with longer ones as long as replies are missing. A query
+ * always lasts for its whole timeout and drops late replies, so no single timeout is both quick and
+ * long enough for a busy machine.
+ *
+ * @returns the first complete result, or else the last one.
+ */
+export async function queryPatiently(query, isComplete) {
+  for (const timeoutMs of QUERY_TIMEOUTS_MS) {
+    const result = await query(timeoutMs);
+    if (isComplete(result) || timeoutMs === QUERY_TIMEOUTS_MS.at(-1)) return result;
+    console.log(`  replies to a query were missing after ${timeoutMs} ms`);
+  }
 }
 
 /**

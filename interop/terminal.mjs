@@ -13,7 +13,6 @@ import { promisify } from 'node:util';
 import { endProgram, eventually, ownCheckout } from './releases/agent-process.mjs';
 
 const LINE_START = '\u0001';
-const LIMIT_MS = 30_000;
 
 /** How each shell is started without start files, and the line that sets up completion. */
 const shells = {
@@ -46,10 +45,8 @@ function openTerminal(command, options) {
     terminal.text += bytes;
   });
   terminal.shows = (part) =>
-    eventually(
-      part,
-      () => assert(terminal.text.includes(part), JSON.stringify(terminal.text.slice(-600))),
-      LIMIT_MS,
+    eventually(part, () =>
+      assert(terminal.text.includes(part), JSON.stringify(terminal.text.slice(-600))),
     );
   return terminal;
 }
@@ -82,11 +79,11 @@ async function showProgress(options) {
   const address = `127.0.0.1:${server.address().port}`;
   const words = ['catalog', 'datacenters', `-http-addr=${address}`];
   const piped = promisify(execFile)('konsul', words, options);
-  await eventually('the piped command asks', () => assert.equal(waiting.length, 1), LIMIT_MS);
+  await eventually('the piped command asks', () => assert.equal(waiting.length, 1));
   const terminal = openTerminal(`konsul ${words.join(' ')}`, options);
   try {
     await terminal.shows(`s Waiting for the agent at ${address}`);
-    await eventually('both commands ask', () => assert.equal(waiting.length, 2), LIMIT_MS);
+    await eventually('both commands ask', () => assert.equal(waiting.length, 2));
     for (const response of waiting) response.end('["dc1"]');
     await terminal.shows('\r\u001b[Kdc1\r\n');
     assert.deepEqual({ ...(await piped) }, { stdout: 'dc1\n', stderr: '' });

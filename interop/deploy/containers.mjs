@@ -6,10 +6,13 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { until } from '../serf-processes.mjs';
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 export const EXECUTABLE = `${ROOT}dist/konsul`;
 const COMMAND_MS_MAX = 120_000;
+/** The lines with which an agent and a gateway end their start. */
+const STARTED = /^(==> Log data will now stream|Gateway of )/m;
 const containers = [];
 let networkCount = 0;
 
@@ -98,9 +101,11 @@ export class Container {
   }
 
   /** Sends a signal to process 1. Resolves with the exit code. */
-  stop(signal) {
+  async stop(signal) {
+    // Process 1 ignores a signal for which it has no handler, and our programs set theirs last.
+    await until(`${this.name} has started`, () => STARTED.test(this.output));
     process.kill(this.pid, signal);
-    return this.ended;
+    return await this.ended;
   }
 }
 

@@ -1,4 +1,4 @@
-import { untilNothing } from '../serf-processes.mjs';
+import { until, untilNothing } from '../serf-processes.mjs';
 
 /** Runs `serf monitor` on several agents, and checks that all show the same output. */
 export class Monitors {
@@ -12,6 +12,12 @@ export class Monitors {
       });
       return watched;
     });
+  }
+
+  /** Waits until all monitors are connected, so that they miss no later message. */
+  async ready() {
+    // A monitor subscribes to events before it asks for the log.
+    await until('monitors show the log', () => this.#watched.every(({ output }) => output !== ''));
   }
 
   /**
@@ -57,7 +63,8 @@ function messageOf(text) {
 /**
  * The membership events in a log, grouped by member. Two differences of HashiCorp's agents are
  * removed: they add `(forced)` to forced events, and they log a leave before the removal of a
- * member that is removed at once.
+ * member that is removed at once. A member that leaves and returns may be logged as failed first,
+ * because gossip can deliver the end of the member before its announcement to leave.
  */
 function fates(output) {
   const members = new Map();
@@ -65,6 +72,7 @@ function fates(output) {
     members.set(name, [...(members.get(name) ?? []), what]);
   }
   return [...members].map(([name, words]) => {
-    return `${name}: ${words.join(', ').replaceAll('Leave, Reap', 'Reap')}`;
+    const fate = words.join(', ').replaceAll('Leave, Reap', 'Reap');
+    return `${name}: ${fate.replaceAll('Failed, Leave, Join', 'Leave, Join')}`;
   });
 }

@@ -113,9 +113,10 @@ function missingReplies({ asker, name, payload, isAcked = true, isLost = false }
     ...(isAcked ? names.map((from) => `ack of ${from}`) : []),
     ...names.map((from) => `answer of ${from}: ${from} heard ${payload}`),
   ];
+  // Skip replies without a sender, which HashiCorp's command may print when a query ends.
   const replies = [
-    ...[...text.matchAll(/Ack from '(.*)'/g)].map(([, from]) => `ack of ${from}`),
-    ...[...text.matchAll(/Response from '(.*)': (.*)/g)].map(([, from, answer]) => {
+    ...[...text.matchAll(/Ack from '(.+)'/g)].map(([, from]) => `ack of ${from}`),
+    ...[...text.matchAll(/Response from '(.+)': (.*)/g)].map(([, from, answer]) => {
       return `answer of ${from}: ${answer}`;
     }),
   ];

@@ -1,13 +1,20 @@
 // The agents whose web interface is tested: three servers and a client in dc1, and a federation of dc2 and dc3.
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { shiftedClock } from '../explain/clocks.mjs';
-import { AgentProcess, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { AgentProcess, eventually, ownCheckout } from '../releases/agent-process.mjs';
 
 export const ROOT = 'c0ffee00-0000-4000-8000-000000000001';
 const HOSTS = ['127.0.45.1', '127.0.45.2', '127.0.45.3'];
 const DAY_MS = 86_400_000;
+/**
+ * The settings of the servers in dc1. Long timeouts of Raft keep the leader in office on a busy
+ * machine, since an election fails the writes that are under way. That leader also lasts long enough
+ * to notice killed servers, so it is told to keep them in the Raft group.
+ */
+const STEADY = { performance: { raft_multiplier: 10 }, autopilot: { cleanup_dead_servers: false } };
 
 /** The settings of an HTTPS port whose certificate expires in three days. */
 async function agingCertificate(directory) {
@@ -24,6 +31,15 @@ async function agingCertificate(directory) {
   return { ports: { https: 8501 }, tls: { https } };
 }
 
+/** Waits until a server knows the root token, three healthy servers and all datacenters. */
+function untilReady(server) {
+  return eventually(`${server.name} is ready`, async () => {
+    await server.get('/v1/acl/token/self?stale');
+    assert.equal((await server.get('/v1/health/service/consul?passing&stale')).length, 3);
+    assert.equal((await server.get('/v1/catalog/datacenters')).length, 3);
+  });
+}
+
 /** Prepares all agents. Nothing runs before `start`. */
 export async function createCluster(directory) {
   const tokens = { initial_management: ROOT, agent: ROOT };
@@ -34,7 +50,7 @@ export async function createCluster(directory) {
       config: { retry_join: HOSTS, retry_interval: '1s', acl, ...config },
     });
   const servers = HOSTS.map((host, at) =>
-    near(`server-${at + 1}`, host, ['-server', '-bootstrap-expect=3', '-ui']),
+    near(`server-${at + 1}`, host, ['-server', '-bootstrap-expect=3', '-ui'], STEADY),
   );
   const client = near('edge-1', '127.0.45.4', [], await agingCertificate(directory));
   const far = ['dc2', 'dc3'].map(
@@ -52,7 +68,7 @@ export async function createCluster(directory) {
     far,
     async start() {
       await Promise.all([...servers, ...far].map((agent) => agent.start()));
-      await leaderOf(servers[0]);
+      await Promise.all(servers.map(untilReady));
     },
     stop: () => Promise.all(all.map((agent) => agent.stop('SIGKILL'))),
   };

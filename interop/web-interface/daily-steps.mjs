@@ -1,6 +1,7 @@
 // Test steps for everyday tasks in the web interface, such as editing a key of the key-value store,
 // ending a session, allowing a connection with an intention, and creating an ACL token.
 import assert from 'node:assert/strict';
+import { eventually } from '../releases/agent-process.mjs';
 import { ROOT } from './cluster.mjs';
 import { MARKUP } from './outage-steps.mjs';
 
@@ -38,7 +39,11 @@ export async function searchByKeyboard(visitor, { servers: [agent] }) {
   const name = `apps/größe 100%/${MARKUP}?#`;
   await agent.put(`/v1/kv/${encodeURIComponent(name)}`, 'host = Old-Database.example');
   await visitor.turnTo('now');
-  await page.keyboard.type('gk');
+  // The page ignores the second key of a shortcut if it comes late, as it may on a busy machine.
+  await eventually('the shortcut opens the keys', async () => {
+    await page.keyboard.type('gk');
+    assert.equal(await page.evaluate(() => location.hash), '#/keys');
+  });
   await visitor.sees('3 keys.');
   await page.keyboard.type('/old-database');
   await visitor.sees('No keys found.');
@@ -90,6 +95,8 @@ export async function useNarrowToken(visitor, { servers: [agent] }) {
   await page.getByLabel('read-web').check();
   await visitor.press('Create');
   const secret = await page.locator('.card code').textContent();
+  // Logging in is a stale read, like this list: wait until the page's own server has the token.
+  await page.getByRole('link', { name: 'Web team' }).waitFor();
   await visitor.logIn(secret);
   await visitor.turnTo('services');
   await visitor.sees('Your token may see only a part of this.');

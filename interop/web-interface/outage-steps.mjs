@@ -1,5 +1,6 @@
 // Steps in which something fails, and the pages must say why.
 import assert from 'node:assert/strict';
+import { eventually } from '../releases/agent-process.mjs';
 import { ROOT } from './cluster.mjs';
 
 /** A text that would run a script if the page treated it as HTML. */
@@ -15,6 +16,10 @@ export async function findCause(visitor, { servers }) {
   for (const server of servers) {
     await server.put('/v1/agent/service/register', { Name: 'web', Port: 80, Check });
   }
+  // The catalogue must have the passing checks first, or it would record no change of status.
+  await eventually('the catalogue has all instances', async () => {
+    assert.equal((await agent.get('/v1/health/service/web?passing')).length, 3);
+  });
   await agent.put('/v1/kv/global/web/pool-size', '0');
   await agent.put('/v1/agent/check/update/service:web', { Status: 'critical', Output: OUTPUT });
   await visitor.sees('Possible cause: Global key global/web/pool-size was created');

@@ -62,9 +62,10 @@ export async function hideTab(visitor, { servers: [agent] }) {
       document.dispatchEvent(new Event('visibilitychange'));
     }, value);
   await visitor.turnTo('keys');
-  await eventually('a request waits', () => assert.equal(waitingCount(visitor), 1), 20_000);
+  await eventually('a request waits', () => assert.equal(waitingCount(visitor), 1));
   await setHidden(true);
-  await eventually('no request waits', () => assert.equal(waitingCount(visitor), 0), 20_000);
+  // Wait less than the 50 s after which the blocking query would end by itself.
+  await eventually('no request waits', () => assert.equal(waitingCount(visitor), 0), 30_000);
   await agent.put('/v1/kv/while-hidden', 'x');
   await setHidden(false);
   await visitor.sees('while-hidden');

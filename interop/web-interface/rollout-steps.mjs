@@ -7,7 +7,7 @@ import { checkView } from './page-steps.mjs';
 function start(primary, Description, value) {
   const Changes = [{ Key: 'global/app', Value: Buffer.from(value).toString('base64') }];
   const rollout = { Description, Changes, Waves: [['dc2'], ['*']], Hold: '1h' };
-  return eventually('the rollout starts', () => primary.put('/v1/rollout', rollout), 30_000);
+  return eventually('the rollout starts', () => primary.put('/v1/rollout', rollout));
 }
 
 /** One rollout is paused, continued and aborted. Another one is halted by a check, and the page says why. */

@@ -18,7 +18,7 @@ export class Visitor {
     const page = await (await browser.newContext({ viewport: DESKTOP })).newPage();
     visitor.page = page;
     visitor.#pictureFolder = pictureFolder;
-    page.setDefaultTimeout(40_000);
+    page.setDefaultTimeout(120_000);
     page.on('pageerror', (error) => complaints.push(String(error)));
     page.on('console', (message) => {
       // The browser also reports refused requests, which some steps provoke.
@@ -31,6 +31,8 @@ export class Visitor {
     for (const end of ['requestfinished', 'requestfailed']) {
       page.on(end, (request) => pending.delete(request));
     }
+    // The browser does not always report the end of a request whose document was replaced.
+    page.on('domcontentloaded', () => pending.clear());
     await page.goto(`http://${address}/ui/`);
     return visitor;
   }
@@ -38,7 +40,11 @@ export class Visitor {
   /** Opens a view, and waits until it has its data. */
   async turnTo(view) {
     await this.page.evaluate(async (place) => {
+      const before = location.hash;
       location.hash = `#/${place}`;
+      if (location.hash !== before) {
+        await new Promise((resolve) => addEventListener('hashchange', resolve, { once: true }));
+      }
       for (let count = 0; count < 2; count += 1) await new Promise(requestAnimationFrame);
     }, view);
     await this.page.locator('.waiting').first().waitFor({ state: 'detached' });
