@@ -21,7 +21,7 @@ const DNS_PORT = 8600;
 const LIMIT_MS = 60_000;
 const INSTANCE_COUNT = 30;
 
-/** Waits until an agent has started, or until a change is visible. */
+/** Polls a condition until it holds; an error counts as false. Throws after `LIMIT_MS`. */
 async function until(what, condition) {
   const endMs = Date.now() + LIMIT_MS;
   for (;;) {

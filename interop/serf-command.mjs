@@ -212,7 +212,10 @@ async function changing(agents) {
   await compare(agents, ['force-leave', 'nobody']);
 }
 
-/** The output of a monitor while the same commands are run on its agent. */
+/**
+ * Runs `serf monitor` on an agent while a user event and a query are sent to it. Returns the
+ * monitor's exit code and output lines.
+ */
 async function watched(agent) {
   const words = ['monitor', agent.rpc, `-rpc-auth=${AUTH_KEY}`, '-log-level=debug'];
   const monitor = start([...PROGRAMS.go, ...words]);

@@ -13,7 +13,7 @@ const OUR_PROGRAM = fileURLToPath(new URL('../packages/serf/bin/konsul-serf.mjs'
 export const PROGRAMS = { go: ['serf'], ts: [process.execPath, OUR_PROGRAM] };
 /** The longest time for a command; `serf leave` waits for other members. */
 const COMMAND_MS_MAX = 60_000;
-/** The longest wait for anything, even on a busy machine. */
+/** The default time limit for awaiting a condition, long enough for a busy machine. */
 export const WAIT_MS_MAX = 90_000;
 const POLL_MS = 150;
 const QUERY_TIMEOUTS_MS = [2000, 10_000, 30_000];
@@ -32,7 +32,7 @@ export function start([program, ...words]) {
   return keep(spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'], detached: true }));
 }
 
-/** Runs a command to its end. */
+/** Runs a command to its end. Resolves with its exit code and output, also if it fails. */
 function run([program, ...words], env = {}) {
   return new Promise((resolve) => {
     const options = { timeout: COMMAND_MS_MAX, env: { ...process.env, ...env } };
@@ -156,7 +156,7 @@ export class SerfAgent {
     return await run([...program, verb, this.rpc, ...words], this.env);
   }
 
-  /** The same as `ask`, for commands that must succeed. */
+  /** Runs a `serf` command that must succeed, and returns its output. Throws if it fails. */
   async tell(verb, ...words) {
     const { code, stdout, stderr } = await this.ask(verb, ...words);
     if (code === 0) return stdout;

@@ -14,7 +14,10 @@ import { endProgram, eventually, ownCheckout } from './releases/agent-process.mj
 
 const LINE_START = '\u0001';
 
-/** How each shell is started without start files, and the line that sets up completion. */
+/**
+ * For each shell: the command that starts it without its startup files, and the line that sets up
+ * completion.
+ */
 const shells = {
   bash: ['bash --norc -i', 'eval "$(konsul completion bash)"'],
   zsh: [

@@ -52,7 +52,10 @@ function view(output, optional) {
   return [...fates(output), ...messages].sort().join('\n');
 }
 
-/** A message in the format of the event scripts. */
+/**
+ * Converts a user event or query from the output of a monitor to the form `event name payload`, in
+ * which the test lists expected events.
+ */
 function messageOf(text) {
   const field = (name) => new RegExp(`${name}: "([^"]*)"`).exec(text)?.[1];
   const bytes = /Payload: \[\]byte\{([^}]*)\}/.exec(text)?.[1] ?? '';

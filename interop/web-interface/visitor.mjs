@@ -5,7 +5,7 @@ import { join } from 'node:path';
 export const DESKTOP = { width: 1280, height: 800 };
 
 export class Visitor {
-  /** Errors of scripts, messages on the console, and requests to other addresses. */
+  /** Script errors, console messages, and requests to any address but the agent's. */
   complaints = [];
   /** The requests that have not ended. */
   pending = new Set();
@@ -21,7 +21,7 @@ export class Visitor {
     page.setDefaultTimeout(120_000);
     page.on('pageerror', (error) => complaints.push(String(error)));
     page.on('console', (message) => {
-      // The browser also reports refused requests, which some steps provoke.
+      // Ignore the browser's own reports of failed requests, which some steps provoke.
       if (!message.text().startsWith('Failed to load resource')) complaints.push(message.text());
     });
     page.on('request', (request) => {

@@ -36,7 +36,10 @@ export interface AgentControlOptions {
   /** Leaves every gossip pool, and then stops the agent. */
   readonly leave: () => Promise<void>;
   readonly reload: AgentControl['reload'];
-  /** The recovery of the Raft group; only on servers. */
+  /**
+   * Recovers the Raft group after the loss of most servers, by making this server its only member.
+   * Undefined on a client agent.
+   */
   readonly recovery: Recovery | undefined;
 }
 

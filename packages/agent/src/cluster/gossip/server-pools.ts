@@ -27,7 +27,10 @@ export class ServerPools {
   readonly wan: Serf | undefined;
   /** The pools of the segments that this server connects, by segment name. */
   readonly segments: ReadonlyMap<string, Serf>;
-  /** The members that an operator has just pruned from the LAN pool or from a segment. */
+  /**
+   * The members that an operator has pruned from the LAN pool or from a segment in the last two
+   * minutes.
+   */
   readonly pruned: PrunedMembers;
   readonly #context: PoolContext;
 
@@ -81,7 +84,10 @@ export class ServerPools {
     }
   }
 
-  /** Joins the servers of this datacenter that are missing from the WAN pool or from a segment. */
+  /**
+   * Finds the servers of this datacenter that are alive in the LAN pool but not in the WAN pool or
+   * in a segment's pool, and joins them in that pool.
+   */
   async joinOtherServers(): Promise<void> {
     const { wan, segments } = this;
     const { datacenter } = this.#context.config;
