@@ -46,6 +46,19 @@ describe('at the start of the agent', () => {
     });
   });
 
+  test('metadata that is reloaded while the node is being registered is sent at once', async () => {
+    let open = (): void => undefined;
+    rig.gateway.gate = new Promise((resolve) => {
+      open = resolve;
+    });
+    const local = await rig.start();
+    expect(rig.gateway.writes).toHaveLength(1);
+    await local.reload({ ...localConfig, nodeMeta: { rack: 'r2' } });
+    open();
+    await rig.pass(1);
+    expect(rig.gateway.node('n1')?.node.meta).toMatchObject({ rack: 'r2' });
+  });
+
   test("nothing is written if the catalogue already has the agent's data", async () => {
     const config = { ...localConfig, services: [{ name: 'web', checks: [{ ttlMs: 60_000 }] }] };
     const local = await rig.start({ config });

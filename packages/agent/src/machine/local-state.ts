@@ -245,7 +245,8 @@ export class LocalState implements LocalCatalog {
         this.#goneChecks.delete(operation.id);
         return;
       case 'register-node':
-        this.#isNodeStale = false;
+        // A reload may have changed the node while the request was in flight.
+        this.#isNodeStale = !isSame(operation.node, this.#node);
         return;
       case 'register':
         this.#settleRegistration(operation);

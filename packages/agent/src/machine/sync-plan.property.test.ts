@@ -198,7 +198,7 @@ describe("the plan that makes the catalogue equal to the machine's state", () =>
       new Map([...local.checks].map(([id, record]) => [id, record.token])),
     );
     expect(sent).toHaveLength(local.checks.size);
-    expect(operations[0]).toEqual({ type: 'register-node' });
+    expect(operations[0]).toEqual({ type: 'register-node', node });
   });
 });
 

@@ -58,7 +58,7 @@ export interface Comparison extends OutOfSync {
 export type SyncOperation =
   | { readonly type: 'deregister-service'; readonly id: string; readonly token: string }
   | { readonly type: 'deregister-check'; readonly id: string; readonly token: string }
-  | { readonly type: 'register-node' }
+  | { readonly type: 'register-node'; readonly node: NodeDefinition }
   | {
       readonly type: 'register';
       /** The service; absent: the checks belong to the node. */
@@ -110,7 +110,7 @@ function* idsByKey(ids: Iterable<string>): Generator<void, ReadonlyMap<string, s
  */
 export function planSync(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
   const operations: SyncOperation[] = [];
-  if (outOfSync.isNodeStale) operations.push({ type: 'register-node' });
+  if (outOfSync.isNodeStale) operations.push({ type: 'register-node', node: local.node });
   for (const [id, token] of outOfSync.goneServices) {
     operations.push({ type: 'deregister-service', id, token });
   }

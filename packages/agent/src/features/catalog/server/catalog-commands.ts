@@ -27,16 +27,21 @@ export function commandFor(
 ): CatalogCommand {
   const { datacenter } = context;
   switch (action.type) {
-    case 'register-alive':
+    case 'register-alive': {
+      const node = nodeOf(action.member, context);
+      const { known = node } = context;
       return {
         type: 'register',
-        node: nodeOf(action.member, context),
-        skipNodeUpdate: false,
+        node,
+        // Update the node only if gossip has news about it. Its own agent may be registering
+        // metadata at this moment, which this command would overwrite.
+        skipNodeUpdate: known.id === node.id && known.address === node.address,
         checks: [serfCheck(action.member.name, true)],
         ...(action.serverPort === undefined
           ? {}
           : { service: serverService(action.member, action.serverPort) }),
       };
+    }
     case 'register-failed':
       return {
         type: 'register',
