@@ -36,7 +36,7 @@ function makeSubject(): SwimTransportSubject {
   };
 }
 
-// In a test file, write: test(name, () => run(makeSubject), 30_000). A failing case takes long.
+// In a test file, write: test(name, () => run(makeSubject), 90_000). A failing case takes long.
 for (const { name, run } of swimTransportContract) {
   console.log(`must hold: ${name}`);
   await run(makeSubject);

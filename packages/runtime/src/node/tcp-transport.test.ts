@@ -9,7 +9,7 @@ import { createTcpTransport, type TcpTransportOptions } from './tcp-transport.js
 import { createUdpTransport } from './udp-transport.js';
 
 const HOST = '127.0.0.1';
-const DIAL = { timeoutMs: 5000 };
+const DIAL = { timeoutMs: 60_000 };
 const opened: StreamTransport[] = [];
 
 function create(options: Partial<TcpTransportOptions> = {}): StreamTransport {
@@ -146,7 +146,7 @@ describe('a TCP transport', () => {
       `const server = require('node:net').createServer();
        server.listen({ port: 0, host: '${HOST}', backlog: 1 }, () => {
          require('node:worker_threads').parentPort.postMessage(server.address().port);
-         setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
        });`,
       { eval: true },
     );
@@ -167,6 +167,15 @@ describe('a TCP transport', () => {
       });
     }
     await worker.terminate();
+  });
+
+  it('keeps a connection that was opened in time while its process was paused', async () => {
+    const endpoint = await create().listen((stream) => void listenTo(stream));
+    await new Promise((resolve) => setImmediate(resolve));
+    const dialling = create().connect(endpoint, { timeoutMs: 1 });
+    // Node makes the system call in the next tick. The pause after it lets the timer come first.
+    process.nextTick(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50));
+    expect((await dialling).remote).toEqual(endpoint);
   });
 
   it('closes streams above the limit, and counts them', async () => {

@@ -120,7 +120,12 @@ function dial(to: Endpoint, { timeoutMs, localHost, track }: DialOptions): Promi
       ...(localAddress === undefined ? {} : { localAddress }),
     });
     track(socket);
-    const timer = setTimeout(() => socket.destroy(timeoutError(to)), timeoutMs);
+    const giveUp = (): void => {
+      if (socket.connecting) socket.destroy(timeoutError(to));
+    };
+    // Let the event loop poll once more: after a pause of this process, timers run before the news
+    // that the connection is open.
+    const timer = setTimeout(() => setImmediate(giveUp), timeoutMs);
     socket.once('connect', () => {
       clearTimeout(timer);
       resolve(socketStream(socket, to));

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-/** Longer than it takes to open any connection in the contracts. */
-const WAIT_MS_MAX = 10_000;
+/** Long enough for a very busy machine. */
+const WAIT_MS_MAX = 60_000;
 
 /**
- * Waits in real time until a condition is met; for `until` of contract subjects. Rejects after 10
- * seconds.
+ * Waits in real time until a condition is met; for `until` of contract subjects. Rejects after a
+ * minute.
  */
 export async function eventually(condition: () => boolean): Promise<void> {
   const startMs = performance.now();

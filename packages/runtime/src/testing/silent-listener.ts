@@ -16,7 +16,7 @@ const PROGRAM = `
   const server = require('node:net').createServer();
   server.listen({ port: 0, host: workerData, backlog: 1 }, () => {
     parentPort.postMessage(server.address().port);
-    setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
   });`;
 
 /**
@@ -32,14 +32,9 @@ export async function createSilentListener(host: string): Promise<SilentListener
   });
   const endpoint = { host, port };
   const filler = createTcpTransport({ host, port: 0 });
-  for (let index = 0; index < FILLER_COUNT; index += 1) {
-    const dial = filler.connect(endpoint, { timeoutMs: FILLER_TIMEOUT_MS });
-    const isFull = await dial.then(
-      () => false,
-      () => true,
-    );
-    if (isFull) break;
-  }
+  // Make all attempts: on a busy machine, one may time out although the queue still has room.
+  const fill = (): Promise<unknown> => filler.connect(endpoint, { timeoutMs: FILLER_TIMEOUT_MS });
+  await Promise.allSettled(Array.from({ length: FILLER_COUNT }, fill));
   return {
     endpoint,
     close: async () => {

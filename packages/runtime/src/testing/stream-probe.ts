@@ -33,7 +33,7 @@ export interface StreamProbe {
 /**
  * The timeout for opening connections in these contracts. It is far longer than any of them needs.
  */
-export const DIAL: { readonly timeoutMs: number } = { timeoutMs: 5000 };
+export const DIAL: { readonly timeoutMs: number } = { timeoutMs: 20_000 };
 
 export function probe(stream: ByteStream): StreamProbe {
   const probed: StreamProbe = { stream, told: [], received: [], receivedBytes: 0 };

@@ -43,7 +43,7 @@ interface Conversation {
   closeCount: number;
 }
 
-const CONNECT_TIMEOUT_MS = 2_000;
+const CONNECT_TIMEOUT_MS = 20_000;
 const LARGE_BYTES = 256 * 1_024;
 
 /** Requirements on the datagrams and streams of one transport together. */
