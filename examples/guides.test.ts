@@ -77,6 +77,8 @@ test.each([
   expect(steps.length).toBeGreaterThan(3);
   const running: { readonly child: ChildProcess; said: string }[] = [];
   let typed = '';
+  /** The output of `typed`, until it has been compared with the guide's. */
+  let unread: string | undefined;
   for (const step of steps) {
     if (step.type === 'file') writeFileSync(join(folder, step.name), moved(step.text));
     else if (step.type === 'interrupt') await end(running.at(-1)?.child as ChildProcess, 'SIGINT');
@@ -89,15 +91,16 @@ test.each([
         });
       children.push(child);
       running.push(terminal);
-      typed = '';
+      [typed, unread] = ['', ''];
     } else if (step.type === 'type') {
       typed = moved(step.text);
-      type(typed);
+      unread = type(typed);
     } else {
       const wanted = moved(step.text).trim().split('\n');
       await eventually(() => {
         // The guide shows the final output, so the test repeats the commands until that output appears.
-        const said = [...running.map((terminal) => terminal.said), typed === '' ? '' : type(typed)];
+        const said = [...running.map((terminal) => terminal.said), unread ?? type(typed)];
+        unread = typed === '' ? '' : undefined;
         expect(said).toContainEqual(expect.toSatisfy((text) => hasLines(text, wanted)));
       });
     }

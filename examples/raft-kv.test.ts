@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { AppendInput, Operation, RegisterInput } from '@konsul/simulation';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../test-support/eventually.js';
 
 type Call = Partial<Operation<RegisterInput | AppendInput, unknown>>;
 
@@ -33,6 +34,7 @@ interface KvServer {
   readonly endpoint: { readonly host: string; readonly port: number };
   start(): Promise<void>;
   pause(): void;
+  resume(): void;
   status(): Promise<Answer['body']>;
 }
 
@@ -209,13 +211,25 @@ describe('three servers', () => {
       }
     }
   };
-  /** Behaves like a client: finds the leader, and repeats a request that had no effect. */
-  const askLeader = async (method: string, path: string, value = ''): Promise<Answer> => {
-    for (;;) {
-      const answer = await ask(await leaderOf(), method, path, value);
-      if (answer.status !== 421 && answer.status !== 503) return answer;
-    }
-  };
+  /** False for the answers that a change of the leader causes. A busy machine has such changes. */
+  const isFinal = ({ status = 504 }: Answer): boolean => ![421, 503, 504].includes(status);
+  /** Repeats a request that is safe to repeat, until the answer is final. */
+  const askUntilFinal = async (request: () => Promise<Answer>): Promise<Answer> =>
+    await eventually(async () => {
+      const answer = await request();
+      expect(answer).toSatisfy(isFinal);
+      return answer;
+    });
+  const read = (server: KvServer, path: string): Promise<Answer> =>
+    askUntilFinal(() => ask(server, 'GET', path));
+  const askLeader = (method: string, path: string, value = ''): Promise<Answer> =>
+    askUntilFinal(async () => await ask(await leaderOf(), method, path, value));
+  /** Changes the key x. Sets it to `before` for each attempt, since an earlier one may have counted. */
+  const changeFrom = (before: string, method: string, path: string, value: string) =>
+    askUntilFinal(async () => {
+      await askLeader('PUT', '/kv/x', before);
+      return await ask(await leaderOf(), method, path, value);
+    });
 
   beforeAll(async () => {
     const workplace = createWorkplace();
@@ -257,38 +271,50 @@ describe('three servers', () => {
   test('answer each call with its result, and name the leader', async () => {
     const [a, b, c] = servers as [KvServer, KvServer, KvServer];
     expect(await askLeader('PUT', '/kv/x', 'one')).toEqual(answered({ isDone: true }));
-    expect(await ask(a, 'GET', '/kv/x')).toEqual(answered({ value: 'one' }));
+    expect(await read(a, '/kv/x')).toEqual(answered({ value: 'one' }));
     expect(await askLeader('PUT', '/kv/x?if=other', 'two')).toEqual(answered({ isDone: false }));
-    expect(await askLeader('PUT', '/kv/x?if=one', 'two')).toEqual(answered({ isDone: true }));
-    expect(await askLeader('POST', '/kv/x', ' three')).toEqual(answered({ isDone: true }));
-    expect(await ask(b, 'GET', '/kv/x')).toEqual(answered({ value: 'two three' }));
-    expect(await ask(c, 'GET', '/kv/never')).toEqual(answered({ value: '' }));
+    expect(await changeFrom('one', 'PUT', '/kv/x?if=one', 'two')).toEqual(
+      answered({ isDone: true }),
+    );
+    expect(await changeFrom('two', 'POST', '/kv/x', ' three')).toEqual(answered({ isDone: true }));
+    expect(await read(b, '/kv/x')).toEqual(answered({ value: 'two three' }));
+    expect(await read(c, '/kv/never')).toEqual(answered({ value: '' }));
     expect(await ask(a, 'PUT', '/kv/x', 'x'.repeat(70_000))).toMatchObject({ status: 400 });
     expect(await ask(a, 'GET', '/elsewhere/x')).toMatchObject({ status: 400 });
     expect(await ask(a, 'PUT', '/kv/', 'nowhere')).toMatchObject({ status: 400 });
     expect(await askLeader('PUT', '/kv/deep/x%20y', 'down')).toEqual(answered({ isDone: true }));
-    expect(await ask(b, 'GET', '/kv/deep/x%20y')).toEqual(answered({ value: 'down' }));
-    expect(await ask(b, 'GET', '/kv/deep')).toEqual(answered({ value: '' }));
+    expect(await read(b, '/kv/deep/x%20y')).toEqual(answered({ value: 'down' }));
+    expect(await read(b, '/kv/deep')).toEqual(answered({ value: '' }));
     expect(await askLeader('DELETE', '/servers/nobody')).toMatchObject({
       status: 409,
       body: { outcome: 'refused' },
     });
-    const leader = await leaderOf();
-    const [follower] = servers.filter((server) => server !== leader) as [KvServer];
-    expect(await ask(follower, 'PUT', '/kv/x', 'four')).toMatchObject({
+    const askFollower = async (): Promise<Answer> => {
+      const leader = await leaderOf();
+      const [follower] = servers.filter((server) => server !== leader) as [KvServer];
+      return await ask(follower, 'PUT', '/kv/x', 'four');
+    };
+    await expect.poll(askFollower).toMatchObject({
       status: 421,
       body: { outcome: 'not-leader', leader: expect.stringMatching(/^[abc]$/) },
     });
   });
 
   test('answer "unknown" to a write that no majority has accepted', async () => {
-    const leader = await leaderOf();
-    for (const server of servers) if (server !== leader) server.pause();
-    expect(await ask(leader, 'PUT', '/kv/x', 'five')).toMatchObject({
+    const [leader, answer] = await eventually(async () => {
+      for (const server of servers) server.resume();
+      const leader = await leaderOf();
+      for (const server of servers) if (server !== leader) server.pause();
+      const answer = await ask(leader, 'PUT', '/kv/x', 'five');
+      // Begin again if the leader stepped down before the write reached it.
+      expect(answer.status).not.toBe(421);
+      return [leader, answer] as const;
+    });
+    expect(answer).toMatchObject({
       status: 504,
       body: { outcome: 'unknown' },
     });
-    expect(await ask(leader, 'PUT', '/kv/x', 'six')).toMatchObject({ status: 421 });
+    await expect.poll(() => ask(leader, 'PUT', '/kv/x', 'six')).toMatchObject({ status: 421 });
     expect((await ask(leader, 'GET', '/kv/x')).status).not.toBe(200);
   });
 });

@@ -19,9 +19,9 @@ serf.on('user-event', ({ name: event, payload }) =>
 await serf.start();
 // All members use the same join list. The member that starts first waits for the others.
 await serf.retryJoin(['127.0.0.1:7001', '127.0.0.1:7002']);
-await serf.userEvent('news', Buffer.from(`${name} has joined`));
 
 process.once('SIGINT', async () => {
   await serf.leave();
   await serf.stop();
 });
+await serf.userEvent('news', Buffer.from(`${name} has joined`));

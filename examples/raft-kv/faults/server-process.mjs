@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import { transformSync } from 'esbuild';
 import { call } from './http-call.mjs';
 
 const STATUS_TIMEOUT_MS = 400;
@@ -32,23 +32,36 @@ export function createWorkplace() {
   const directory = mkdtempSync(join(tmpdir(), 'raft-kv-faults-'));
   directories.add(directory);
   const source = readFileSync(new URL('../raft-kv.ts', import.meta.url), 'utf8');
-  const { outputText } = ts.transpileModule(source, {
-    compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2022 },
-  });
-  writeFileSync(join(directory, 'raft-kv.mjs'), `${GUARD}\n${outputText}`);
+  const { code } = transformSync(source, { loader: 'ts', target: 'es2022' });
+  writeFileSync(join(directory, 'raft-kv.mjs'), `${GUARD}\n${code}`);
   const packages = fileURLToPath(new URL('../../../node_modules', import.meta.url));
   symlinkSync(packages, join(directory, 'node_modules'), 'junction');
   return directory;
 }
 
-/** A port that was free a moment ago. */
+/**
+ * The servers' ports lie below the range from which the system takes ports for outgoing
+ * connections. So no connection takes the port of a server that is down.
+ */
+const FIRST_PORT = 12_000;
+const PORT_COUNT = 8_000;
+// Begin at a place that depends on the process, in case two runs share the machine.
+let portCount = process.pid * 100;
+
+/** A free port that this process has not returned recently. */
 export async function freePort(host) {
-  const probe = createServer().listen(0, host);
-  await once(probe, 'listening');
-  const { port } = probe.address();
-  probe.close();
-  await once(probe, 'close');
-  return port;
+  for (;;) {
+    portCount += 1;
+    const port = FIRST_PORT + (portCount % PORT_COUNT);
+    const probe = createServer().listen(port, host);
+    try {
+      await once(probe, 'listening');
+      await once(probe.close(), 'close');
+      return port;
+    } catch (error) {
+      if (error.code !== 'EADDRINUSE') throw error;
+    }
+  }
 }
 
 /** One server. After a kill it starts again with its data. */

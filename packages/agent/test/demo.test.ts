@@ -10,7 +10,6 @@ const PROGRAM = fileURLToPath(new URL('../bin/konsul.mjs', import.meta.url));
 /** The model with the fewest agents. */
 const SMALL = ['--model', 'areas'];
 const SMALL_AGENT_COUNT = 3;
-const TIMEOUT_MS = 120_000;
 const POLL_INTERVAL_MS = 50;
 
 interface Run {
@@ -86,52 +85,36 @@ async function untilDone(
   return text();
 }
 
-test(
-  'every step of the demo succeeds, and nothing is left behind',
-  async () => {
-    const text = await untilDone([], { steps: 17, agents: 8 });
-    expect(text).toContain('(dc1) $ konsul kv put -datacenter=dc2 hello world\nSuccess!');
-    expect(text).toMatch(/No write succeeded for \d+\.\d\d s/);
-    expect(text).toMatch(/\d+ writes acknowledged, 0 of them lost/);
-    expect(text).toMatch(/Global keys were written again \d+\.\d s after the loss/);
-  },
-  TIMEOUT_MS,
-);
+test('every step of the demo succeeds, and nothing is left behind', async () => {
+  const text = await untilDone([], { steps: 17, agents: 8 });
+  expect(text).toContain('(dc1) $ konsul kv put -datacenter=dc2 hello world\nSuccess!');
+  expect(text).toMatch(/No write succeeded for \d+\.\d\d s/);
+  expect(text).toMatch(/\d+ writes acknowledged, 0 of them lost/);
+  expect(text).toMatch(/Global keys were written again \d+\.\d s after the loss/);
+});
 
 // `npm run demo-test` runs the demos of the other network models.
-test(
-  'a model of network areas shows that datacenters are connected in pairs',
-  async () => {
-    const text = await untilDone(SMALL, { steps: 6, agents: SMALL_AGENT_COUNT });
-    expect(text).toContain('No path to datacenter "singapore"');
-  },
-  TIMEOUT_MS,
-);
+test('a model of network areas shows that datacenters are connected in pairs', async () => {
+  const text = await untilDone(SMALL, { steps: 6, agents: SMALL_AGENT_COUNT });
+  expect(text).toContain('No path to datacenter "singapore"');
+});
 
-test(
-  'the agents end if their demo is killed',
-  async () => {
-    const run = runDemo(...SMALL);
-    await untilStarted(run);
-    const { demo, exitCode, text } = run;
-    demo.kill('SIGKILL');
-    expect(await exitCode).toBeUndefined();
-    const pids = pidsIn(text());
-    await until(() => !pids.some(isRunning));
-  },
-  TIMEOUT_MS,
-);
+test('the agents end if their demo is killed', async () => {
+  const run = runDemo(...SMALL);
+  await untilStarted(run);
+  const { demo, exitCode, text } = run;
+  demo.kill('SIGKILL');
+  expect(await exitCode).toBeUndefined();
+  const pids = pidsIn(text());
+  await until(() => !pids.some(isRunning));
+});
 
-test(
-  'an interrupt ends the demo at any time, and nothing is left behind',
-  async () => {
-    const run = runDemo(...SMALL);
-    await untilStarted(run);
-    const { demo, exitCode, text } = run;
-    demo.kill('SIGINT');
-    expect(await exitCode).toBe(130);
-    expect(pidsIn(text()).filter(isRunning)).toEqual([]);
-    expect(await readdir(directory)).toEqual([]);
-  },
-  TIMEOUT_MS,
-);
+test('an interrupt ends the demo at any time, and nothing is left behind', async () => {
+  const run = runDemo(...SMALL);
+  await untilStarted(run);
+  const { demo, exitCode, text } = run;
+  demo.kill('SIGINT');
+  expect(await exitCode).toBe(130);
+  expect(pidsIn(text()).filter(isRunning)).toEqual([]);
+  expect(await readdir(directory)).toEqual([]);
+});

@@ -102,13 +102,13 @@ test('all receivers get the metrics of the API, under the same names', async () 
       dogstatsd.lines.some((line) => /^consul\.api\.http:[\d.]+\|ms\|#env:test,/.test(line)),
   );
   expect(names).toContain('consul.lone.runtime.alloc_bytes');
-  expect(statsd.lines).toContainEqual(
-    expect.stringMatching(/^consul\.lone\.runtime\.alloc_bytes:\d+\|g$/),
-  );
-  expect(streamed).toMatch(/^consul\.lone\.runtime\.alloc_bytes:\d+\|g$/m);
-  expect(dogstatsd.lines).toContainEqual(
-    expect.stringMatching(/^consul\.runtime\.alloc_bytes:\d+\|g\|#env:test$/),
-  );
+  await expect
+    .poll(() => statsd.lines)
+    .toContainEqual(expect.stringMatching(/^consul\.lone\.runtime\.alloc_bytes:\d+\|g$/));
+  await expect.poll(() => streamed).toMatch(/^consul\.lone\.runtime\.alloc_bytes:\d+\|g$/m);
+  await expect
+    .poll(() => dogstatsd.lines)
+    .toContainEqual(expect.stringMatching(/^consul\.runtime\.alloc_bytes:\d+\|g\|#env:test$/));
   const sent = [...statsd.lines, ...dogstatsd.lines];
   expect(
     sent.filter((line) => !/^consul\.[^:|\s]+:-?[\d.]+\|(c|g|ms)(\|#\S+)?$/.test(line)),

@@ -50,7 +50,7 @@ test('an agent runs its proxies, follows reloads and registrations, and drains t
     Connect: { SidecarService: { Proxy: { LocalServiceAddress: HOST } } },
   });
   await eventually(async () => expect(await callOnce(HOST, 9191)).toBe('hello'));
-  expect(await checks()).not.toHaveProperty(['_proxy:web-sidecar-proxy']);
+  await expect.poll(checks).not.toHaveProperty(['_proxy:web-sidecar-proxy']);
 
   const open = await openCall(HOST, 9191);
   await reload(configOf({ ports: [9191, 9192] }));

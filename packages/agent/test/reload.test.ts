@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -57,10 +56,6 @@ async function ask(path: string, init: RequestInit = {}): Promise<Response> {
   return await fetch(`${API}${path}`, { ...init, headers: { connection: 'close' } });
 }
 
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  while (!(await isSo())) await delay(20);
-}
-
 test('a reload applies the log level, node metadata, limits and services, and names other changed keys', async () => {
   const running = await start('node_meta { rack = "1" }');
   await running.reload(
@@ -78,12 +73,10 @@ test('a reload applies the log level, node metadata, limits and services, and na
   const self = (await (await ask('/agent/self')).json()) as Record<string, Record<string, unknown>>;
   expect(self['Meta']).toMatchObject({ rack: '2' });
   expect(self['DebugConfig']).toMatchObject({ LogLevel: 'info', HTTPPort: 8500 });
-  await until(async () => (await ask('/kv/a', { method: 'PUT', body: 'abc' })).ok);
+  await expect.poll(() => ask('/kv/a', { method: 'PUT', body: 'abc' })).toHaveProperty('ok', true);
   expect((await ask('/kv/a', { method: 'PUT', body: 'abcd' })).status).toBe(413);
-  await until(async () => {
-    const nodes = (await (await ask('/catalog/nodes')).json()) as { Meta: { rack?: string } }[];
-    return nodes[0]?.Meta.rack === '2';
-  });
+  const nodes = async (): Promise<unknown> => await (await ask('/catalog/nodes')).json();
+  await expect.poll(nodes).toMatchObject([{ Meta: { rack: '2' } }]);
 });
 
 test('of two reloads at the same time, the later one decides', async () => {
@@ -118,14 +111,14 @@ test('the API, the log and konsul validate name the same settings without effect
 
 test('a reload changes the limits for requests', async () => {
   const running = await start();
-  await until(async () => (await ask('/kv/a', { method: 'PUT', body: 'x' })).ok);
+  await expect.poll(() => ask('/kv/a', { method: 'PUT', body: 'x' })).toHaveProperty('ok', true);
   await running.reload(
-    await config(
-      'limits { request_limits { mode = "enforcing" read_rate = 0.1 write_rate = 0.1 } }',
-    ),
+    await config('limits { request_limits { mode = "enforcing" read_rate = 2 write_rate = 2 } }'),
   );
-  expect((await ask('/kv/a')).status).toBe(200);
-  expect((await ask('/kv/a')).status).toBe(429);
+  // The limit allows a burst of 20 reads, of which the agent's own reads may use a few.
+  const read = async (): Promise<number> => (await ask('/kv/a')).status;
+  expect(await read()).toBe(200);
+  await expect.poll(() => Promise.all(Array.from({ length: 30 }, read))).toContain(429);
   expect((await ask('/status/leader')).status).toBe(200);
 });
 
@@ -147,8 +140,7 @@ test('an agent with retry_join is ready once it has joined a member', async () =
 
 test("the agent's own address counts as joined, like any other", async () => {
   await start(`retry_join = ["${HOST}"]`);
-  await until(async () => phases.length > 0);
-  expect(phases).toEqual(['ready']);
+  await expect.poll(() => phases).toEqual(['ready']);
 });
 
 describe('certificates', () => {

@@ -47,12 +47,20 @@ function settingsOf(program: ts.Program): Map<string, ts.Declaration> {
   return settings;
 }
 
-/** The declarations of all properties that are read outside the configuration's folder. */
-function readDeclarations(program: ts.Program, names: ReadonlySet<string>): Set<ts.Declaration> {
+/** The paths of the settings that no file outside the configuration's folder reads. */
+function unreadPaths(program: ts.Program, settings: ReadonlyMap<string, ts.Declaration>): string[] {
   const checker = program.getTypeChecker();
-  const read = new Set<ts.Declaration>();
+  const unread = new Map(settings);
+  // Finding the type of an expression is slow, so look only at names of settings that are unread.
+  const unreadNames = (): Set<string> =>
+    new Set([...unread.keys()].map((path) => path.split('.').at(-1) ?? ''));
+  let names = unreadNames();
   const add = (symbol: ts.Symbol | undefined): void => {
-    for (const declaration of symbol?.declarations ?? []) read.add(declaration);
+    for (const [path, declaration] of unread) {
+      if (!symbol?.declarations?.includes(declaration)) continue;
+      unread.delete(path);
+      names = unreadNames();
+    }
   };
   const visit = (node: ts.Node): void => {
     if (ts.isPropertyAccessExpression(node) && names.has(node.name.text)) {
@@ -64,12 +72,14 @@ function readDeclarations(program: ts.Program, names: ReadonlySet<string>): Set<
     }
     ts.forEachChild(node, visit);
   };
-  for (const file of program.getSourceFiles()) {
+  // Begin with the files that most likely read settings, so that few names are left for the others.
+  const rank = ({ text }: ts.SourceFile): number => -text.split(/\bconfig\b/).length / text.length;
+  for (const file of [...program.getSourceFiles()].sort((one, other) => rank(one) - rank(other))) {
     const { fileName } = file;
     const isOutside = fileName.startsWith(SOURCE) && !fileName.startsWith(CONFIG);
     if (READERS.has(fileName) || (isOutside && !REPORTS.has(fileName))) visit(file);
   }
-  return read;
+  return [...unread.keys()];
 }
 
 /** The paths of settings whose keys are declared to have no effect. */
@@ -89,17 +99,22 @@ test('every setting is read by the agent, or its key says why it has no effect',
     target: ts.ScriptTarget.ES2022,
     strict: true,
     skipLibCheck: true,
-    noResolve: false,
+    // Load no other packages: they declare and read no settings, and take long to parse.
+    noResolve: true,
+    lib: ['lib.es2023.d.ts'],
     types: [],
+  };
+  const host = {
+    ...ts.createCompilerHost(options),
+    jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
   };
   const program = ts.createProgram(
     ts.sys.readDirectory(SOURCE, ['.ts'], ['**/*.test.ts', '**/gen/**']),
     options,
+    host,
   );
   const settings = settingsOf(program);
-  const names = new Set([...settings.keys()].map((path) => path.split('.').at(-1) ?? ''));
-  const read = readDeclarations(program, names);
-  const unread = [...settings].filter(([, place]) => !read.has(place)).map(([path]) => path);
+  const unread = unreadPaths(program, settings);
   const idle = new Set(idlePaths(agentKeys).filter((path) => settings.has(path)));
   expect(unread.sort()).toEqual([...idle].sort());
 });

@@ -4,9 +4,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setImmediate as turn } from 'node:timers/promises';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../test-support/eventually.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
@@ -63,12 +63,12 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-async function until<T>(look: () => T | undefined | Promise<T | undefined>): Promise<T> {
-  for (;;) {
+function until<T>(look: () => T | undefined | Promise<T | undefined>): Promise<T> {
+  return eventually(async () => {
     const found = await look();
-    if (found !== undefined) return found;
-    await turn();
-  }
+    if (found === undefined) throw new Error('not there yet');
+    return found;
+  });
 }
 
 async function put(path: string, body: string): Promise<void> {

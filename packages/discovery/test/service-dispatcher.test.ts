@@ -86,10 +86,10 @@ test('a service without a healthy instance is named, and so is an agent that doe
 test('discover takes the host names of fetch, and a token with a line break', async () => {
   agent.setInstances({ datacenter: 'dc2', port: 1001 });
   const options = { agent: address, token: 'secret\n' };
-  const service = await discover('Web.service.dc2.consul', options);
+  const service = await discover('Shop.service.dc2.consul', options);
   expect(service.choose()).toMatchObject({ port: 1001 });
   service.stop();
-  expect(agent.asked.at(-1)).toBe('/v1/health/service/web dc2');
+  expect(agent.asked).toContain('/v1/health/service/shop dc2');
   (await discover('cache.service.global', options)).stop();
   expect(agent.asked).toContain('/v1/health/service/cache *');
 });

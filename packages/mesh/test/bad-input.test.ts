@@ -76,14 +76,17 @@ test('a proxy ends and counts broken and slow hellos, but counts no health check
   const refused = 'connect.connections{refused}';
   await allOf(openTo(db.port).end());
   for (const [at, [, bytes]] of BROKEN.entries()) {
-    await allOf(openTo(db.port).end(bytes));
-    await mesh.metrics.reaches(refused, at + 1);
+    const ended = allOf(openTo(db.port).end(bytes));
+    await expect.poll(() => mesh.metrics.value(refused), { interval: 5 }).toBe(at + 1);
+    await ended;
   }
   // This caller gets the answer to its hello, and then says nothing more.
   const slow = openTo(db.port);
   slow.write(hello);
   await once(slow, 'data');
   clock.advanceBy(5000);
+  // Assert before any wait, in which Node's own timeout for handshakes could end the connection.
+  expect(mesh.metrics.value(refused)).toBe(BROKEN.length + 1);
   await allOf(slow);
   expect(mesh.metrics.value(refused)).toBe(BROKEN.length + 1);
   expect(await good.ask('2')).toBe('db:2');

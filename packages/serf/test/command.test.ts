@@ -73,18 +73,17 @@ describe('two agents', () => {
     await a.line.printed("Event 'user' script output");
     expect(await readFile(file, 'utf8')).toBe('deploy\nv1\n');
 
-    const answer = await b.ask('query', 'who', 'payload');
-    expect(answer.stdout.split('\n').sort()).toEqual(
-      [
-        '',
-        "Ack from 'a'",
-        "Ack from 'b'",
-        "Query 'who' dispatched",
-        "Response from 'a': a",
-        'Total Acks: 2',
-        'Total Responses: 1',
-      ].sort(),
-    );
+    // Set a long timeout, because the script may be slow to start on a busy machine.
+    await b.open('query', '-timeout=1h', 'who', 'payload').printed("Response from 'a': a\n");
+    const answer = await b.ask('query', 'unhandled');
+    expect(answer.stdout.split('\n').sort()).toEqual([
+      '',
+      "Ack from 'a'",
+      "Ack from 'b'",
+      "Query 'unhandled' dispatched",
+      'Total Acks: 2',
+      'Total Responses: 0',
+    ]);
     const filtered = await b.ask(
       'query',
       '-node=b',

@@ -127,24 +127,23 @@ describe('a probe', () => {
 
   test('of a suspected member includes the accusation, unless the buddy system is off', () => {
     for (const isBuddySystemEnabled of [true, false]) {
-      const { bench, seqNo } = probing(['m1', 'm2'], { isBuddySystemEnabled });
+      const config = { isBuddySystemEnabled, retransmitMultiplier: 1, suspicionMultiplier: 30 };
+      const { bench, seqNo } = probing(['m1', 'm2'], config);
       bench.hear('m1', ack(seqNo));
       bench.hear('m2', suspect('m1', 1, 'm2'));
-      let types: readonly string[] = [];
-      for (let turn = 0; turn < 50 && types.length === 0; turn += 1) {
+      const packets: string[][] = [];
+      for (let turn = 0; turn < 200 && packets.length < 3; turn += 1) {
         bench.runTo(bench.core.nextDeadlineMs() ?? 0);
         for (const { messages } of bench.takeSent()) {
           const [ping] = messages;
           if (ping?.type !== 'ping') continue;
-          if (ping.node === 'm1') types = messages.map(({ type }) => type);
-          else bench.hear(ping.node, ack(ping.seqNo));
+          if (ping.node === 'm1') packets.push(messages.map(({ type }) => type));
+          bench.hear(ping.node, ack(ping.seqNo));
         }
       }
-      const accusations = types.filter((type) => type === 'suspect');
-      expect(types[0]).toBe('ping');
-      // Expect one accusation in both cases: the buddy system adds it to the ping, and otherwise it
-      // is piggybacked as ordinary gossip.
-      expect(accusations.length).toBe(1);
+      // Look at the third ping: by then, ordinary gossip has stopped piggybacking the accusation.
+      expect(bench.state('m1')).toBe('suspect');
+      expect(packets[2]).toEqual(isBuddySystemEnabled ? ['ping', 'suspect'] : ['ping']);
     }
   });
 

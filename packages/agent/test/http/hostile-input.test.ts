@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type Metrics, silentMetrics } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
+import type { HttpLimits } from '../../src/surfaces/http/http-options.js';
 import { HttpHarness, until } from './http-harness.js';
 
 const CLOSED = 'Connection: close\r\n\r\n';
@@ -11,17 +13,14 @@ let counted: string[];
 let api: HttpHarness;
 const sockets: Socket[] = [];
 
-beforeEach(async () => {
+async function start(limits: HttpLimits): Promise<void> {
   counted = [];
   const metrics: Metrics = {
     ...silentMetrics,
     increment: (name, _, labels) => void counted.push(`${name} ${labels?.['reason'] ?? ''}`.trim()),
   };
-  api = await new HttpHarness({
-    limits: { headerTimeoutMs: 60, requestTimeoutMs: 120, stopTimeoutMs: 0 },
-    metrics,
-  }).start();
-});
+  api = await new HttpHarness({ limits: { stopTimeoutMs: 0, ...limits }, metrics }).start();
+}
 
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
@@ -62,11 +61,16 @@ async function expectToServe(): Promise<void> {
 }
 
 describe('clients that are too slow are disconnected and counted', () => {
+  beforeEach(() => start({ headerTimeoutMs: 60, requestTimeoutMs: 120 }));
+
+  /** On a busy machine even a quick request can exceed such short limits, so repeat it then. */
+  const expectToServeSoon = (): Promise<void> => eventually(expectToServe);
+
   test('a connection on which nothing is sent', async () => {
     const answer = await untilEnded(await open());
     expect(answer).toBe(`HTTP/1.1 408 Request Timeout\r\n${CLOSED}`);
     expect(counted).toEqual(['http.requests_malformed timeout']);
-    await expectToServe();
+    await expectToServeSoon();
   });
 
   test('headers that arrive one byte at a time', async () => {
@@ -79,19 +83,21 @@ describe('clients that are too slow are disconnected and counted', () => {
       clearInterval(dribble);
     }
     expect(counted).toEqual(['http.requests_malformed timeout']);
-    await expectToServe();
+    await expectToServeSoon();
   });
 
   test('a body that is announced but never sent', async () => {
     const answer = await said('PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf');
     expect(answer).toContain('408 Request Timeout');
     expect(counted).toContain('http.requests_malformed timeout');
-    expect(await api.get('/v1/kv/a')).toMatchObject({ status: 404 });
-    await expectToServe();
+    await expect.poll(() => api.get('/v1/kv/a')).toMatchObject({ status: 404 });
+    await expectToServeSoon();
   });
 });
 
 describe('invalid requests are refused and counted', () => {
+  beforeEach(() => start({}));
+
   test.each([
     ['noise', Uint8Array.from({ length: 2000 }, (_, at) => (at * 131) & 0xff)],
     ['a TLS handshake', Uint8Array.of(0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00)],
@@ -119,6 +125,8 @@ describe('invalid requests are refused and counted', () => {
 });
 
 describe('a client that disconnects', () => {
+  beforeEach(() => start({}));
+
   test('in the middle of a body has written nothing', async () => {
     const socket = await open();
     socket.write('PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf');

@@ -109,10 +109,10 @@ it('three servers over TCP elect, replicate, survive their leader and catch up b
 
   const back = makeServer(killed.id, killed.endpoint);
   await back.raft.start();
+  expect(back.machine.restoredCount, 'its own snapshot').toBe(1);
   const all = [...rest, back];
   await eventually(() => all.every(({ machine }) => machine.values.size === 2000));
-  // The restarted server restores twice: from its own snapshot at the start, and then from the
-  // leader's.
-  expect(back.machine.restoredCount).toBe(2);
+  // A leader that compacts its log during the transfer sends another snapshot.
+  expect(back.machine.restoredCount, "the leader's snapshot").toBeGreaterThan(1);
   for (const { raft } of all) await raft.stop();
 });

@@ -102,7 +102,7 @@ describe('datacenters of one federation', () => {
       gauge: (name: string, value: number, labels = {}) =>
         void gauges.set([name, ...Object.values(labels)].join(' '), value),
     };
-    const [dc1, dc2] = await federated(['dc1', 'dc2'], { metrics });
+    const [dc1, dc2] = await federated(['dc1', 'dc2'], { metrics, config: { waitMs: 200 } });
     if (dc1 === undefined || dc2 === undefined) throw new Error('two');
     const version = await dc1.replicator.write([set('a', '1')]);
     expect(await dc2.replicator.whenHeld(version, 25_000)).toBe(true);
