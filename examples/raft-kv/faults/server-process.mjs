@@ -64,7 +64,7 @@ export async function freePort(host) {
   }
 }
 
-/** One server. After a kill it starts again with its data. */
+/** The process of one server. After `kill`, `start` runs it again with the same data. */
 export class ServerProcess {
   #workplace;
   #words;
