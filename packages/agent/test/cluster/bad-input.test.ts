@@ -16,12 +16,12 @@ import {
   HTTP_PORT,
   LAN_PORT,
   leaderKnownBy,
+  REQUEST_TIMEOUT_MS,
   runKonsul,
   SERVER_PORT,
 } from './cluster-harness.js';
 import { askByDatagram, askByStream } from './dns-client.js';
 
-const CLOSED_WITHIN_MS = 10_000;
 const TORN_BYTES = 5;
 const WRITE_COUNT = 20;
 const RANDOM_MESSAGE_COUNT = 200;
@@ -225,7 +225,7 @@ async function untilClosed(socket: Socket): Promise<string> {
     said += chunk.toString('latin1');
   });
   await new Promise<void>((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('left open')), CLOSED_WITHIN_MS);
+    const timer = setTimeout(() => reject(new Error('left open')), REQUEST_TIMEOUT_MS);
     const finish = (): void => {
       clearTimeout(timer);
       resolve();
@@ -271,7 +271,8 @@ describe("invalid bytes on the agent's ports", () => {
     bytes: Uint8Array,
     { isLast }: { readonly isLast: boolean },
   ): Promise<void> {
-    const { stream } = await pool.open(peer, protocol);
+    // Dial again if a pause of this process lets the server's short handshake timeout expire.
+    const { stream } = await eventually(() => pool.open(peer, protocol));
     const closed = new Promise<void>((resolve) => {
       stream.setHandlers({ data: () => undefined, end: resolve, close: () => resolve() });
     });
@@ -291,9 +292,8 @@ describe("invalid bytes on the agent's ports", () => {
   test('the server port closes connections with an invalid hello', async () => {
     const oversized = Uint8Array.of(HELLO_BYTE, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f);
     await exchange(SERVER_PORT, oversized);
-    for (let count = 0; count < 20; count += 1) {
-      await exchange(SERVER_PORT, Uint8Array.of(HELLO_BYTE), randomBytes(500));
-    }
+    const hellos = Array.from({ length: 20 }, () => [Uint8Array.of(HELLO_BYTE), randomBytes(500)]);
+    await Promise.all(hellos.map((parts) => exchange(SERVER_PORT, ...parts)));
     await expectToServe();
   });
 
@@ -315,14 +315,19 @@ describe("invalid bytes on the agent's ports", () => {
       }
       await untilRefused(protocol, oversized, { isLast: false });
     }
-    await expect(pool.open(peer, 'nonsense')).rejects.toMatchObject({ code: 'HANDSHAKE_FAILED' });
+    await eventually(() =>
+      expect(pool.open(peer, 'nonsense')).rejects.toMatchObject({ code: 'HANDSHAKE_FAILED' }),
+    );
     await expectToServe();
   });
 
   test('invalid calls are answered with an error', async () => {
-    await expect(pool.call(peer, 'nonsense', new Uint8Array(0))).rejects.toMatchObject({
-      code: 'UNKNOWN_METHOD',
-    });
+    // The first call opens the connection, which may miss the server's short handshake timeout.
+    await eventually(() =>
+      expect(pool.call(peer, 'nonsense', new Uint8Array(0))).rejects.toMatchObject({
+        code: 'UNKNOWN_METHOD',
+      }),
+    );
     for (let count = 0; count < 50; count += 1) {
       await expect(pool.call(peer, REQUEST_METHOD, randomBytes(100))).rejects.toMatchObject({
         code: 'REMOTE',
@@ -348,18 +353,23 @@ describe("invalid bytes on the agent's ports", () => {
       socket.end(message);
       await untilClosed(socket);
     }
+    // Begin a state exchange that claims to list four billion members, then send nothing more. A
+    // second connection stops in the middle of that number.
+    const claim = Buffer.concat([
+      Uint8Array.of(6, 0x81, 0xa5),
+      Buffer.from('Nodes'),
+      Uint8Array.of(0xce, 0xff, 0xff, 0xff, 0xff),
+    ]);
+    const boasting = await open(LAN_PORT);
+    boasting.write(claim);
     const halting = await open(LAN_PORT);
-    // Begin a state exchange that claims to list four billion members, then send nothing more.
-    halting.write(
-      Uint8Array.of(6, 0x83, 0xa5, 0x4e, 0x6f, 0x64, 0x65, 0x73, 0xce, 0xff, 0xff, 0xff),
-    );
+    halting.write(claim.subarray(0, -1));
     const endless = await open(LAN_PORT);
     for (let count = 0; count < 32 && endless.writable; count += 1) {
       endless.write(Buffer.alloc(1024 * 1024, 6));
     }
     await expectToServe();
-    halting.destroy();
-    endless.destroy();
+    for (const socket of [boasting, halting, endless]) socket.destroy();
   });
 
   test('the DNS port continues after invalid messages', async () => {

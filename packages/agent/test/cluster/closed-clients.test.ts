@@ -69,12 +69,15 @@ describe('a client agent of a cluster with access control', () => {
   test('uses only the answers that it remembers while all servers are gone', async () => {
     await server.kill();
     expect(await as(WEBS, client, '/v1/agent/service/web')).toMatchObject({ status: 200 });
-    expect(await as(MANAGEMENT, client, '/v1/agent/service/web')).toMatchObject({ status: 403 });
-    expect(await as(MANAGEMENT, client, '/v1/agent/services')).toMatchObject({ status: 403 });
+    // Send both requests at once, because each waits seven seconds for a server.
+    const refused = ['service/web', 'services'].map((path) =>
+      as(MANAGEMENT, client, `/v1/agent/${path}`),
+    );
+    expect(await Promise.all(refused)).toMatchObject([{ status: 403 }, { status: 403 }]);
     expect(await client.get('/v1/agent/self')).toMatchObject({ Config: { NodeName: 'client' } });
     await server.start();
     await leaderKnownBy(server);
-  }, 180_000);
+  });
 
   test("removes a service with its own token if the service's token is gone", async () => {
     const tokens = await server.get<{ AccessorID: string; SecretID: string }[]>('/v1/acl/tokens');
@@ -86,5 +89,5 @@ describe('a client agent of a cluster with access control', () => {
     const path = '/v1/agent/service/deregister/web';
     expect(await as(MANAGEMENT, client, path, { method: 'PUT' })).toMatchObject({ status: 200 });
     await eventually(async () => expect(await instances()).toEqual([]));
-  }, 120_000);
+  });
 });

@@ -1,20 +1,19 @@
 import { X509Certificate } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  leaderKnownBy,
-  runKonsul,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, runKonsul } from './cluster-harness.js';
 
 interface SecurityFile {
   readonly roots: readonly string[];
   readonly certificate: string;
   readonly key: string;
 }
+
+/** The pause between writes. It leaves CPU time for the agents and for other tests. */
+const PAUSE_MS = 20;
 
 const cluster = await clusterOfThisFile();
 const hosts = ['127.0.36.11', '127.0.36.12', '127.0.36.13'];
@@ -24,14 +23,8 @@ const token = /CONSUL_HTTP_TOKEN=(\S+)/.exec(stdout)?.[1] ?? '';
 const roles = ['server', 'client'] as const;
 const nameOf = (role: string): string => `konsul-${role}-security.json`;
 const pathOf = (role: string): string => join(cluster.directory, nameOf(role));
-// Certificates live for a minute instead of days, so that each is renewed during the test. Raft's
-// timeouts are longer than usual, so that a busy machine does not cause an election: the test
-// counts every refused write.
-const shared = {
-  certificate_ttl: '1m',
-  acl: { tokens: { default: token } },
-  performance: { raft_multiplier: 5 },
-};
+// Certificates live for a minute instead of days, so that each is renewed during the test.
+const shared = { certificate_ttl: '1m', acl: { tokens: { default: token } } };
 const servers = cluster.servers(hosts, { config: { ...shared, security_file: pathOf('server') } });
 const client = cluster.agent({
   name: 'dc1-client',
@@ -42,7 +35,8 @@ const agents = [...servers, client];
 
 beforeAll(async () => {
   await Promise.all(agents.map((agent) => agent.start()));
-  await leaderKnownBy(client);
+  // The first leader creates the token, so writes are refused until a moment after its election.
+  await eventually(() => client.put('/v1/kv/ready', 'yes'));
 });
 
 async function certificateOf(agent: AgentProcess): Promise<X509Certificate> {
@@ -77,6 +71,7 @@ test('a secured cluster changes its authority and renews its certificates withou
     for (; !isOver; writeCount += 1) {
       const path = `/v1/kv/load/${writeCount % 20}`;
       await client.put(path, 'x').catch((error: unknown) => failures.push(String(error)));
+      await delay(PAUSE_MS);
     }
   };
   const loading = load();
@@ -104,12 +99,14 @@ test('a secured cluster changes its authority and renews its certificates withou
   }, 120_000);
   await change((_, { roots }) => ({ roots }), next);
   const soFar = writeCount;
-  await eventually(() => expect(writeCount).toBeGreaterThan(soFar + 100));
+  await eventually(() => expect(writeCount).toBeGreaterThan(soFar + 50));
   isOver = true;
   await loading;
   expect(failures).toEqual([]);
-  const checks = await client.get('/v1/health/node/dc1-client');
-  expect(checks).toContainEqual(
-    expect.objectContaining({ CheckID: 'konsul-certificates', Status: 'passing' }),
+  // The check is updated twice a minute, so it may still warn of the replaced certificate.
+  await eventually(async () =>
+    expect(await client.get('/v1/health/node/dc1-client')).toContainEqual(
+      expect.objectContaining({ CheckID: 'konsul-certificates', Status: 'passing' }),
+    ),
   );
 });

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, untilLevel } from './cluster-harness.js';
 
 const ROOT = '99999999-9999-4999-8999-999999999999';
 
@@ -25,6 +25,7 @@ const second = serverOf('dc2', hosts[1], { replication: ROOT });
 
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
+  await untilLevel(second);
 });
 
 async function made<T>(agent: AgentProcess, path: string, body: unknown): Promise<T> {
@@ -43,6 +44,8 @@ async function statusOf(agent: AgentProcess, path: string, token: string): Promi
 async function tokenFor(agent: AgentProcess, name: string, body: object = {}): Promise<string> {
   const Rules = `key_prefix "${name}/" { policy = "write" }`;
   await made(agent, '/v1/acl/policy', { Name: name, Rules });
+  // A slow global write is acknowledged before the writer's own datacenter holds it.
+  await eventually(() => agent.get(`/v1/acl/policy/name/${name}`));
   const token = await made<Token>(agent, '/v1/acl/token', { Policies: [{ Name: name }], ...body });
   return token.SecretID;
 }

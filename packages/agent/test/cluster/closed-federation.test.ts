@@ -5,8 +5,9 @@ import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
-  leaderKnownBy,
+  foundFederation,
   runKonsul,
+  untilLevel,
 } from './cluster-harness.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
@@ -36,16 +37,10 @@ const second = serverOf('dc2', hosts[1]);
 
 beforeAll(async () => {
   await Promise.all([first.start(), second.launch()]);
-  await leaderKnownBy(first);
-  // Create the federation explicitly. Otherwise the primary would first wait to see whether a
-  // federation already exists.
-  await first.http(`${FEDERATION}/found`, { method: 'PUT' });
+  await foundFederation(first);
   await activeRoot(first);
   // The tokens of dc2 come from the primary, so dc2 refuses every request until it has replicated them.
-  await eventually(async () => {
-    const level = { Role: 'secondary', State: 'level' };
-    expect(await second.get(FEDERATION)).toMatchObject(level);
-  }, 120_000);
+  await untilLevel(second);
 });
 
 async function activeRoot(agent: AgentProcess): Promise<string> {
@@ -72,7 +67,7 @@ async function enter(agents: Readonly<Record<string, AgentProcess>>): Promise<vo
 test('a second datacenter joins a secured one with the same file, and services reach each other', async () => {
   const stranger = { headers: { 'X-Consul-Token': 'anonymous' } };
   expect(await second.http('/v1/kv/a', stranger)).toMatchObject({ status: 403 });
-  expect(await activeRoot(second)).toBe(await activeRoot(first));
+  await eventually(async () => expect(await activeRoot(second)).toBe(await activeRoot(first)));
   await enter({ web: first, db: second });
 });
 
@@ -103,21 +98,12 @@ test('a promoted datacenter creates the next root, which services that know only
   await traffic.stop();
 });
 
-test('the check of global data is registered with the token of the agents alone', async () => {
-  await eventually(async () => {
-    const found = await second.get('/v1/health/service/konsul-global-data');
-    expect(found).toMatchObject([{ Node: { Node: 'dc2' } }]);
-  });
-});
-
 /** Restarts an agent with an empty data directory. */
 async function startEmptied(agent: AgentProcess): Promise<void> {
   await agent.kill();
   await rm(agent.dataDirectory, { recursive: true });
   await agent.launch();
 }
-
-const level = { Role: 'secondary', State: 'level' };
 
 test('a primary that lost its data joins no other datacenter until an operator names one', async () => {
   await second.put('/v1/kv/global/motd', 'hello');
@@ -126,18 +112,25 @@ test('a primary that lost its data joins no other datacenter until an operator n
   await eventually(async () => {
     const LastError = expect.stringMatching(hint);
     expect(await first.get(FEDERATION)).toMatchObject({ Role: 'none', LastError });
-  }, 120_000);
+  });
   const command = ['datacenter', 'federate', '-primary=dc2', '-yes', `-token=${token}`];
   expect(await first.command(...command)).toMatchObject({ exitCode: 0 });
-  await eventually(async () => expect(await first.get(FEDERATION)).toMatchObject(level));
+  await untilLevel(first);
   expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
+});
+
+test('the check of global data is registered with the token of the agents alone', async () => {
+  await eventually(async () => {
+    const found = await second.get('/v1/health/service/konsul-global-data');
+    expect(found).toMatchObject([{ Node: { Node: 'dc2' } }]);
+  });
 });
 
 test('a member that lost its data rejoins the datacenter in its file, with its token', async () => {
   const command = ['datacenter', 'switch', '-yes', `-token=${token}`, 'dc1'];
   expect(await second.command(...command)).toMatchObject({ exitCode: 0 });
-  await eventually(async () => expect(await second.get(FEDERATION)).toMatchObject(level));
+  await untilLevel(second);
   await startEmptied(second);
-  await eventually(async () => expect(await second.get(FEDERATION)).toMatchObject(level), 120_000);
+  await untilLevel(second);
   expect((await second.http('/v1/kv/global/motd?raw')).text).toBe('hello');
 });

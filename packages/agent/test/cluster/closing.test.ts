@@ -6,6 +6,7 @@ import { eventually } from '../../../../test-support/eventually.js';
 import {
   type AgentProcess,
   clusterOfThisFile,
+  LASTING_LEADER,
   leaderKnownBy,
   runKonsul,
 } from './cluster-harness.js';
@@ -37,6 +38,7 @@ async function agentsOf(round: number): Promise<{
   const path = join(cluster.directory, `round-${round}.hcl`);
   await writeFile(path, blocks.find(([, number]) => Number(number) === round)?.[2] ?? '');
   const configOf = (role: string): Readonly<Record<string, unknown>> => ({
+    ...LASTING_LEADER,
     retry_join: hosts,
     retry_interval: '1s',
     ...(round === 0 ? {} : { security_file: securityFileOf(role) }),

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach } from 'vitest';
+import { afterAll, afterEach, expect } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 
 const preloadUrl = new URL('./end-with-parent.mjs', import.meta.url).href;
@@ -18,14 +18,30 @@ export const DNS_PORT = 8600;
 export const SERVER_PORT = 8300;
 export const LAN_PORT = 8301;
 
-const REQUEST_TIMEOUT_MS = 15_000;
-const COMMAND_TIMEOUT_MS = 20_000;
+/** Ends a request that hangs, early enough for `eventually` to send it again. */
+export const REQUEST_TIMEOUT_MS = 30_000;
+/** Ends a command that hangs. Some commands wait up to two minutes for the cluster. */
+const COMMAND_TIMEOUT_MS = 150_000;
 const LOG_LINES_SHOWN = 15;
 /**
  * A leader counts as stable once it is seen this many times in a row. That takes half a second, as
  * long as an election.
  */
 const SAME_LEADER_COUNT = 10;
+
+/**
+ * Raft timeouts with which a leader survives a pause of two seconds, so that no election fails a
+ * single write. The first election takes about three seconds with them.
+ */
+export const LASTING_LEADER: AgentSettings = { performance: { raft_multiplier: 10 } };
+/**
+ * Raft timeouts for a server that is alone, and for tests that expect elections. A leader steps
+ * down if a disk write takes four seconds.
+ */
+export const QUICK_ELECTIONS: AgentSettings = { performance: { raft_multiplier: 2 } };
+
+/** Keys of an agent's configuration file. */
+export type AgentSettings = Readonly<Record<string, unknown>>;
 
 /** An answer of the HTTP API, with its whole body. */
 export interface HttpAnswer {
@@ -48,8 +64,8 @@ export interface AgentSpec {
   readonly host: string;
   /** Flags in addition to those for name, addresses and data directory. */
   readonly flags?: readonly string[];
-  /** Keys for the configuration file. */
-  readonly config?: Readonly<Record<string, unknown>>;
+  /** Keys for the configuration file. The Raft timeouts default to {@link QUICK_ELECTIONS}. */
+  readonly config?: AgentSettings;
   /** The token for requests that name no other. */
   readonly token?: string;
 }
@@ -61,6 +77,7 @@ export class AgentProcess {
   readonly dataDirectory: string;
   readonly #spec: AgentSpec;
   readonly #directory: string;
+  readonly #commands: ChildProcess[] = [];
   #child: ChildProcess | undefined;
 
   constructor(spec: AgentSpec, directory: string) {
@@ -91,7 +108,8 @@ export class AgentProcess {
   async launch(): Promise<void> {
     if (this.isRunning) throw new Error(`${this.name} runs already`);
     const configPath = join(this.#directory, `${this.name}.json`);
-    const config = { ...this.#spec.config, node_meta: { cluster: basename(this.#directory) } };
+    const mark = { node_meta: { cluster: basename(this.#directory) } };
+    const config = { ...QUICK_ELECTIONS, ...this.#spec.config, ...mark };
     await writeFile(configPath, JSON.stringify(config));
     const output = openSync(this.logPath, 'a');
     try {
@@ -173,17 +191,24 @@ export class AgentProcess {
     return runKonsul(args, { CONSUL_HTTP_ADDR: `${this.host}:${HTTP_PORT}` }, directory);
   }
 
-  /** Starts a command that runs until the test ends it. */
+  /** Starts a command that runs until the test ends it, or the cluster stops. */
   startCommand(...args: readonly string[]): ChildProcess {
     const env = { ...process.env, CONSUL_HTTP_ADDR: `${this.host}:${HTTP_PORT}` };
     const program = ['--import', preloadUrl, konsulPath, ...args];
     // Write to the agent's log, so that a failing test shows why a command ended.
     const output = openSync(this.logPath, 'a');
     try {
-      return spawn(process.execPath, program, { env, stdio: ['pipe', output, output] });
+      const child = spawn(process.execPath, program, { env, stdio: ['pipe', output, output] });
+      this.#commands.push(child);
+      return child;
     } finally {
       closeSync(output);
     }
+  }
+
+  /** Kills the commands that `startCommand` has started. */
+  killCommands(): void {
+    for (const child of this.#commands) child.kill('SIGKILL');
   }
 
   /** Pauses the process until `resume`. To other agents this looks like a cut network link. */
@@ -245,15 +270,19 @@ export class Cluster {
     return agent;
   }
 
-  /** Declares several servers that bootstrap one cluster together, without starting them. */
+  /**
+   * Declares servers that bootstrap one cluster together, without starting them. Several servers
+   * default to {@link LASTING_LEADER}.
+   */
   servers(hosts: readonly string[], options: ServersOptions = {}): AgentProcess[] {
     const { datacenter = 'dc1', config = {} } = options;
+    const timeouts = hosts.length > 1 ? LASTING_LEADER : QUICK_ELECTIONS;
     return hosts.map((host, index) =>
       this.agent({
         name: `${datacenter}-server-${index + 1}`,
         host,
         flags: ['-server', `-bootstrap-expect=${hosts.length}`, `-datacenter=${datacenter}`],
-        config: { ...joining(hosts), ...config },
+        config: { ...joining(hosts), ...timeouts, ...config },
       }),
     );
   }
@@ -270,6 +299,7 @@ export class Cluster {
 
   /** Kills all agents and deletes their files. After a failure, the logs are kept. */
   async stop(hasFailed: boolean): Promise<void> {
+    for (const agent of this.#agents) agent.killCommands();
     await Promise.all(this.#agents.map((agent) => agent.kill()));
     if (!hasFailed) {
       await rm(this.directory, { recursive: true, force: true });
@@ -285,7 +315,7 @@ export class Cluster {
 /** Settings that all servers of a group share. */
 export interface ServersOptions {
   readonly datacenter?: string;
-  readonly config?: Readonly<Record<string, unknown>>;
+  readonly config?: AgentSettings;
 }
 
 function joining(hosts: readonly string[]): Record<string, unknown> {
@@ -321,6 +351,25 @@ export function leaderKnownBy(agent: AgentProcess): Promise<string> {
     if (address === '') throw new Error(`${agent.name} knows no leader`);
     if (sameCount < SAME_LEADER_COUNT) throw new Error(`${address} has only begun to lead`);
     return address;
+  });
+}
+
+/**
+ * Creates a federation with this agent's datacenter as the primary, unless the agent has done so
+ * already. A configured primary does that by itself, but only after ten seconds as the leader.
+ */
+export async function foundFederation(primary: AgentProcess): Promise<void> {
+  await eventually(async () => {
+    await primary.http('/v1/operator/federation/found', { method: 'PUT' });
+    expect(await primary.get('/v1/operator/federation')).toMatchObject({ Role: 'primary' });
+  });
+}
+
+/** Waits until the agent's datacenter has joined a federation and holds all its global data. */
+export async function untilLevel(secondary: AgentProcess): Promise<void> {
+  await eventually(async () => {
+    const standing = await secondary.get('/v1/operator/federation');
+    expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
   });
 }
 

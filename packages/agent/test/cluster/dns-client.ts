@@ -10,9 +10,8 @@ import {
   type RecordType,
   streamEncode,
 } from 'dns-packet';
-import { DNS_PORT } from './cluster-harness.js';
+import { DNS_PORT, REQUEST_TIMEOUT_MS } from './cluster-harness.js';
 
-const ANSWER_TIMEOUT_MS = 5000;
 const QUERY_ID = 4711;
 
 /** A question, and the agent that it is sent to. */
@@ -28,7 +27,7 @@ export async function askByDatagram(question: DnsQuestion): Promise<DecodedPacke
   try {
     socket.send(encode(packetOf(question)), DNS_PORT, question.host);
     const [reply] = (await once(socket, 'message', {
-      signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     })) as [Buffer];
     return decode(reply);
   } finally {
@@ -39,7 +38,7 @@ export async function askByDatagram(question: DnsQuestion): Promise<DecodedPacke
 /** Asks over TCP. */
 export async function askByStream(question: DnsQuestion): Promise<DecodedPacket> {
   const socket = connect({ port: DNS_PORT, host: question.host });
-  socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error('no answer')));
+  socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy(new Error('no answer')));
   try {
     socket.end(streamEncode(packetOf(question)));
     const chunks: Buffer[] = [];

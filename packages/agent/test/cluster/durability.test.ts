@@ -6,12 +6,14 @@ import {
   type AgentProcess,
   clusterOfThisFile,
   leaderKnownBy,
+  QUICK_ELECTIONS,
   SERVER_PORT,
 } from './cluster-harness.js';
 
 const SEED = 20_260_101;
 /** The number of kills. The nightly job sets `KILL_COUNT` higher than the normal suite has time for. */
 const KILL_COUNT = Number(process.env['KILL_COUNT'] ?? 4);
+const IS_LONG_RUN = process.env['KILL_COUNT'] !== undefined;
 const WRITER_COUNT = 4;
 /** The number of writes that must be acknowledged while a server is down, before it is started again. */
 const WRITES_WITHOUT_IT = 20;
@@ -22,9 +24,11 @@ const cluster = await clusterOfThisFile();
 // Take snapshots and compact the log often, so that servers restart from a snapshot and a log.
 const servers = cluster.servers(['127.0.3.121', '127.0.3.122', '127.0.3.123'], {
   config: {
+    ...QUICK_ELECTIONS,
     raft_snapshot_threshold: 150,
     raft_trailing_logs: 30,
-    autopilot: { server_stabilization_time: '1s' },
+    // Remove dead servers only in the long run: each waits up to 20 s to get its vote back.
+    autopilot: { server_stabilization_time: '1s', cleanup_dead_servers: IS_LONG_RUN },
   },
 });
 const client = cluster.client('127.0.3.124', servers);
@@ -113,6 +117,8 @@ test('no acknowledged write is lost, whichever servers are killed and restarted 
       );
       expect(Servers.filter(({ Voter }) => Voter).length).toBe(servers.length);
     });
+    // The list of voters shows a change before it is committed. Later writes commit it.
+    await moreWrites();
   }
   await writers.stop();
   expect(killed.filter((name) => name.endsWith('(leader)'))).not.toEqual([]);
@@ -120,7 +126,6 @@ test('no acknowledged write is lost, whichever servers are killed and restarted 
   // Kill all servers at once, so that only the data on their disks is left.
   await Promise.all(servers.map((server) => server.kill()));
   await Promise.all(servers.map((server) => server.start()));
-  await leaderKnownBy(client);
   await eventually(async () => {
     const contents = await Promise.all(servers.map(contentOf));
     for (const [index, content] of contents.entries()) {

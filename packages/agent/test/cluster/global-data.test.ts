@@ -1,6 +1,11 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import {
+  type AgentProcess,
+  clusterOfThisFile,
+  leaderKnownBy,
+  untilLevel,
+} from './cluster-harness.js';
 import { follow } from './runbook.js';
 
 interface Standing {
@@ -85,9 +90,7 @@ describe('a federation of datacenters', () => {
   test('returns everywhere the values that were written anywhere', async () => {
     await second.put('/v1/kv/global/motd', 'hello');
     for (const agent of cluster.agents) await expectValue(agent, 'global/motd', 'hello');
-    await eventually(async () =>
-      expect(await standing(third)).toMatchObject({ Role: 'secondary', State: 'level' }),
-    );
+    await untilLevel(third);
   });
 
   test("compares ?cas with the index that the caller's datacenter shows", async () => {
@@ -95,7 +98,7 @@ describe('a federation of datacenters', () => {
     const path = '/v1/kv/global/motd?cas=';
     expect(await third.put(`${path}${pair?.ModifyIndex}`, 'once')).toBe('true');
     expect(await third.put(`${path}${pair?.ModifyIndex}`, 'twice')).toBe('false');
-    await expectValue(first, 'global/motd', 'once');
+    for (const agent of [first, third]) await expectValue(agent, 'global/motd', 'once');
   });
 
   test('accepts transactions over global keys in every datacenter, completely or not at all', async () => {
@@ -142,9 +145,12 @@ describe('a federation of datacenters', () => {
     expect((await first.command('kv', 'get', 'app/version')).stdout).toBe('v2\n');
     await first.put('/v1/kv/app/version', 'own');
     expect((await first.command('kv', 'get', 'app/version')).stdout).toBe('own\n');
-    const { exitCode, stdout } = await first.command('cluster', 'status', '--all-datacenters');
-    expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
-    expect(stdout).toMatch(/^dc1 +dc1-server +1 +1 +yes +0 +primary, open$/m);
+    // The status shows a datacenter as silent after a pause of one second, so ask until all answer.
+    await eventually(async () => {
+      const { exitCode, stdout } = await first.command('cluster', 'status', '--all-datacenters');
+      expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
+      expect(stdout).toMatch(/^dc1 +dc1-server +1 +1 +yes +0 +primary, open$/m);
+    });
   });
 
   test('shows its state in the catalogue', async () => {
@@ -183,6 +189,7 @@ describe('the runbook for', () => {
     expect(await standing(second)).toMatchObject({ Role: 'secondary' });
     await follow('The primary is lost', [second]);
     expect(await standing(second)).toMatchObject({ Role: 'primary', State: 'open' });
+    await eventually(async () => expect(await standing(third)).toMatchObject({ Primary: 'dc2' }));
     await third.put('/v1/kv/global/motd', 'moved');
     await expectValue(second, 'global/motd', 'moved');
     const [query] = await third.get<{ ID: string }[]>('/v1/query');

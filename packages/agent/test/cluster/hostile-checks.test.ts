@@ -39,7 +39,11 @@ beforeAll(async () => {
   await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
   await agent.start();
 });
-afterAll(() => void server.close());
+afterAll(() => {
+  // Later test files run in the same process, and their programs must not load the thrower.
+  vi.unstubAllEnvs();
+  server.close();
+});
 
 interface Check {
   readonly Status: string;

@@ -78,6 +78,8 @@ test('new gossip keys reach all agents, are stored, and are used by a start with
 
   await client.kill();
   await keyless.start();
+  // The server may still list the killed process as alive, so wait until the new one has joined.
+  await leaderKnownBy(keyless);
   await expectBothToBeAlive();
   expect(await keyless.log()).toContain('Gossip: true');
   const refused = await keyless.command('keyring', '-remove', SECOND);

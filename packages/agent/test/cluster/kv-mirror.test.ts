@@ -60,7 +60,7 @@ test('keys of another API are mirrored, and its wrong answers delete nothing', a
   expect(await mirror()).toMatchObject({ exitCode: 0, stdout: 'app/: 0 written, 1 deleted\n' });
   expect((await agent.http('/v1/kv/app/a')).status).toBe(404);
   expect((await agent.http('/v1/kv/app/own?raw')).text).toBe('mine');
-}, 400_000);
+});
 
 test('a running mirror copies each change, and continues after an interruption', async () => {
   const from = `-from=http://127.0.6.52:${(source.address() as AddressInfo).port}`;
@@ -91,4 +91,4 @@ test('a running mirror copies each change, and continues after an interruption',
   });
   resumed.kill('SIGTERM');
   await once(resumed, 'exit');
-}, 400_000);
+});

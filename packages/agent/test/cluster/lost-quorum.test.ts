@@ -1,6 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import {
+  type AgentProcess,
+  clusterOfThisFile,
+  LASTING_LEADER,
+  leaderKnownBy,
+} from './cluster-harness.js';
 import { askByDatagram } from './dns-client.js';
 import { follow } from './runbook.js';
 
@@ -11,7 +16,7 @@ const replacement = cluster.agent({
   name: 'dc1-replacement',
   host: '127.0.6.44',
   flags: ['-server'],
-  config: { retry_join: [survivor.host], retry_interval: '1s' },
+  config: { ...LASTING_LEADER, retry_join: [survivor.host], retry_interval: '1s' },
 });
 
 beforeAll(async () => {
@@ -57,7 +62,7 @@ test('the survivor of three servers continues alone after a command, and accepts
     const result = await survivor.command('cluster', 'recover');
     expect(result).toMatchObject({ exitCode: 2, stderr: '' });
     return result;
-  }, 60_000);
+  });
   expect(planned.stdout).toMatch(/^Taken for lost: .*dc1-server-2.*dc1-server-3/m);
   expect(planned.stdout).toMatch(/Nothing was changed/);
   expect(await survivor.get('/v1/status/leader')).toBe('');
@@ -74,9 +79,9 @@ test('the survivor of three servers continues alone after a command, and accepts
     );
     const voters = Servers.filter(({ Voter }) => Voter).map(({ Node }) => Node);
     expect(voters.sort()).toEqual(['dc1-replacement', 'dc1-server-1']);
-  }, 60_000);
+  });
   // A new voter already has the entry on its disk, but applies it only after the leader's next message.
   await eventually(async () =>
     expect((await replacement.http('/v1/kv/after?raw&stale')).text).toBe('written'),
   );
-}, 400_000);
+});

@@ -6,8 +6,9 @@ import {
   type AgentProcess,
   type CommandResult,
   clusterOfThisFile,
-  leaderKnownBy,
+  foundFederation,
   runKonsul,
+  untilLevel,
 } from './cluster-harness.js';
 
 const FEDERATION = '/v1/operator/federation';
@@ -67,18 +68,17 @@ async function standsAs(agent: AgentProcess, standing: object): Promise<void> {
 
 beforeAll(async () => {
   await Promise.all([east.start(), west.launch(), central.launch()]);
-  await leaderKnownBy(east);
-  await east.put(`${FEDERATION}/found`);
-  await Promise.all(
-    [west, central].map((agent) => standsAs(agent, { Role: 'secondary', State: 'level' })),
-  );
+  await foundFederation(east);
+  await Promise.all([west, central].map(untilLevel));
   operator = await tokenWith('operators', operatorRules);
   await east.put('/v1/kv/app/own', 'of us-east');
   await east.put('/v1/kv/global/motd', 'hello');
   await eventually(async () => {
-    expect((await central.http('/v1/kv/global/motd?raw')).text).toBe('hello');
     const self = { headers: { 'X-Consul-Token': operator } };
-    expect((await central.http('/v1/acl/token/self', self)).status).toBe(200);
+    for (const agent of [west, central]) {
+      expect((await agent.http('/v1/kv/global/motd?raw')).text).toBe('hello');
+      expect((await agent.http('/v1/acl/token/self', self)).status).toBe(200);
+    }
   });
 });
 

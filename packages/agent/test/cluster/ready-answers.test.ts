@@ -1,7 +1,7 @@
 import { Resolver } from 'node:dns/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { clusterOfThisFile, DNS_PORT } from './cluster-harness.js';
+import { clusterOfThisFile, DNS_PORT, REQUEST_TIMEOUT_MS } from './cluster-harness.js';
 
 const ROOT = '7a1c0d52-6f0e-4d0b-9a53-2c1f6e8b4d10';
 const acl = { enabled: true, default_policy: 'deny' };
@@ -50,6 +50,7 @@ test('a default read at a client shows each acknowledged write, whichever agent 
       expect((await client.http('/v1/kv/counter?raw')).text).toBe(`${round}`);
   }
   await eventually(async () => {
+    await client.http('/v1/kv/counter?raw');
     const { text } = await client.http('/v1/agent/metrics?format=prometheus');
     expect(text).toMatch(/_http_ready_answers\S* [1-9]/);
   });
@@ -65,7 +66,7 @@ test('blocking queries at a client all wake with the change', async () => {
 });
 
 test('DNS at a client follows the catalogue', async () => {
-  const resolver = new Resolver();
+  const resolver = new Resolver({ timeout: REQUEST_TIMEOUT_MS });
   resolver.setServers([`${client.host}:${DNS_PORT}`]);
   for (const Address of ['10.0.0.1', '10.0.0.2']) {
     await client.put('/v1/catalog/register', { Node: 'n', Address, Service: { Service: 'web' } });

@@ -48,7 +48,7 @@ describe('with the data directories of release-0.0', () => {
     await recordings.unpack('client-data.json.gz', client.dataDirectory);
     await Promise.all([server.start(), client.start()]);
     await leaderKnownBy(client);
-  }, 180_000);
+  });
 
   test('a client agent has its services and checks, with their last output', async () => {
     await expectOwn(client, await recordings.readJson('client.json'));
@@ -121,7 +121,7 @@ describe('with the data directories of a federation of release-0.1', () => {
     await recordings.unpack('federation/client-data.json.gz', client.dataDirectory);
     await Promise.all([primary, secondary, client].map((agent) => agent.start()));
     await leaderKnownBy(client);
-  }, 180_000);
+  });
 
   test('a client agent has its services, its checks and the token that it was given', async () => {
     await expectOwn(client, await recordings.readJson('federation/client.json'));

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import { clusterOfThisFile, foundFederation, untilLevel } from './cluster-harness.js';
 
 const FEDERATION = '/v1/operator/federation';
 const firstHost = '127.0.50.1';
@@ -21,29 +21,10 @@ const first = serverOf('dc1', firstHost, { primary_datacenter: 'dc1' });
 const second = serverOf('dc2', '127.0.50.2', { primary_datacenter: 'dc1' });
 const misled = serverOf('dc3', '127.0.50.3', { primary_datacenter: 'dcl' });
 
-/**
- * Creates a federation explicitly. Otherwise the primary would first wait to see whether a
- * federation already exists.
- */
-async function found(agent: AgentProcess): Promise<void> {
-  await leaderKnownBy(agent);
-  await agent.put(`${FEDERATION}/found`);
-}
-
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
-  await found(first);
-  await eventually(async () => {
-    expect(await second.get(FEDERATION)).toMatchObject({ State: 'level' });
-  });
-});
-
-test('if primary_datacenter is misspelled, the message names the setting', async () => {
-  const LastError = expect.stringMatching(/"dcl", which primary_datacenter names, cannot be found/);
-  expect(await misled.get(FEDERATION)).toMatchObject({ Role: 'none', LastError });
-  await eventually(async () =>
-    expect(await misled.log()).toMatch(/\[WARN\].*"dcl", which primary/),
-  );
+  await foundFederation(first);
+  await untilLevel(second);
 });
 
 test('a primary that lost its data and founded a new federation rejoins by the command that is shown', async () => {
@@ -51,8 +32,11 @@ test('a primary that lost its data and founded a new federation rejoins by the c
   await first.kill();
   expect(await second.command('datacenter', 'promote', '-yes')).toMatchObject({ exitCode: 0 });
   await rm(first.dataDirectory, { recursive: true });
+  // Pause the others: if dc1 heard from them first, it would return to their federation by itself.
+  for (const other of [second, misled]) other.suspend();
   await first.start();
-  await found(first);
+  await foundFederation(first);
+  for (const other of [second, misled]) other.resume();
   await first.command('join', '-wan', second.host);
 
   const advice = /"datacenter federate -primary=dc2" at dc1/;
@@ -62,7 +46,9 @@ test('a primary that lost its data and founded a new federation rejoins by the c
     expect(stdout).toMatch(advice);
   });
   for (const agent of [first, second]) {
-    expect((await agent.command('datacenter', 'list')).stdout).toMatch(advice);
+    await eventually(async () =>
+      expect((await agent.command('datacenter', 'list')).stdout).toMatch(advice),
+    );
   }
   const joined = await first.command('datacenter', 'federate', '-primary=dc2', '-yes');
   expect(joined).toMatchObject({ exitCode: 0, stderr: '' });
@@ -70,4 +56,13 @@ test('a primary that lost its data and founded a new federation rejoins by the c
     expect(await first.command('cluster', 'reconcile', '-yes')).toMatchObject({ exitCode: 0 });
   });
   expect((await first.http('/v1/kv/global/motd?raw')).text).toBe('hello');
+});
+
+// This test comes last, because the warning is logged only after ten seconds.
+test('if primary_datacenter is misspelled, the message names the setting', async () => {
+  const LastError = expect.stringMatching(/"dcl", which primary_datacenter names, cannot be found/);
+  expect(await misled.get(FEDERATION)).toMatchObject({ Role: 'none', LastError });
+  await eventually(async () =>
+    expect(await misled.log()).toMatch(/\[WARN\].*"dcl", which primary/),
+  );
 });

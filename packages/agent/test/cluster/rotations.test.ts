@@ -1,11 +1,16 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import {
+  type AgentProcess,
+  clusterOfThisFile,
+  foundFederation,
+  leaderKnownBy,
+  untilLevel,
+} from './cluster-harness.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 /** The number of roots that each datacenter makes while it is the primary. The nightly job sets it to 4. */
 const ROTATIONS = Number(process.env['ROTATIONS'] ?? 0);
-const FEDERATION = '/v1/operator/federation';
 const CONFIGURATION = '/v1/connect/ca/configuration';
 /**
  * The time limit for renewals. Certificates are renewed within half a minute after the root
@@ -37,13 +42,8 @@ const [first, second] = [near[0], far[0]] as [AgentProcess, AgentProcess];
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
   await Promise.all([leaderKnownBy(nearClient), leaderKnownBy(farClient)]);
-  // Create the federation explicitly. Otherwise the primary would first wait to see whether a
-  // federation already exists.
-  await first.http(`${FEDERATION}/found`, { method: 'PUT' });
-  await eventually(async () => {
-    const level = { Role: 'secondary', State: 'level' };
-    expect(await second.get(FEDERATION)).toMatchObject(level);
-  }, 120_000);
+  await foundFederation(first);
+  await untilLevel(second);
 });
 
 async function activeRoot(agent: AgentProcess): Promise<string> {

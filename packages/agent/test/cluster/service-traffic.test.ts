@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { callOnce, openCall } from '../support/echo-calls.js';
-import { clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import { clusterOfThisFile, foundFederation, untilLevel } from './cluster-harness.js';
 
 const WEST = '127.0.67.1';
 const EAST = '127.0.67.2';
@@ -28,12 +28,8 @@ const database = createServer((socket) => {
 beforeAll(async () => {
   database.listen(DB_PORT, EAST);
   await Promise.all([west.start(), east.start()]);
-  await Promise.all([leaderKnownBy(west), leaderKnownBy(east)]);
-  await west.put('/v1/operator/federation/found');
-  await eventually(async () => {
-    const standing = await east.get('/v1/operator/federation');
-    expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
-  });
+  await foundFederation(west);
+  await untilLevel(east);
   await east.put('/v1/agent/service/register', {
     ...{ Name: 'db', Port: DB_PORT, Address: EAST },
     Connect: { SidecarService: { Proxy: { LocalServiceAddress: EAST } } },
@@ -48,6 +44,7 @@ beforeAll(async () => {
   east.startCommand('gateway', `-address=${EAST}:8443`, `-wan-address=${EAST}:8443`);
   west.startCommand('connect', 'proxy', '-sidecar-for=web');
 });
+afterAll(() => void database.close());
 
 test('a service reaches one in another datacenter through proxies and a gateway', async () => {
   await eventually(async () => expect(await callOnce(WEST, UPSTREAM_PORT)).toBe('hello'));

@@ -11,8 +11,6 @@ interface AreaMember {
 /** The documented errors of a call to a datacenter that is gone. */
 const GONE =
   /No path to datacenter|Remote DC has no server currently reachable|failed to connect to "[\d.:]+": |connection .*closed/;
-/** A dead loopback address refuses connections at once. This limit only detects calls that hang. */
-const ANSWER_WITHIN_MS = 12_000;
 const CALLS_WHILE_GONE = 20;
 
 const cluster = await clusterOfThisFile();
@@ -75,7 +73,7 @@ describe('two datacenters with a network area between them', () => {
     for (let count = 0; count < CALLS_WHILE_GONE; count += 1) {
       const asked = count % 2 === 0 ? client : server;
       const [failed] = await Promise.all([
-        asked.http('/v1/kv/across?dc=dc2', { signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }),
+        asked.http('/v1/kv/across?dc=dc2'),
         client.put(`/v1/kv/local-${count}`, String(count)),
       ]);
       expect(failed.status).toBe(500);

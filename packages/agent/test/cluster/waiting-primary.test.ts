@@ -1,6 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import {
+  type AgentProcess,
+  clusterOfThisFile,
+  foundFederation,
+  untilLevel,
+} from './cluster-harness.js';
 
 interface Standing {
   readonly Primary: string;
@@ -32,8 +37,8 @@ const expectValue = (agent: AgentProcess, key: string, value: string): Promise<v
 
 beforeAll(async () => {
   await Promise.all(cluster.agents.map((agent) => agent.start()));
-  await Promise.all(cluster.agents.map(leaderKnownBy));
-  await eventually(async () => expect(await standing(second)).toMatchObject({ State: 'level' }));
+  await foundFederation(first);
+  await untilLevel(second);
 });
 
 test('a restored primary that waits for a dead datacenter continues with -force, and loses nothing', async () => {

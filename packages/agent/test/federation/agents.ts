@@ -23,18 +23,29 @@ export interface AgentSpec {
   readonly hcl?: string;
 }
 
+/** An answer of the HTTP API. */
+export interface TestAnswer {
+  readonly status: number;
+  readonly text: string;
+  /** Set if a global write was acknowledged before the agent's own datacenter held it. */
+  readonly isPending?: true;
+}
+
 /** An agent that runs in the test's process. Tests use its HTTP API. */
 export interface TestAgent {
   readonly host: string;
   readonly agent: Agent;
   /** Everything that the agent has logged, one entry per line. */
   log(): string;
-  ask(path: string, init?: RequestInit): Promise<{ status: number; text: string }>;
+  ask(path: string, init?: RequestInit): Promise<TestAnswer>;
   /** The JSON of an answer. Rejects if the request failed. */
   get<T>(path: string): Promise<T>;
-  put(path: string, body?: unknown): Promise<{ status: number; text: string }>;
+  put(path: string, body?: unknown): Promise<TestAnswer>;
   stop(): Promise<void>;
 }
+
+/** With this setting a leader steps down if a disk write takes four seconds, instead of two. */
+const PATIENT_LEADER = 'performance { raft_multiplier = 2 }';
 
 const running = new Set<TestAgent>();
 const directories: string[] = [];
@@ -68,7 +79,7 @@ export async function start(spec: AgentSpec): Promise<TestAgent> {
     ...(spec.isClient ? [] : [['server', ['true']] as const, ['bootstrap', ['true']] as const]),
     ['data-dir', [spec.directory ?? (await temporaryDirectory())]],
   ] as [string, string[]][]);
-  const config = await loadConfig({ flags, hcl: [spec.hcl ?? ''] });
+  const config = await loadConfig({ flags, hcl: [PATIENT_LEADER, spec.hcl ?? ''] });
   const write = (line: string): void => void lines.push(line);
   const logger = createAgentLogger({ clock: systemClock, level: 'debug', isJson: false, write });
   const agent = await startAgent(config, { logger });
@@ -78,9 +89,15 @@ export async function start(spec: AgentSpec): Promise<TestAgent> {
     log: () => lines.join(''),
     async ask(path, init = {}) {
       // Close the connection: a kept-alive connection could lead to an agent that has stopped.
-      const headers = { connection: 'close' };
-      const response = await fetch(`http://${host}:8500${path}`, { headers, ...init });
-      return { status: response.status, text: await response.text() };
+      const headers = new Headers(init.headers);
+      headers.set('connection', 'close');
+      const response = await fetch(`http://${host}:8500${path}`, { ...init, headers });
+      const isPending = response.headers.get('X-Konsul-Global-Write') === 'pending';
+      return {
+        status: response.status,
+        text: await response.text(),
+        ...(isPending && { isPending }),
+      };
     },
     async get<T>(path: string): Promise<T> {
       const { status, text } = await started.ask(path);

@@ -67,7 +67,9 @@ test('a client gets its certificate from the servers of a closed cluster, and ke
 
   const joining = `acl { ${ACL} tokens { default = "${TOKEN}" } }`;
   const roots = { Roots: [{ Active: true }] };
-  const client = await startClient(joining, directory);
+  // The first request waits until the agent has joined and has its certificate.
+  const patient = 'performance { rpc_hold_timeout = "1m" }';
+  const client = await startClient(`${joining}\n${patient}`, directory);
   expect(await client.get('/v1/agent/connect/ca/roots')).toMatchObject(roots);
   const registered = await client.put('/v1/agent/service/register', { Name: 'web' });
   expect(registered).toMatchObject({ status: 200 });
@@ -84,13 +86,13 @@ test('a client gets its certificate from the servers of a closed cluster, and ke
 
 test('a server that gives no certificates is named in the log, with the missing setting', async () => {
   await startServer();
-  const client = await startClient();
+  const client = await startClient('performance { rpc_hold_timeout = "100ms" }');
   const cause = `${SERVER}:8300 gives none, which it would with auto_encrypt { allow_tls = true }`;
   await eventually(() => expect(client.log()).toContain(cause));
-  expect(await client.put('/v1/kv/a', 'b')).toEqual({
-    status: 500,
-    text: `this agent has no certificate yet: ${cause}`,
-  });
+  // Ask again: the agent does not report the cause while a new certificate request is in flight.
+  await expect
+    .poll(() => client.put('/v1/kv/a', 'b'))
+    .toEqual({ status: 500, text: `this agent has no certificate yet: ${cause}` });
 });
 
 test('a caller without a certificate may ask for one, and can reach nothing else', async () => {

@@ -7,6 +7,9 @@ stopAgentsAfterEach();
 
 const CAUSE = /server\.dc2\.consul\. is not in the cert's altnames: DNS:server\.dc3\.consul/;
 
+/** Lets an agent that no server accepts refuse requests at once, instead of after seven seconds. */
+const IMPATIENT = 'performance { rpc_hold_timeout = "100ms" }';
+
 let authority: Authority;
 
 beforeAll(async () => {
@@ -39,7 +42,7 @@ describe('a server with the certificate of another datacenter', () => {
 
   test('is not answered as a client agent of another datacenter either', async () => {
     const honest = await serverWith('dc1', { host: '127.0.43.35' });
-    const hcl = `retry_join = ["${honest.host}"]`;
+    const hcl = `retry_join = ["${honest.host}"]\n${IMPATIENT}`;
     const foreign = await serverWith('dc2', { host: '127.0.43.36', isClient: true, hcl });
     await eventually(async () => {
       expect((await foreign.ask('/v1/kv/a')).status).toBe(500);
@@ -95,7 +98,7 @@ describe('a server with the certificate of another datacenter', () => {
     ]);
     expect(await other.put(`/v1/agent/join/${honest.host}?wan=1`)).toMatchObject({ status: 200 });
     // Start the server without `-bootstrap`, so that it does not create a cluster of its own.
-    const hcl = `server = true\nretry_join = ["${honest.host}"]`;
+    const hcl = `server = true\nretry_join = ["${honest.host}"]\n${IMPATIENT}`;
     const foreign = await serverWith('dc2', { host: '127.0.37.6', isClient: true, hcl });
     await eventually(() =>
       expect(honest.log()).toMatch(/WARN.*does not prove it: name=node-6.*DNS:server\.dc2\.consul/),
@@ -106,8 +109,10 @@ describe('a server with the certificate of another datacenter', () => {
     expect(await honest.put('/v1/kv/a', 'x')).toMatchObject({ status: 200, text: 'true' });
     const raft = await honest.get('/v1/operator/raft/configuration');
     expect(raft).toMatchObject({ Servers: [{ Node: 'node-5' }] });
-    expect(await honest.get('/v1/catalog/service/consul')).toMatchObject([{ Node: 'node-5' }]);
-    expect(await honest.get('/v1/catalog/nodes')).toMatchObject([{ Node: 'node-5' }]);
+    for (const list of ['service/consul', 'nodes']) {
+      await expect.poll(() => honest.get(`/v1/catalog/${list}`)).not.toEqual([]);
+      expect(await honest.get(`/v1/catalog/${list}`)).toMatchObject([{ Node: 'node-5' }]);
+    }
     // If the impostor were accepted as a server, about half of these calls would go to it and fail.
     for (let count = 0; count < 10; count += 1) {
       expect(await other.ask('/v1/kv/a?dc=dc1&raw')).toMatchObject({ status: 200, text: '"x"' });

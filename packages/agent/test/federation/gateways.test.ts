@@ -25,11 +25,13 @@ async function startSite(datacenter: string, site: typeof EAST): Promise<TestAge
   const issued = await authority.issue({ dnsName: `server.${datacenter}.consul` });
   const tls = await tlsFiles(issued, 'verify_incoming = true\nverify_server_hostname = true');
   const [first] = site.servers;
+  // Only the first server votes, so that a pause of this process causes no election.
   const agents = site.servers.map(({ host, announced }) =>
     start({
       ...{ host, datacenter, name: `Server.${host.split('.')[3]}`, isClient: host !== first?.host },
       hcl: `${tls}
         server = true
+        read_replica = ${host !== first?.host}
         retry_join = ${JSON.stringify(host === first?.host ? [] : [first?.host])}
         retry_interval = "1s"
         primary_datacenter = "west"
@@ -95,7 +97,9 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
     await eventually(async () => expect(await east.get('/v1/kv/global/motd?raw')).toBe(value));
   };
   await eventually(() => expectTraffic(1));
-  expect(await causesOf(west, 'east')).toEqual([]);
+  // Poll the causes, because an explanation gives up on each address after two seconds or less.
+  const causes = () => expect.poll(() => causesOf(west, 'east'));
+  await causes().toEqual([]);
 
   await startEcho(east.host, 5432);
   await east.put('/v1/agent/service/register', {
@@ -122,11 +126,9 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
   leaving?.stop();
   expect((await waiting).text).toBe('true');
   await expectTraffic(4);
-  expect(await causesOf(west, 'east')).toEqual([
-    'gateway-down: the gateway 127.0.94.61:8443 of east',
-  ]);
+  await causes().toEqual(['gateway-down: the gateway 127.0.94.61:8443 of east']);
 
   await second.stop();
-  expect(await causesOf(west, 'east')).toContain('behind-gateway: Server.12.east');
+  await causes().toContain('behind-gateway: Server.12.east');
   expect(walls.intruderCount).toBe(0);
 });

@@ -36,12 +36,15 @@ test('a global name leads to all datacenters, own instances first, and drops los
       expect([first, ...others.sort()]).toEqual(HOSTS);
     }
   });
-  const records = (await answersOf(here, 'SRV')) as { priority: number; target: string }[];
-  expect(records.map(({ priority }) => priority)).toEqual([1, 2, 3]);
-  const found = await here.get<{ Node: { Datacenter: string } }[]>(
-    '/v1/health/service/web?dc=*&passing',
-  );
-  expect(found.map(({ Node }) => Node.Datacenter).sort()).toEqual(datacenters);
+  // Answers leave out a datacenter that is silent for a moment, so poll these, too.
+  await eventually(async () => {
+    const records = (await answersOf(here, 'SRV')) as { priority: number; target: string }[];
+    expect(records.map(({ priority }) => priority)).toEqual([1, 2, 3]);
+    const found = await here.get<{ Node: { Datacenter: string } }[]>(
+      '/v1/health/service/web?dc=*&passing',
+    );
+    expect(found.map(({ Node }) => Node.Datacenter).sort()).toEqual(datacenters);
+  });
 
   await third.stop();
   await eventually(async () => expect(await answersOf(client, 'A')).toEqual(HOSTS.slice(0, 2)));

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
-import { start, type TestAgent } from './agents.js';
+import { start, type TestAgent, type TestAnswer } from './agents.js';
 
 /** The secret of the token that may do everything. */
 export const ROOT = '5b1d4b5c-6a06-4d1e-9c0a-0b2b6e3b8f11';
@@ -23,12 +23,17 @@ export class Caller {
     this.#token = token;
   }
 
-  /** Sends a request such as `PUT kv/a`. A body that is no text is sent as JSON. */
-  ask(line: string, body?: unknown): Promise<{ status: number; text: string }> {
+  /**
+   * Sends a request such as `PUT kv/a`. A body that is no text is sent as JSON. After a global
+   * write, resolves only once the agent's datacenter holds the data.
+   */
+  async ask(line: string, body?: unknown): Promise<TestAnswer> {
     const [method = '', path = ''] = line.split(' ');
-    const headers = { connection: 'close', 'X-Consul-Token': this.#token };
+    const headers = { 'X-Consul-Token': this.#token };
     const text = typeof body === 'object' ? JSON.stringify(body) : (body as string | undefined);
-    return this.agent.ask(`/v1/${path}`, { method, headers, body: text ?? null });
+    const answer = await this.agent.ask(`/v1/${path}`, { method, headers, body: text ?? null });
+    if (answer.isPending) await this.#catchUp();
+    return answer;
   }
 
   /** Sends a request that must succeed. @returns the JSON of its answer, if it has one. */
@@ -39,16 +44,30 @@ export class Caller {
   }
 
   /** Runs a command line. */
-  konsul(line: string): Promise<CliResult> {
+  async konsul(line: string): Promise<CliResult> {
     const host = Object.assign(new FakeHost(), { http: nodeHttpTransport });
     host.env = { CONSUL_HTTP_ADDR: `${this.agent.host}:8500`, CONSUL_HTTP_TOKEN: this.#token };
-    return host.run(...line.split(' '));
+    const result = await host.run(...line.split(' '));
+    await this.#catchUp();
+    return result;
   }
 
   /** Creates a policy, and a global token that has it. */
   async tokenWith(Name: string, Rules: string): Promise<MadeToken> {
     await this.ok('PUT acl/policy', { Name, Rules });
     return await this.ok('PUT acl/token', { Policies: [{ Name }] });
+  }
+
+  /**
+   * Waits until the agent's datacenter holds all earlier global writes. Writes are replicated in
+   * order, so one more write that is acknowledged as replicated proves it.
+   */
+  async #catchUp(): Promise<void> {
+    const deletion = { method: 'DELETE', headers: { 'X-Consul-Token': ROOT } };
+    await eventually(async () => {
+      const answer = await this.agent.ask('/v1/kv/global/never-set', deletion);
+      expect(answer).toEqual({ status: 200, text: 'true' });
+    });
   }
 }
 
@@ -57,7 +76,6 @@ export async function startPair(
   hosts: readonly [string, string],
 ): Promise<readonly [dc1: Caller, dc2: Caller]> {
   const shared = `primary_datacenter = "dc1"
-    performance { raft_multiplier = 1 }
     acl { enabled = true, default_policy = "deny" }
     acl { tokens { initial_management = "${ROOT}", replication = "${ROOT}" } }`;
   const first = new Caller(await start({ host: hosts[0], hcl: shared }));

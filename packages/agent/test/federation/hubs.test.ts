@@ -76,6 +76,7 @@ test.each([
     for (const agent of [dc3, tenant]) await link(agent, 'hub', hub.host);
     await eventually(async () => {
       expect(await hub.get('/v1/status/leader?dc=dc3')).toBe(`${dc3.host}:8300`);
+      expect(await hub.get('/v1/status/leader?dc=tenant')).toBe(`${tenant.host}:8300`);
       expect(await tenant.get('/v1/status/leader?dc=hub')).toBe(`${hub.host}:8300`);
     });
 

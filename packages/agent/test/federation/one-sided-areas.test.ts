@@ -3,7 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from '../cluster/cluster-harness.js';
+import {
+  type AgentProcess,
+  clusterOfThisFile,
+  LASTING_LEADER,
+  leaderKnownBy,
+} from '../cluster/cluster-harness.js';
 import { PrivateAddresses } from './private-addresses.js';
 
 const REACHABLE = '127.0.92.1';
@@ -40,7 +45,7 @@ beforeAll(async () => {
   await walls.add(SITE);
   const [open] = cluster.servers([REACHABLE], { config: await tls('dc1') });
   reachable = open as AgentProcess;
-  const own = await tls('dc2');
+  const own = { ...(await tls('dc2')), ...LASTING_LEADER };
   const hosts = SITE.map(({ host }) => host);
   hidden = SITE.map(({ host, announced }, at) =>
     cluster.agent({

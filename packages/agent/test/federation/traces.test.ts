@@ -68,7 +68,7 @@ async function startCollector() {
 
 function traced(traceId: string, flags = '01'): RequestInit {
   const traceparent = `00-${traceId}-${CALLER_SPAN}-${flags}`;
-  return { method: 'PUT', body: 'secret-value', headers: { connection: 'close', traceparent } };
+  return { method: 'PUT', body: 'secret-value', headers: { traceparent } };
 }
 
 async function link(agent: TestAgent, area: object): Promise<void> {
@@ -102,13 +102,16 @@ test('a write has a span for each hop on its way to a far datacenter', async () 
   });
   await Promise.all([client, near, hub, far].map((agent) => agent.stop()));
 
-  expect(collector.way(whole!)).toEqual([
-    'client: PUT /v1/kv/*',
-    'client: KVS.Apply to server',
-    'near: KVS.Apply to relay',
-    'hub: KVS.Apply to datacenter',
-    'far: KVS.Apply',
-  ]);
+  // Poll, because a stopping agent waits only two seconds for the collector.
+  await expect
+    .poll(() => collector.way(whole!))
+    .toEqual([
+      'client: PUT /v1/kv/*',
+      'client: KVS.Apply to server',
+      'near: KVS.Apply to relay',
+      'hub: KVS.Apply to datacenter',
+      'far: KVS.Apply',
+    ]);
   const errors = collector.spans
     .filter(({ traceId }) => traceId === failed)
     .map(({ attributes }) => attribute(attributes, 'error.type'));
@@ -121,9 +124,11 @@ test('a write has a span for each hop on its way to a far datacenter', async () 
 test('a follower has a span to its leader, and each request of a caller without a trace begins one', async () => {
   const collector = await startCollector();
   const hcl = collector.hcl(1);
+  // The follower has no vote, so that a pause of this process causes no election.
+  const replica = `${hcl}server = true\nread_replica = true`;
   const [leader, follower] = await Promise.all([
     start({ host: '127.0.71.11', name: 'leader', hcl }),
-    start({ host: '127.0.71.12', name: 'follower', isClient: true, hcl: `${hcl}server = true` }),
+    start({ host: '127.0.71.12', name: 'follower', isClient: true, hcl: replica }),
   ]);
   await follower.put(`/v1/agent/join/${leader.host}`);
   await eventually(() => follower.get('/v1/catalog/nodes'));
@@ -131,11 +136,9 @@ test('a follower has a span to its leader, and each request of a caller without 
   await follower.ask('/v1/kv/key', traced(traceId));
   await Promise.all([follower.stop(), leader.stop()]);
 
-  expect(collector.way(traceId)).toEqual([
-    'follower: PUT /v1/kv/*',
-    'follower: KVS.Apply to leader',
-    'leader: KVS.Apply',
-  ]);
+  await expect
+    .poll(() => collector.way(traceId))
+    .toEqual(['follower: PUT /v1/kv/*', 'follower: KVS.Apply to leader', 'leader: KVS.Apply']);
   const roots = collector.spans.filter(({ parentSpanId }) => parentSpanId === undefined);
   expect(roots.map(({ name }) => name)).toContain('GET /v1/catalog/nodes');
 });
@@ -155,6 +158,8 @@ test('an agent without traces passes the context on, and a refusing collector is
   expect((await client.ask('/v1/agent/self')).text).not.toContain('wrong');
   await Promise.all([client.stop(), far.stop()]);
 
-  expect(collector.spans).toMatchObject([{ traceId, node: 'far', name: 'KVS.Apply' }]);
-  expect(client.log()).toMatch(/spans could not be sent.*Unauthorized/);
+  await expect
+    .poll(() => collector.spans)
+    .toMatchObject([{ traceId, node: 'far', name: 'KVS.Apply' }]);
+  await expect.poll(() => client.log()).toMatch(/spans could not be sent.*Unauthorized/);
 });
