@@ -2,11 +2,11 @@ import Consul from 'consul';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
   clusterOfThisFile,
-  eventually,
   HTTP_PORT,
   leaderKnownBy,
   SERVER_PORT,
 } from '../packages/agent/test/cluster/cluster-harness.js';
+import { eventually } from '../test-support/eventually.js';
 
 // These tests use the npm package `consul`, the client of most Node services, against an agent in
 // development mode.

@@ -163,6 +163,7 @@ function lifeOf(
       const share = replicated.restoredShare;
       if (share !== undefined) return `it has loaded ${Math.floor(share * 100)} % of its snapshot`;
       if (committedBefore === undefined) return 'it is reading its log';
+      if (isReplayed()) return 'it has replayed its log';
       const { appliedIndex } = raft.status();
       return `it has replayed its log up to entry ${appliedIndex} of ${committedBefore}`;
     },
