@@ -72,17 +72,20 @@ async function isNewRefused({ cluster }) {
 
 /** Looks for acknowledged writes that a server lacks. */
 async function findLostWrites({ servers, writers }) {
-  const lost = [];
+  const keys = [...writers.acknowledged.keys()];
+  const lost = new Set();
   for (const server of servers) {
+    // Count every write as missing until the server has answered.
+    let missing = keys;
     await eventually(`${server.name} has everything`, async () => {
       const entries = await server.get('/v1/kv/steady/?recurse&stale');
       const held = new Map(entries.map(({ Key, Value }) => [Key, atob(Value)]));
-      lost.length = 0;
-      for (const [key, value] of writers.acknowledged) if (held.get(key) !== value) lost.push(key);
-      assert.deepEqual(lost, []);
+      missing = keys.filter((key) => held.get(key) !== writers.acknowledged.get(key));
+      assert.deepEqual(missing, []);
     }).catch((error) => log(error.message));
+    for (const key of missing) lost.add(key);
   }
-  return lost;
+  return [...lost];
 }
 
 /** Looks for keys from before the upgrade that a server lacks. */
