@@ -85,6 +85,8 @@ test('rule 11: with only port 8443 open, two datacenters join, federate, call ea
     const members = await west.get<{ Status: string }[]>(`/v1/operator/area/${id}/members`);
     expect(members.map(({ Status }) => Status)).toEqual(['alive', 'alive', 'alive']);
   });
+  // Create the federation explicitly: the primary would wait ten seconds before doing so itself.
+  await west.put('/v1/operator/federation/found');
   await eventually(async () => {
     const standing = await east.get('/v1/operator/federation');
     expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
