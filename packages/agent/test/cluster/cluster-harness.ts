@@ -22,6 +22,8 @@ export const LAN_PORT = 8301;
 export const REQUEST_TIMEOUT_MS = 30_000;
 /** Ends a command that hangs. Some commands wait up to two minutes for the cluster. */
 const COMMAND_TIMEOUT_MS = 150_000;
+/** A start needs more than a second of CPU time, and many agents may start at once. */
+const START_TIMEOUT_MS = 150_000;
 const LOG_LINES_SHOWN = 15;
 /**
  * A leader counts as stable once it is seen this many times in a row. That takes half a second, as
@@ -129,7 +131,7 @@ export class AgentProcess {
       // address.
       const { Meta } = await this.get<{ Meta: Readonly<Record<string, string>> }>('/v1/agent/self');
       if (Meta['cluster'] !== basename(this.#directory)) throw new Error(`${this.host} is taken`);
-    });
+    }, START_TIMEOUT_MS);
     if (!this.isRunning) throw new Error(`${this.name} ended at once:\n${await this.logTail()}`);
   }
 

@@ -11,9 +11,14 @@ import {
 } from './cluster-harness.js';
 
 const SEED = 20_260_101;
-/** The number of kills. The nightly job sets `KILL_COUNT` higher than the normal suite has time for. */
-const KILL_COUNT = Number(process.env['KILL_COUNT'] ?? 4);
+/**
+ * The number of kills. With this seed, the first two hit a follower and the leader. The nightly job
+ * sets `KILL_COUNT` higher than the normal suite has time for.
+ */
+const KILL_COUNT = Number(process.env['KILL_COUNT'] ?? 2);
 const IS_LONG_RUN = process.env['KILL_COUNT'] !== undefined;
+/** Each wait in the test has its own time limit. This limit only ends a test that hangs. */
+const TIME_LIMIT_MS = (KILL_COUNT + 2) * 150_000;
 const WRITER_COUNT = 4;
 /** The number of writes that must be acknowledged while a server is down, before it is started again. */
 const WRITES_WITHOUT_IT = 20;
@@ -90,8 +95,9 @@ async function contentOf(server: AgentProcess): Promise<Map<string, string>> {
   return new Map(entries.map(({ Key, Value }) => [Key, atob(Value)]));
 }
 
-// Each wait in this test has its own time limit. The limit of the whole test only ends it if it hangs.
-test('no acknowledged write is lost, whichever servers are killed and restarted with their disks', async () => {
+test('no acknowledged write is lost, whichever servers are killed and restarted with their disks', {
+  timeout: TIME_LIMIT_MS,
+}, async () => {
   const writers = new Writers(client);
   const moreWrites = async (): Promise<void> => {
     const goal = writers.acknowledged.size + WRITES_WITHOUT_IT;
