@@ -33,6 +33,7 @@ export interface FrameChannelOptions {
 export class FrameChannel {
   readonly #options: FrameChannelOptions;
   readonly #decoder: FrameDecoder;
+  #writtenBytes = 0;
   #isBlocked = false;
   #rejected: string | undefined;
   #isClosed = false;
@@ -59,9 +60,16 @@ export class FrameChannel {
     return this.#options.stream.bufferedBytes;
   }
 
+  /** Bytes that have left the buffer since the connection was opened. */
+  get sentBytes(): number {
+    return this.#writtenBytes - this.bufferedBytes;
+  }
+
   send(frame: Frame): void {
     const { stream, isReadingPausedWhenBlocked } = this.#options;
-    if (stream.write(encodeRpcFrame(frame)) || this.#isBlocked) return;
+    const bytes = encodeRpcFrame(frame);
+    this.#writtenBytes += bytes.length;
+    if (stream.write(bytes) || this.#isBlocked) return;
     this.#isBlocked = true;
     if (isReadingPausedWhenBlocked) stream.pause();
     this.#options.onBlocked(true);

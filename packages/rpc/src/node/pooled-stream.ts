@@ -1,7 +1,8 @@
-import type { ByteStream, Clock, Endpoint } from '@konsul/runtime';
+import type { ByteStream, Cancel, Clock, Endpoint } from '@konsul/runtime';
 import { type PeerIdentity, POOLING_CAPABILITY } from '../core/index.js';
 import type { PoolableConnection } from './connection-slot.js';
 import type { DialledConnection } from './dialer.js';
+import { PieceWriter } from './piece-writer.js';
 
 /** A connection of a raw protocol on which several users write whole messages. */
 export interface PooledStream {
@@ -15,7 +16,7 @@ export interface PooledStream {
   /** Bytes that are written but still buffered. */
   readonly bufferedBytes: number;
   /**
-   * Queues bytes; all writes of one event loop turn are sent together. The caller must not change
+   * Queues bytes; small writes of one event loop turn are sent together. The caller must not change
    * them afterwards.
    *
    * @returns false when the stream is closed, or when the caller should write less for a while.
@@ -47,24 +48,27 @@ export class RawConnection implements PoolableConnection, PooledStream {
   readonly isPooling: boolean;
   lastUsedAtMs: number;
   readonly #stream: ByteStream;
+  readonly #writer: PieceWriter;
   readonly #options: RawConnectionOptions;
   #closedListeners: (() => void)[] = [];
   #onData: ((bytes: Uint8Array) => void) | undefined;
   /** False once nothing can be written; the stream itself may still be closing. */
   #isOpen = true;
   #isGone = false;
-  #isStallWatched = false;
+  #cancelStallTimer: Cancel | undefined;
 
   constructor(options: RawConnectionOptions) {
     const { dialled, clock } = options;
     this.#options = options;
     this.#stream = dialled.stream;
+    this.#writer = new PieceWriter(dialled.stream);
     this.peer = dialled.identity;
     this.isPooling = dialled.identity.capabilities.includes(POOLING_CAPABILITY);
     this.lastUsedAtMs = clock.nowMs();
     this.#stream.setHandlers({
       data: (bytes) => this.#onData?.(bytes),
       end: () => this.destroy(),
+      drain: () => this.#drained(),
       close: () => this.#closed(),
     });
   }
@@ -78,19 +82,19 @@ export class RawConnection implements PoolableConnection, PooledStream {
   }
 
   get isBusy(): boolean {
-    return this.#stream.bufferedBytes > 0;
+    return this.bufferedBytes > 0;
   }
 
   get bufferedBytes(): number {
-    return this.#stream.bufferedBytes;
+    return this.#writer.bufferedBytes;
   }
 
   write(bytes: Uint8Array): boolean {
     if (!this.#isOpen) return false;
     this.lastUsedAtMs = this.#options.clock.nowMs();
-    const isRoom = this.#stream.write(bytes);
-    if (!isRoom) this.#watchStall();
-    return isRoom;
+    this.#writer.write(bytes);
+    this.#watchStall();
+    return !this.#writer.isBlocked;
   }
 
   release(): void {
@@ -99,9 +103,7 @@ export class RawConnection implements PoolableConnection, PooledStream {
 
   retire(): void {
     this.#isOpen = false;
-    this.#stream.end();
-    // The peer may never close its half of the connection. Start the stall timer, which closes the
-    // connection in that case.
+    this.#writer.end();
     this.#watchStall();
   }
 
@@ -122,25 +124,29 @@ export class RawConnection implements PoolableConnection, PooledStream {
   #closed(): void {
     this.#isOpen = false;
     this.#isGone = true;
+    this.#writer.clear();
+    this.#cancelStallTimer?.();
     for (const listener of this.#closedListeners) listener();
     this.#closedListeners = [];
   }
 
+  #drained(): void {
+    this.#cancelStallTimer?.();
+    this.#cancelStallTimer = undefined;
+    this.#writer.onDrain();
+    this.#watchStall();
+  }
+
   /**
-   * Watches the write buffer for progress. A cut link reports no error, so a buffer that does not
-   * shrink is the only sign of it.
+   * Starts the stall timer if we wait for the peer: to take our bytes, or to close its half of a
+   * connection that we have ended. A cut link reports no error, so only the timer detects it.
    */
   #watchStall(): void {
-    if (this.#isStallWatched) return;
-    this.#isStallWatched = true;
+    const isWaiting = this.#writer.isBlocked || !this.#isOpen;
+    if (!isWaiting || this.#isGone) return;
     const { clock, writeStallTimeoutMs } = this.#options;
-    const beforeBytes = this.#stream.bufferedBytes;
-    clock.schedule(clock.nowMs() + writeStallTimeoutMs, () => {
-      this.#isStallWatched = false;
-      if (this.#isGone) return;
-      const nowBytes = this.#stream.bufferedBytes;
-      if (!this.#isOpen || nowBytes >= beforeBytes) this.destroy();
-      else if (nowBytes > 0) this.#watchStall();
-    });
+    this.#cancelStallTimer ??= clock.schedule(clock.nowMs() + writeStallTimeoutMs, () =>
+      this.destroy(),
+    );
   }
 }
