@@ -42,6 +42,8 @@ export interface RpcErrorOptions {
   /** Default false. */
   readonly mayHaveRun?: boolean;
   readonly remote?: RemoteFailure;
+  /** Default false. */
+  readonly isReceived?: boolean;
   readonly refusalCode?: string;
   readonly cause?: unknown;
 }
@@ -59,6 +61,8 @@ export class RpcError extends Error {
   readonly mayHaveRun: boolean;
   /** With `REMOTE`: the handler's error. */
   readonly remote: RemoteFailure | undefined;
+  /** True for a `REMOTE` error that a peer sent; false for one that `methodError` made here. */
+  readonly isReceived: boolean;
   /**
    * The code with which the connection was refused: by the peer for `HANDSHAKE_FAILED`, or by a
    * gateway for `DIAL_FAILED`.
@@ -74,6 +78,7 @@ export class RpcError extends Error {
     this.detail = detail;
     this.mayHaveRun = options.mayHaveRun ?? false;
     this.remote = options.remote;
+    this.isReceived = options.isReceived ?? false;
     this.refusalCode = options.refusalCode;
   }
 }

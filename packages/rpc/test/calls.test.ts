@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, test } from 'vitest';
-import { methodError, type RpcHandler } from '../src/index.js';
+import { isRpcError, methodError, type RpcHandler } from '../src/index.js';
 import { Cluster, failure, read, text } from './cluster.js';
 
 const cluster = new Cluster();
@@ -91,6 +91,25 @@ describe('a call', () => {
     const { peer } = await cluster.server();
     const error = await failure(cluster.pool().pool.call(peer, 'none', text('')));
     expect(error).toMatchObject({ code: 'UNKNOWN_METHOD', mayHaveRun: false });
+  });
+
+  test('whose handler fails in a nested call has run, unless the handler says otherwise', async () => {
+    const inner = await cluster.server({
+      write: () => Promise.reject(methodError('NO_LEADER', 'no leader', { isNotRun: true })),
+    });
+    const { pool } = cluster.pool();
+    const rethrow: RpcHandler = (_, body) => pool.call(inner.peer, 'write', body);
+    const forward: RpcHandler = (_, body) =>
+      pool.call(inner.peer, 'write', body).catch((error: unknown) => {
+        if (!isRpcError(error)) throw error;
+        const { code, message } = error.remote ?? error;
+        throw methodError(code, message, { isNotRun: !error.mayHaveRun });
+      });
+    const { peer } = await cluster.server({ rethrow, forward });
+    const remote = { code: 'NO_LEADER', message: 'no leader' };
+    const errorOf = (method: string) => failure(pool.call(peer, method, text('')));
+    expect(await errorOf('rethrow')).toMatchObject({ remote, mayHaveRun: true });
+    expect(await errorOf('forward')).toMatchObject({ remote, mayHaveRun: false });
   });
 
   test('whose handler throws gets the code and message, but no stack', async () => {

@@ -29,9 +29,9 @@ export function methodError(
 export function describeFailure(error: unknown): CallError {
   if (isRpcError(error)) {
     const { code, message } = error.remote ?? { code: error.code, message: error.detail };
-    // Only a `REMOTE` error, as `methodError` makes it, can say that this call did not run. Any
-    // other RpcError describes a nested call that the handler made.
-    const isNotRun = error.code === 'REMOTE' && !error.mayHaveRun;
+    // Only the handler's own `methodError` can say that this call did not run. Any other RpcError
+    // describes a nested call, and the handler may have had effects before it made that call.
+    const isNotRun = error.code === 'REMOTE' && !error.isReceived && !error.mayHaveRun;
     return { code, message, isNotRun, isByProtocol: false };
   }
   const message = error instanceof Error ? error.message : String(error);

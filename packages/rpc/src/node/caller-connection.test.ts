@@ -13,7 +13,7 @@ import { CallerConnection } from './caller-connection.js';
 /** A stream whose other end is the test itself. */
 class FakeStream implements ByteStream {
   readonly remote = { host: '10.0.0.1', port: 8300 };
-  readonly bufferedBytes = 0;
+  bufferedBytes = 0;
   readonly written: Uint8Array[] = [];
   isRoom = true;
   isDestroyed = false;
@@ -109,4 +109,20 @@ test('a session that fails ends its calls and refuses new ones', async () => {
   await expect(first).rejects.toMatchObject({ code: 'CONNECTION_CLOSED', mayHaveRun: true });
   expect(calls.isOpen).toBe(false);
   await expect(call(0)).rejects.toMatchObject({ code: 'CONNECTION_CLOSED', mayHaveRun: false });
+});
+
+test('sent bytes are a sign of life even if new requests have refilled the buffer', () => {
+  const { clock, stream, calls, call } = connection();
+  stream.write = (bytes) => {
+    stream.bufferedBytes += bytes.length;
+    return true;
+  };
+  call(1_000).catch(() => undefined);
+  clock.advanceBy(1);
+  const isHeard = calls.ask();
+  call(5_000).catch(() => undefined);
+  clock.advanceBy(1);
+  expect(isHeard()).toBe(false);
+  stream.bufferedBytes -= 1_000;
+  expect(isHeard()).toBe(true);
 });

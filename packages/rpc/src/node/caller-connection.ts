@@ -142,9 +142,11 @@ export class CallerConnection {
    */
   ask(): () => boolean {
     const heardCount = this.#heardCount;
-    const waitingBytes = this.#channel.bufferedBytes;
+    const { bufferedBytes, sentBytes } = this.#channel;
     this.#driver.input({ type: 'ping' });
-    return () => this.#heardCount > heardCount || this.#channel.bufferedBytes < waitingBytes;
+    // Count sent bytes only if some were waiting: the system accepts new bytes even on a cut link.
+    const hasSent = (): boolean => bufferedBytes > 0 && this.#channel.sentBytes > sentBytes;
+    return () => this.#heardCount > heardCount || hasSent();
   }
 
   /** Makes a call with a single answer. */
@@ -286,6 +288,6 @@ function errorOf(failure: CallFailure): RpcError {
   return new RpcError(
     code,
     message,
-    remote === undefined ? { mayHaveRun } : { mayHaveRun, remote },
+    remote === undefined ? { mayHaveRun } : { mayHaveRun, remote, isReceived: true },
   );
 }
