@@ -113,7 +113,7 @@ export class WorldNode {
     this.#options.trace('resume');
     this.#isPaused = false;
     // Release the network first, so that waiting messages are handled before the node's deferred
-    // callbacks. The timers that became due run before both.
+    // callbacks. The timers that became due run before both, as in Node.js after SIGCONT.
     this.#options.network.release(this.address);
     this.#view.release();
   }

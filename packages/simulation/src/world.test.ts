@@ -149,6 +149,36 @@ describe('a world of cores', () => {
     expect(values(handles)[0]).toBe(4);
   });
 
+  it.each([1, 2, 3, 4])('resumes a node in the order of Node.js, with seed %i', (seed) => {
+    const world = new World({ seed });
+    const seen: string[] = [];
+    const core = {
+      step: (input: string) => {
+        seen.push(`core gets ${input}`);
+        return [];
+      },
+      nextDeadlineMs: () => (seen.includes('core gets tick') ? undefined : 100),
+    };
+    let endpoint: Endpoint | undefined;
+    world.addCore<string, never>('paused', (node, input) => {
+      endpoint = node.endpoint(7);
+      node.clock.schedule(node.clock.nowMs() + 100, () => seen.push('timer'));
+      node.openDatagrams(7, () => {
+        seen.push('message');
+        input('message');
+      });
+      return { core, tick: 'tick', execute: () => {} };
+    });
+    world.pause('paused');
+    world.addNode('sender', (node) => {
+      if (endpoint !== undefined) node.openDatagrams(7, () => {})(endpoint, Uint8Array.of(1));
+    });
+    world.run(500);
+    world.resume('paused');
+    world.run(501);
+    expect(seen).toEqual(['timer', 'message', 'core gets message', 'core gets tick']);
+  });
+
   it('restarts a crashed node with a new core', () => {
     const { world, handles } = createWorld();
     world.run(500);

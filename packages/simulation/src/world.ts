@@ -151,7 +151,7 @@ export class World {
     this.#node(name).pause();
   }
 
-  /** Resumes a paused node. Has no effect when it is not paused. */
+  /** Resumes a node if it is paused. Its overdue timers run before its waiting messages arrive. */
   resume(name: string): void {
     this.#node(name).resume();
   }
