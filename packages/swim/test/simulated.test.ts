@@ -1,9 +1,13 @@
 import type { SimulatedMember, SimulatedProtocol } from '@konsul/simulation';
 import { expect, expectTypeOf, test } from 'vitest';
-import { isSwimError } from '../src/index.js';
+import { isSwimError, Keyring } from '../src/index.js';
 import { packetType } from '../src/simulated/packet-type.js';
 import { protocol } from '../src/simulated/simulated-swim.js';
 import { tuningFromText } from '../src/simulated/tuning-from-text.js';
+import {
+  createMemberlistCodec,
+  type MemberlistCodecOptions,
+} from '../src/wire/memberlist-codec.js';
 
 test('the module for the simulator has the interface that the simulator expects', () => {
   expectTypeOf(protocol).toExtend<SimulatedProtocol>();
@@ -53,4 +57,28 @@ test('a packet is named after its first message, whatever envelopes it has', () 
   expect(packetType(Uint8Array.of(9))).toBe('compress');
   expect(packetType(new Uint8Array(0))).toBe('unknown');
   expect(packetType(Uint8Array.of(99))).toBe('unknown');
+});
+
+test.each([
+  { type: 'ping', seqNo: 1, node: 'a-member-with-a-long-name' },
+  {
+    type: 'indirect-ping',
+    seqNo: 1,
+    node: 'a-member-with-a-long-name',
+    target: Uint8Array.of(10, 0, 0, 1),
+    port: 7946,
+    wantsNack: true,
+  },
+] as const)('a $type keeps its name behind a label, and is `encrypt` with a key', (message) => {
+  const typeWith = (options: MemberlistCodecOptions): string => {
+    const codec = createMemberlistCodec({ ...options, randomNonce: () => new Uint8Array(12) });
+    return packetType(codec.encodePacket([codec.encodeMessage(message)], { checksum: false }));
+  };
+  const name = message.type === 'ping' ? 'ping' : 'indirectPing';
+  const keyring = new Keyring([new Uint8Array(16)]);
+  for (const label of ['', 'blue']) {
+    expect(typeWith({ label })).toBe(name);
+    expect(typeWith({ label, keyring, encryptionVersion: 0 })).toBe('encrypt');
+    expect(typeWith({ label, keyring, encryptionVersion: 1 })).toBe('encrypt');
+  }
 });
