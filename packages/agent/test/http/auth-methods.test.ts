@@ -418,7 +418,16 @@ describe('the keys of an issuer', () => {
     const trusted = { ...found, OIDCDiscoveryCACert: authority.pem };
     await acl.made('/v1/acl/auth-method', { ...method, Config: trusted });
     expect((await login(bearer))[0]).toBe(200);
+    expect(reasons.slice(1)).toEqual([expect.stringMatching(/^BoundAudiences is empty/)]);
     expect(await login(await signed({ sub: 'web' }))).toEqual([403, REFUSED]);
+
+    const bound = { ...trusted, BoundAudiences: ['konsul'] };
+    await acl.made('/v1/acl/auth-method', { ...method, Config: bound });
+    acl.api.clock.advanceBy(60_000);
+    reasons.length = 0;
+    expect((await login(bearer))[0]).toBe(200);
+    expect((await login(await signed({ sub: 'web', iss: issuer, aud: 'shop' })))[0]).toBe(403);
+    expect(reasons).toEqual(['it is for "shop", and not for any of BoundAudiences']);
   });
 
   test('that cannot be fetched do not affect other issuers', async () => {

@@ -12,25 +12,35 @@ const USABLE_MS = 3_600_000;
  * with an invented key could cause a request.
  */
 const PAUSE_MS = 30_000;
+/**
+ * The pause after a failed request when no usable keys are cached. It is short, because all logins
+ * fail meanwhile, and doubles with each further failure up to {@link PAUSE_MS}.
+ */
+const FIRST_PAUSE_MS = 1_000;
 /** The most issuers whose keys are kept, far more than anyone needs. */
 const SOURCE_COUNT_MAX = 256;
 
 /** A source of keys on another server. */
 export type RemoteKeys = Exclude<KeySource, { readonly type: 'keys' }>;
 
-interface Known {
-  readonly keys: Promise<JSONWebKeySet>;
-  /** When the keys were fetched. */
-  readonly gotAtMs: number;
-  /** When the keys were last requested, successfully or not. */
-  readonly askedAtMs: number;
+interface Issuer {
+  /** The keys of the last successful request. */
+  cached?: { readonly keys: JSONWebKeySet; readonly gotAtMs: number };
+  /** The request in progress. It never rejects. */
+  request?: Promise<void> | undefined;
+  /** The error of the last failed request. */
+  error?: unknown;
+  /** The number of requests that have failed in a row. */
+  failureCount: number;
+  /** No request is made before this time. */
+  pausedUntilMs: number;
 }
 
 /** Caches the keys of issuers. Simultaneous logins share one request to an issuer. */
 export class KeySets {
   readonly #fetch: FetchDocument;
   readonly #clock: Clock;
-  readonly #known = new Map<string, Known>();
+  readonly #issuers = new Map<string, Issuer>();
 
   constructor(fetch: FetchDocument, clock: Clock) {
     this.#fetch = fetch;
@@ -43,44 +53,61 @@ export class KeySets {
    * a DocumentError.
    */
   async get(source: RemoteKeys): Promise<JSONWebKeySet> {
-    const known = this.#known.get(nameOf(source));
-    if (known === undefined) return await this.#ask(source, undefined);
-    const nowMs = this.#clock.nowMs();
-    const ageMs = nowMs - known.gotAtMs;
-    if (ageMs >= USABLE_MS) return await this.#ask(source, undefined);
-    const isGood = ageMs < FRESH_MS || nowMs - known.askedAtMs < PAUSE_MS;
-    return isGood ? await known.keys : await this.#ask(source, known);
+    const issuer = this.#issuerOf(source);
+    const fresh = this.#keysYoungerThan(FRESH_MS, issuer);
+    if (fresh !== undefined) return fresh;
+    await this.#refresh(source, issuer);
+    const usable = this.#keysYoungerThan(USABLE_MS, issuer);
+    if (usable === undefined) throw issuer.error;
+    return usable;
   }
 
   /**
    * Fetches an issuer's keys again, because a token may be signed with a newer key. Returns
-   * undefined without fetching if the keys were requested within `PAUSE_MS`, and the cached keys if
-   * the fetch fails.
+   * undefined if the fetch fails, or if the keys were requested within `PAUSE_MS`.
    */
   async renew(source: RemoteKeys): Promise<JSONWebKeySet | undefined> {
-    const known = this.#known.get(nameOf(source));
-    const isNew = known !== undefined && this.#clock.nowMs() - known.askedAtMs < PAUSE_MS;
-    return isNew ? undefined : await this.#ask(source, known);
+    const issuer = this.#issuerOf(source);
+    const before = issuer.cached;
+    await this.#refresh(source, issuer);
+    return issuer.cached === before ? undefined : issuer.cached?.keys;
   }
 
-  async #ask(source: RemoteKeys, before: Known | undefined): Promise<JSONWebKeySet> {
+  /** Finds or adds an issuer. If there are too many, the least recently used one is forgotten. */
+  #issuerOf(source: RemoteKeys): Issuer {
     const name = nameOf(source);
-    const nowMs = this.#clock.nowMs();
-    const asked = { keys: this.#load(source), gotAtMs: nowMs, askedAtMs: nowMs };
-    this.#known.delete(name);
-    this.#known.set(name, asked);
-    const [oldest] = this.#known.keys();
-    if (this.#known.size > SOURCE_COUNT_MAX && oldest !== undefined) this.#known.delete(oldest);
+    const issuer = this.#issuers.get(name) ?? { failureCount: 0, pausedUntilMs: -Infinity };
+    this.#issuers.delete(name);
+    this.#issuers.set(name, issuer);
+    const [oldest] = this.#issuers.keys();
+    if (this.#issuers.size > SOURCE_COUNT_MAX && oldest !== undefined) this.#issuers.delete(oldest);
+    return issuer;
+  }
+
+  #keysYoungerThan(ageMs: number, { cached }: Issuer): JSONWebKeySet | undefined {
+    if (cached === undefined) return undefined;
+    return this.#clock.nowMs() - cached.gotAtMs < ageMs ? cached.keys : undefined;
+  }
+
+  /** Waits for the request in progress, or for a new one. Does nothing during a pause. */
+  async #refresh(source: RemoteKeys, issuer: Issuer): Promise<void> {
+    if (this.#clock.nowMs() < issuer.pausedUntilMs) return;
+    issuer.request ??= this.#ask(source, issuer);
+    await issuer.request;
+  }
+
+  async #ask(source: RemoteKeys, issuer: Issuer): Promise<void> {
     try {
-      return await asked.keys;
+      issuer.cached = { keys: await this.#load(source), gotAtMs: this.#clock.nowMs() };
+      issuer.failureCount = 0;
     } catch (error) {
-      if (this.#known.get(name) === asked) {
-        if (before === undefined) this.#known.delete(name);
-        else this.#known.set(name, { ...before, askedAtMs: nowMs });
-      }
-      if (before === undefined) throw error;
-      return await before.keys;
+      issuer.error = error;
+      issuer.failureCount += 1;
     }
+    const hasKeys = this.#keysYoungerThan(USABLE_MS, issuer) !== undefined;
+    const backoffMs = Math.min(PAUSE_MS, FIRST_PAUSE_MS * 2 ** (issuer.failureCount - 1));
+    issuer.pausedUntilMs = this.#clock.nowMs() + (hasKeys ? PAUSE_MS : backoffMs);
+    issuer.request = undefined;
   }
 
   async #load({ type, url, caCert }: RemoteKeys): Promise<JSONWebKeySet> {
