@@ -11,7 +11,11 @@ export type TemplateArgument = string | number;
 export class TemplateProblem extends Error {}
 
 type Source = (host: ConfigHost, args: readonly TemplateArgument[]) => TemplateValue;
-type Step = (input: readonly HostAddress[], args: readonly TemplateArgument[]) => TemplateValue;
+type Step = (
+  input: readonly HostAddress[],
+  args: readonly TemplateArgument[],
+  host: ConfigHost,
+) => TemplateValue;
 
 /**
  * Functions that can begin a template.
@@ -42,7 +46,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     const isChosen = selector(args);
     return input.filter((entry) => !isChosen(entry));
   },
-  sort: (input, [by = '']) => sorted(input, String(by)),
+  sort: (input, [by = ''], host) => sorted(input, String(by), host),
   unique: (input, [by = '']) => {
     const seen = new Set<string>();
     return input.filter((entry) => {
@@ -148,20 +152,47 @@ function attribute(entry: HostAddress, name: string): string {
   }
 }
 
-function sorted(input: readonly HostAddress[], by: string): readonly HostAddress[] {
-  const orders = by.split(',').map((word) => word.trim());
-  return [...input].sort((one, other) => {
-    for (const order of orders) {
-      const name = order.replace(/^[+-]/, '');
-      // Accept these sort orders, but ignore them. `GetPrivateInterfaces` and `GetPublicInterfaces`
-      // already begin with the interface that has the default route.
-      if (name === 'default' || name === 'size' || name === 'private') continue;
-      const [left, right] = [attribute(one, name), attribute(other, name)];
-      const difference = left.localeCompare(right, 'en', { numeric: true });
-      if (difference !== 0) return order.startsWith('-') ? -difference : difference;
-    }
-    return 0;
-  });
+type Order = (one: HostAddress, other: HostAddress) => number;
+
+/** Sorts by a list of orders such as `default,-size`; each later order breaks the ties so far. */
+function sorted(input: readonly HostAddress[], by: string, host: ConfigHost): HostAddress[] {
+  const orders = by.split(',').map((word) => orderOf(word.trim(), host));
+  return [...input].sort((one, other) =>
+    orders.reduce((difference, order) => difference || order(one, other), 0),
+  );
+}
+
+/** The order that a word names. A `-` before the name reverses it. */
+function orderOf(word: string, host: ConfigHost): Order {
+  const name = word.replace(/^[+-]/, '').toLowerCase();
+  const sign = word.startsWith('-') ? -1 : 1;
+  const firstIf =
+    (isFirst: (entry: HostAddress) => boolean): Order =>
+    (one, other) =>
+      sign * (Number(isFirst(other)) - Number(isFirst(one)));
+  switch (name) {
+    case 'default':
+      return firstIf((entry) => isDefault(host, entry));
+    case 'private':
+      // This order counts every special range of RFC 6890 as private, even loopback.
+      return firstIf(({ address }) => rangeOf(address) !== 'unicast');
+    case 'size':
+      // The largest network comes first. Sizes of IPv4 and IPv6 networks cannot be compared, so
+      // IPv4 comes first in both directions.
+      return (one, other) =>
+        Number(one.isIpv6) - Number(other.isIpv6) ||
+        sign * ((one.prefixLength ?? 0) - (other.prefixLength ?? 0));
+    case 'address':
+    case 'string':
+    case 'name':
+    case 'type':
+      return (one, other) =>
+        sign * attribute(one, name).localeCompare(attribute(other, name), 'en', { numeric: true });
+    default:
+      throw new TemplateProblem(
+        `"${word}" is no known sort order; address, default, name, private, size and type are`,
+      );
+  }
 }
 
 /** Networks by the RFC numbers that templates use. */

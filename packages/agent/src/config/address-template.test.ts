@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { fillAddressTemplate } from './address-template.js';
 import { type ConfigHost, defaultInterfaceOf } from './config-host.js';
 
-const loopback = { interfaceName: 'lo', address: '127.0.0.1', isIpv6: false };
+const loopback = { interfaceName: 'lo', address: '127.0.0.1', isIpv6: false, prefixLength: 8 };
 const outside = [
-  { interfaceName: 'docker0', address: '172.17.0.1', isIpv6: false },
-  { interfaceName: 'eth0', address: '10.1.2.3', isIpv6: false },
-  { interfaceName: 'eth0', address: 'fd00::3', isIpv6: true },
-  { interfaceName: 'eth0', address: 'fe80::1', isIpv6: true },
-  { interfaceName: 'eth1', address: '8.8.4.4', isIpv6: false },
+  { interfaceName: 'docker0', address: '172.17.0.1', isIpv6: false, prefixLength: 16 },
+  { interfaceName: 'eth0', address: '10.1.2.3', isIpv6: false, prefixLength: 24 },
+  { interfaceName: 'eth0', address: 'fd00::3', isIpv6: true, prefixLength: 48 },
+  { interfaceName: 'eth0', address: 'fe80::1', isIpv6: true, prefixLength: 64 },
+  { interfaceName: 'eth1', address: '8.8.4.4', isIpv6: false, prefixLength: 20 },
 ];
 
 const host = {
@@ -67,6 +67,26 @@ test.each([
   ],
 ])('%s %s', (template, problem) => {
   expect(fillAddressTemplate(template, host)).toEqual({ problem });
+});
+
+test.each([
+  ['default', '10.1.2.3 fd00::3 fe80::1 127.0.0.1 172.17.0.1 8.8.4.4'],
+  ['-default', '127.0.0.1 172.17.0.1 8.8.4.4 10.1.2.3 fd00::3 fe80::1'],
+  ['size', '127.0.0.1 172.17.0.1 8.8.4.4 10.1.2.3 fd00::3 fe80::1'],
+  ['-size', '10.1.2.3 8.8.4.4 172.17.0.1 127.0.0.1 fe80::1 fd00::3'],
+  ['+private', '127.0.0.1 172.17.0.1 10.1.2.3 fd00::3 fe80::1 8.8.4.4'],
+  ['-private', '8.8.4.4 127.0.0.1 172.17.0.1 10.1.2.3 fd00::3 fe80::1'],
+  ['Default, -type, -SIZE', 'fe80::1 fd00::3 10.1.2.3 8.8.4.4 172.17.0.1 127.0.0.1'],
+])('addresses sorted by "%s" are %s', (order, text) => {
+  expect(fillAddressTemplate(`{{ GetAllInterfaces | sort "${order}" }}`, host)).toEqual({ text });
+});
+
+test('an unknown sort order is refused even if there is only one address', () => {
+  expect(fillAddressTemplate('{{ GetAllInterfaces | limit 1 | sort "speed" }}', host)).toEqual({
+    problem: expect.stringContaining(
+      '"speed" is no known sort order; address, default, name, private, size and type are',
+    ),
+  });
 });
 
 test("the interface of the default route is read from Linux's routing table", () => {

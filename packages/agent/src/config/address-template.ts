@@ -57,7 +57,7 @@ function evaluate(action: string, host: ConfigHost): string {
     if (step === undefined) throw unknown(name, STEPS);
     if (typeof value === 'string')
       throw new TemplateProblem(`${name} needs interfaces, not a text`);
-    value = step(value, args);
+    value = step(value, args, host);
   }
   return typeof value === 'string' ? value : value.map(({ address }) => address).join(' ');
 }

@@ -8,6 +8,8 @@ export interface HostAddress {
   readonly interfaceName: string;
   readonly address: string;
   readonly isIpv6: boolean;
+  /** The length of the network's prefix, such as 24. Absent if the system does not report it. */
+  readonly prefixLength?: number;
 }
 
 /** The functions of the machine that are needed to read a configuration. Tests replace them. */
@@ -65,7 +67,12 @@ export const nodeConfigHost: ConfigHost = {
     Object.entries(networkInterfaces()).flatMap(([interfaceName, list]) =>
       (list ?? [])
         .filter((entry) => hasLoopback || !entry.internal)
-        .map(({ address, family }) => ({ interfaceName, address, isIpv6: family === 'IPv6' })),
+        .map(({ address, family, cidr }) => ({
+          interfaceName,
+          address,
+          isIpv6: family === 'IPv6',
+          ...(cidr === null ? {} : { prefixLength: Number(cidr.split('/')[1]) }),
+        })),
     ),
   defaultInterface() {
     try {

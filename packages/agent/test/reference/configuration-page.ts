@@ -22,6 +22,10 @@ given, except for a few keys such as \`datacenter\`, \`bind_addr\` and \`telemet
 agent binds and advertises may be templates such as
 \`{{ GetInterfaceIP "eth0" }}\`. Durations have units: \`"90s"\`, \`"1h30m"\`.
 
+In an address template, \`sort\` takes a list of orders such as \`"default,-size"\`, where \`-\` reverses an order:
+\`address\`, \`name\`, \`type\`, \`private\` (private addresses first), \`size\` (the largest network first, and always IPv4
+before IPv6) and \`default\` (the interface of the default route first; Konsul finds that route only on Linux).
+
 ↻ marks keys that take effect on a reload: SIGHUP, \`konsul reload\` or \`PUT /v1/agent/reload\`. All other keys need a
 restart; if one of them has changed, a reload names it in the agent's log. \`konsul validate FILE\` checks a configuration
 as a starting agent would, but does not test whether the data directory can be written or the ports are free.
