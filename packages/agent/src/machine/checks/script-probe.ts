@@ -1,13 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { startReason } from '@konsul/runtime';
+import { hasProcessGroups, signalGroup } from '../../outgoing/process-group.js';
 import { OutputTail } from './check-output.js';
 import type { Probe } from './probe.js';
 import { programOutput, programStatus } from './program-result.js';
 
 /**
  * Runs a program: passing if it exits with 0, warning with 1, critical with anything else or after
- * a signal. After the time limit, the program is killed with all its child processes.
+ * a signal. After the time limit, the program is killed with all its child processes; on Windows
+ * only the program itself is killed.
  *
  * @param command - the program and its arguments; it runs without a shell.
  */
@@ -18,11 +20,13 @@ export function createScriptProbe(command: readonly string[], outputBytesMax: nu
       const tail = new OutputTail(outputBytesMax);
       // Start a process group, so that the program's child processes can be killed with it.
       const child = spawn(program, parameters, {
-        detached: true,
+        detached: hasProcessGroups(),
         stdio: ['ignore', 'pipe', 'pipe'],
       });
       const abort = (): void => {
-        killGroup(child);
+        signalGroup(child, 'SIGKILL');
+        // Close the pipes: a child process that survives would keep them open, and the agent running.
+        for (const output of outputsOf(child)) output.destroy();
         reject(new Error('killed'));
       };
       const fail = (error: Error): void => {
@@ -48,13 +52,4 @@ export function createScriptProbe(command: readonly string[], outputBytesMax: nu
  */
 function outputsOf({ stdout, stderr }: ChildProcess): Readable[] {
   return [stdout, stderr].filter((output) => output !== null && output !== undefined);
-}
-
-function killGroup(child: ChildProcess): void {
-  if (child.pid === undefined) return;
-  try {
-    process.kill(-child.pid, 'SIGKILL');
-  } catch {
-    // Ignore the error: the program has already exited.
-  }
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../../test-support/eventually.js';
+import { actAsWindows } from '../../../test/support/act-as-windows.js';
 import { runProgram } from './run-program.js';
 
 const isRunning = (processId: number): boolean => {
@@ -41,4 +42,11 @@ test('ending the shell also ends the processes that it started', async () => {
   } finally {
     await rm(folder, { recursive: true });
   }
+});
+
+test('on Windows, which has no process groups, the program itself is ended', async () => {
+  actAsWindows();
+  const program = runProgram({ command: ['sleep', '100'], env: {}, input: '', isGroup: true });
+  program.kill('SIGTERM');
+  expect(await program.ended).toBe(128 + 9);
 });

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { startReason } from '@konsul/runtime';
 import type { ProcessSignal } from '@konsul/runtime/command-line';
+import { hasProcessGroups, signalGroup } from '../../outgoing/process-group.js';
 
 /** A program to start. Its output appears with that of the command. */
 export interface ProgramCall {
@@ -16,7 +17,8 @@ export interface ProgramCall {
   readonly input?: string;
   /**
    * Run the program in a process group of its own. Then the command can send signals to all its
-   * child processes, and Ctrl-C does not reach them directly.
+   * child processes, and Ctrl-C does not reach them directly. Windows has no process groups: there
+   * every signal kills the program alone.
    */
   readonly isGroup?: boolean;
 }
@@ -35,7 +37,7 @@ export interface RunningProgram {
 export function runProgram({ command, env, input, isGroup = false }: ProgramCall): RunningProgram {
   const [program = '', ...parameters] = command;
   const child = spawn(program, parameters, {
-    detached: isGroup,
+    detached: isGroup && hasProcessGroups(),
     env: { ...process.env, ...env },
     stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
   });
@@ -50,18 +52,10 @@ export function runProgram({ command, env, input, isGroup = false }: ProgramCall
       child.once('close', (exitCode, signal) => resolve(exitCode ?? signalCode(signal)));
     }),
     kill(signal) {
-      if (!isGroup || child.pid === undefined) child.kill(signal);
-      else signalGroup(child.pid, signal);
+      if (isGroup) signalGroup(child, signal);
+      else child.kill(signal);
     },
   };
-}
-
-function signalGroup(leaderId: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-leaderId, signal);
-  } catch {
-    // Ignore the error: all processes of the group have ended.
-  }
 }
 
 function signalCode(signal: NodeJS.Signals | null): number {
