@@ -70,7 +70,8 @@ async function startMember(
   closers.push(() => pool.close());
   const area = { datacenter, peerDatacenter };
   const transport = createAreaTransport({ area, pool, listener });
-  const member = createSwim({ name: identity.nodeName, profile: 'local', transport, bind });
+  const tuning = { streamTimeoutMs: 60_000 };
+  const member = createSwim({ name: identity.nodeName, tuning, transport, bind });
   await member.start();
   closers.push(() => member.stop());
   return { member, address: formatEndpoint(bind) };

@@ -30,7 +30,7 @@ async function startMember(name: string, options: ServerOptions) {
   const server = await servers.start(options);
   const member = createSwim({
     name,
-    profile: 'local',
+    tuning: { streamTimeoutMs: 60_000 },
     transport: server.transport,
     bind: server.endpoint,
   });
