@@ -55,7 +55,7 @@ export interface Agent {
   readonly gateway: RequestGateway | undefined;
   /**
    * Tells the other members that the agent leaves, then stops. A server first answers requests for
-   * a moment longer.
+   * `performance.leave_drain_time`, unless `stop` is called.
    */
   leave(): Promise<void>;
   /** Stops without announcing a leave, so the other members treat it as a crash. */

@@ -99,6 +99,8 @@ class RunningAgent implements Agent {
   readonly #context: PoolContext;
   readonly #options: AgentInsides;
   readonly #cancellations: (() => void)[] = [];
+  /** Functions that end the drain time after a leave early. */
+  readonly #drainEnds: (() => void)[] = [];
   #parts: Partial<Parts> = {};
   #tls: TlsCredentials | undefined;
   gateway: Agent['gateway'];
@@ -194,26 +196,31 @@ class RunningAgent implements Agent {
   async leave(): Promise<void> {
     const { member } = this.#parts;
     if (member === undefined) return await this.stop();
-    await this.#leavePools(member);
-    const { clock, config } = this.#context;
-    if (member instanceof Server) {
-      await new Promise<void>((resolve) => {
-        clock.schedule(clock.nowMs() + config.performance.leaveDrainTimeMs, resolve);
-      });
-    }
+    await this.#leaveCluster(member);
     await this.stop();
   }
 
   /** Leaves because of a request over HTTP. */
   async #leaveOnRequest(member: Server | Client): Promise<void> {
-    await this.#leavePools(member);
+    await this.#leaveCluster(member);
     // Send the answer to the HTTP caller before the port closes.
     this.#context.clock.defer(() => void this.#end(0));
   }
 
-  async #leavePools(member: Server | Client): Promise<void> {
+  /**
+   * Leaves the gossip pools. A server then keeps answering for `leave_drain_time`, because other
+   * agents call it until they hear that it has left. Stopping the agent ends this wait.
+   */
+  async #leaveCluster(member: Server | Client): Promise<void> {
     for (const cancel of this.#cancellations) cancel();
     await leaveInTime(() => member.leave(), this.#context);
+    if (!(member instanceof Server) || this.#stopping !== undefined) return;
+    const { clock, config, logger } = this.#context;
+    const drainMs = config.performance.leaveDrainTimeMs;
+    logger.info('draining requests before stopping', { drainMs });
+    await new Promise<void>((resolve) => {
+      this.#drainEnds.push(clock.schedule(clock.nowMs() + drainMs, resolve), resolve);
+    });
   }
 
   /** Runs reloads one after the other, so that the configuration of the last request wins. */
@@ -264,7 +271,7 @@ class RunningAgent implements Agent {
    */
   async #stopAll(): Promise<void> {
     const { connections, router, member, local, http, dns, watches } = this.#parts;
-    for (const cancel of this.#cancellations) cancel();
+    for (const cancel of [...this.#cancellations, ...this.#drainEnds]) cancel();
     // Drain the proxies first, since they need the other parts while they drain. They have their
     // own time limit.
     await this.#parts.proxies?.stop();

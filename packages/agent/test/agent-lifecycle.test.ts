@@ -83,8 +83,26 @@ test('an agent that cannot start leaves no open listener', async () => {
 });
 
 test('a leave over HTTP ends the agent with code 0', async () => {
-  agent = await startAgent(await config(), { logger });
+  agent = await startAgent(await config('performance { leave_drain_time = "1ms" }'), { logger });
   expect((await ask('/agent/leave', 'PUT')).status).toBe(200);
   expect(await agent.stopped).toBe(0);
   await expect(ask('/status/peers')).rejects.toThrow();
+});
+
+test('a server that has left over HTTP answers until a stop ends its drain time', async () => {
+  const lines: string[] = [];
+  const write = (line: string): void => void lines.push(line);
+  agent = await startAgent(await config('performance { leave_drain_time = "1h" }'), {
+    logger: createAgentLogger({ clock: systemClock, level: 'info', isJson: false, write }),
+  });
+  let outcome: number | undefined;
+  const leaving = ask('/agent/leave', 'PUT').then(({ status }) => {
+    outcome = status;
+  });
+  await expect.poll(() => outcome ?? lines.some((line) => line.includes('draining'))).toBeTruthy();
+  expect(outcome).toBeUndefined();
+  expect((await ask('/status/peers')).status).toBe(200);
+  await agent.stop();
+  await leaving;
+  expect(outcome).toBe(200);
 });

@@ -161,7 +161,7 @@ export interface AgentControl {
    * @returns a notice for the caller, if there is one.
    */
   join(address: string, options: { readonly isWan: boolean }): Promise<string | undefined>;
-  /** Leaves the cluster and resolves when that is done. The process then exits. */
+  /** Leaves the cluster, and waits for a server's `leave_drain_time`. The process then exits. */
   leave(): Promise<void>;
   /**
    * Declares a failed member as left. Rejects `INTERNAL` with `agent: No node found with name 'x'`.
