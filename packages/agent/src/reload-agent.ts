@@ -3,7 +3,7 @@ import type { AgentConfig } from './config/agent-config.js';
 import { backupServices } from './config/backup-service.js';
 import { changedKeys } from './config/changed-keys.js';
 import { reloadedTls } from './config/resolve-tls.js';
-import { readServerMaterial } from './config/tls-material.js';
+import { readReloadedMaterial } from './config/tls-material.js';
 import type { LiveConfig } from './control/live-config.js';
 import type { LocalServicesRuntime } from './machine/local-services-options.js';
 import type { HttpListeners } from './surfaces/http/http-listeners.js';
@@ -35,9 +35,12 @@ export async function reloadAgent(parts: ReloadedParts, wanted: AgentConfig): Pr
   const tls = reloadedTls(wanted, config.view);
   const next = { ...wanted, services, tls };
   const { reloaded, needRestart } = changedKeys(config.view.settings, next.settings);
-  const material = readServerMaterial(next);
-  http?.reload(next);
+  // Run every step that can fail before the first change. `local.reload` is the last such step: it
+  // checks all services and checks before it changes any.
+  const material = readReloadedMaterial(next, config.view);
+  const reloadHttps = http?.prepareReload(next);
   await local?.reload(next);
+  reloadHttps?.();
   if ((credentials === undefined) !== (material === undefined)) {
     logger.warn('TLS between servers begins and ends with a restart only');
   } else if (material !== undefined) credentials?.reload(material);

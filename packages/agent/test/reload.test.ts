@@ -196,6 +196,44 @@ describe('certificates', () => {
     expect(after).not.toBe(before);
   });
 
+  describe('and all other settings stay as they are if a reload fails because', () => {
+    const files = (): string => `ports { https = 8501 } ca_path = "${directory}/ca"
+      cert_file = "${directory}/cert.pem" key_file = "${directory}/key.pem"`;
+    const httpsOnly = (): string => `ports { https = 8501 } ca_path = "${directory}/ca"
+      tls { https { cert_file = "${directory}/cert.pem" key_file = "${directory}/key.pem" } }`;
+    const web = 'service { name = "web" }';
+    const withInvalidService = async (): Promise<AgentConfig> => {
+      const next = await config(files());
+      const services = [{ name: 'web', address: '0.0.0.0' }];
+      return { ...next, settings: { ...next.settings, services } };
+    };
+    const withForeignKey = async (listener: 'https' | 'internalRpc'): Promise<AgentConfig> => {
+      const next = await config(`${files()} ${web}`);
+      const keyFile = join(directory, 'foreign-key.pem');
+      await writeFile(keyFile, (await authority.issue({ dnsName: 'other' })).privateKeyPem);
+      return { ...next, tls: { ...next.tls, [listener]: { ...next.tls[listener], keyFile } } };
+    };
+
+    test.each([
+      ['a service is invalid', withInvalidService],
+      ['the key of HTTPS does not fit', () => withForeignKey('https')],
+      ['the key of the server port does not fit', () => withForeignKey('internalRpc')],
+      [
+        'the server port would lose its certificate',
+        () => config(`${httpsOnly()} tls { internal_rpc { verify_outgoing = true } } ${web}`),
+      ],
+    ])('%s', async (_, load) => {
+      const first = await issue();
+      const running = await start(files());
+      await issue();
+      const refusal = await running.reload(await load()).catch((error: unknown) => error);
+      const { serialNumber } = new X509Certificate(first.certificatePem);
+      expect(await shown(8501)).toBe(serialNumber);
+      expect(await (await ask('/agent/services')).json()).toEqual({});
+      expect(refusal).toMatchObject({ code: 'INVALID_CONFIG' });
+    });
+  });
+
   test('of clients are checked with the authorities of a directory', async () => {
     const own = await issue();
     await start(`ports { https = 8501 } ca_path = "${directory}/ca" cert_file = "${directory}/cert.pem"

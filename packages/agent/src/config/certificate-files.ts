@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { systemClock } from '@konsul/runtime';
 import { AgentError } from '../errors.js';
 import type { TlsConfig } from './agent-config.js';
@@ -131,6 +131,24 @@ export function readListenerPem(
   if (problem === undefined) return pem;
   const detail = `${section}.${problem.key} ${wordsOf(problem)}`;
   throw new AgentError('INVALID_CONFIG', detail, { cause: problem.cause });
+}
+
+/**
+ * Checks that TLS accepts a listener's certificate and key. The files may have changed since the
+ * configuration was validated.
+ *
+ * @throws AgentError `INVALID_CONFIG`, for example if the key belongs to another certificate.
+ */
+export function demandUsable(
+  section: string,
+  { cert, key }: Pick<SecureContextOptions, 'cert' | 'key'>,
+): void {
+  try {
+    createSecureContext({ cert, key });
+  } catch (cause) {
+    const detail = `${section}.cert_file cannot be used with key_file: ${reasonOf(cause)}`;
+    throw new AgentError('INVALID_CONFIG', detail, { cause });
+  }
 }
 
 function wordsOf({ path, cause }: FileProblem): string {

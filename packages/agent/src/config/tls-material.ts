@@ -1,6 +1,7 @@
 import { createTlsCredentials, type TlsCredentials, type TlsTrust } from '@konsul/rpc';
+import { AgentError } from '../errors.js';
 import type { AgentConfig } from './agent-config.js';
-import { readListenerPem } from './certificate-files.js';
+import { demandUsable, readListenerPem } from './certificate-files.js';
 
 /**
  * The TLS credentials of the server port and of all calls to such ports; undefined when none are
@@ -37,13 +38,33 @@ function credentialsOf(material: TlsTrust, config: AgentConfig): TlsCredentials 
 }
 
 /**
- * Reads the certificate files of the server port from disk. A reload replaces the content of the
- * running credentials with the result. Returns undefined if no authorities are configured, or if
- * the agent has no certificate and does not verify outgoing calls.
+ * Reads the certificate files of the server port for a reload, and checks that the running
+ * credentials can be replaced with them.
+ *
+ * @throws AgentError INVALID_CONFIG naming the key that cannot be used.
+ */
+export function readReloadedMaterial(
+  next: AgentConfig,
+  running: AgentConfig,
+): TlsTrust | undefined {
+  const material = readServerMaterial(next);
+  if (material === undefined) return undefined;
+  const { certificatePem: cert, privateKeyPem: key } = material;
+  if (cert === undefined && running.isServer && running.tls.internalRpc.certFile !== undefined) {
+    const detail = 'tls.internal_rpc.cert_file of a server can be removed only by a restart';
+    throw new AgentError('INVALID_CONFIG', detail);
+  }
+  demandUsable('tls.internal_rpc', { cert, key });
+  return material;
+}
+
+/**
+ * Reads the certificate files of the server port from disk. Returns undefined if no authorities are
+ * configured, or if the agent has no certificate and does not verify outgoing calls.
  *
  * @throws AgentError INVALID_CONFIG naming the key and the file that cannot be used.
  */
-export function readServerMaterial(config: AgentConfig): TlsTrust | undefined {
+function readServerMaterial(config: AgentConfig): TlsTrust | undefined {
   const { internalRpc } = config.tls;
   const { cert, key, ca } = readListenerPem('tls.internal_rpc', internalRpc);
   // Ignore a certificate if no authorities are configured. A certificate alone is enough for HTTPS,

@@ -50,7 +50,7 @@ export async function loadDefinitions(options: LoadOptions): Promise<void> {
  * changed.
  */
 export async function reloadDefinitions(options: Omit<LoadOptions, 'clock'>): Promise<void> {
-  const { config, maker, registry, store } = options;
+  const { config, maker, registry, store, logger } = options;
   const configured = configuredRecords(config, maker);
   const serviceIds = new Set(configured.services.map(({ service }) => service.service.id));
   const checks = checksWithService(configured, options);
@@ -70,7 +70,11 @@ export async function reloadDefinitions(options: Omit<LoadOptions, 'clock'>): Pr
     registry.putService(service, [], { replacesChecks: false });
   }
   for (const check of checks) registry.refreshCheck(check);
-  await Promise.all(removals);
+  // Only log a disk error: the changes are in force, so the rest of the reload must follow.
+  for (const removal of await Promise.allSettled(removals)) {
+    if (removal.status === 'fulfilled') continue;
+    logger.warn('the file of a removed service or check stays', { error: removal.reason });
+  }
 }
 
 interface ConfiguredRecords {

@@ -362,6 +362,16 @@ describe('services and checks in the configuration', () => {
     expect(local.checks().get('late')).toMatchObject({ serviceName: 'api', status: 'critical' });
   });
 
+  test('are removed by a reload even if the disk fails', async () => {
+    const config = { ...localConfig, services: [web] };
+    const local = await rig.start({ config, dataDirectory: { path: '/data', disk: rig.disk } });
+    await local.updateTtl('service:web', { status: 'passing', output: 'ok' });
+    rig.disk.inject({ operation: 'remove', code: 'EIO' });
+    await local.reload({ ...config, services: [], nodeMeta: { rack: 'r2' } });
+    await rig.pass(1);
+    expect(rig.gateway.services('n1')).toEqual([]);
+  });
+
   test('that are impossible change nothing at a reload', async () => {
     const config = { ...localConfig, services: [web] };
     const local = await rig.start({ config });

@@ -1,6 +1,6 @@
 import { trustAnchors } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
-import { readListenerPem } from '../../config/certificate-files.js';
+import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { AgentError } from '../../errors.js';
 import type { LocalAgent } from '../../features/agent/local-agent.js';
 import type { RequestGateway } from '../../request/gateway.js';
@@ -20,8 +20,13 @@ export interface HttpListeners {
    * this function returns, until `start` is called again without it.
    */
   start(unavailable?: () => string): Promise<void>;
-  /** Reads the certificates of a configuration again, and uses them for new connections. */
-  reload(config: AgentConfig): void;
+  /**
+   * Reads and checks the certificates of a configuration, without using them yet.
+   *
+   * @returns a function that makes new connections use them.
+   * @throws AgentError `INVALID_CONFIG` if they cannot be used.
+   */
+  prepareReload(config: AgentConfig): () => void;
   stop(): Promise<void>;
 }
 
@@ -78,10 +83,13 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
         throw error;
       }
     },
-    reload(next): void {
-      if (config.listeners.https.length === 0) return;
+    prepareReload(next): () => void {
+      if (config.listeners.https.length === 0) return () => undefined;
       const tls = loadCertificate(next);
-      for (const server of started) server.useCertificate(tls);
+      demandUsable('tls.https', tls);
+      return () => {
+        for (const server of started) server.useCertificate(tls);
+      };
     },
     stop,
   };
