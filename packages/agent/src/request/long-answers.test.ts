@@ -9,15 +9,16 @@ import {
   type RpcHandler,
 } from '@konsul/rpc';
 import { createSystemRng, systemClock } from '@konsul/runtime';
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { kvList } from '../features/kv/endpoints.js';
 import type { KvPair } from '../features/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
 import { applyCommand } from '../features/state-machine.js';
 import { StateHolder } from '../store/state-holder.js';
+import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
-import type { Endpoint } from './endpoint.js';
+import type { Endpoint, ServerEndpoint } from './endpoint.js';
 import { answerEnvelopeCodec, requestEnvelopeCodec } from './envelope-codec.js';
 import { REQUEST_METHOD } from './forwarder.js';
 import { answerInParts, LONG_REQUEST_METHOD } from './long-call.js';
@@ -223,6 +224,35 @@ describe('lists that are longer than a frame', () => {
     const { value } = await client.read(kvList, few);
     expect(value).toHaveLength(10);
     expect(turns.count).toBeLessThan(60);
+  });
+});
+
+describe('a long list whose last item is hidden is marked as filtered', () => {
+  const may = Object.assign(({ name }: AclDemand) => name !== keys.at(-1), {
+    bearer: { accessorId: 'reader', isAnonymous: false },
+  });
+  const authorizer: Authorizer = { verdictOf: () => may };
+
+  test('if it is read from the state', async () => {
+    const leader = await listen(createPath({ role: {}, authorizer }));
+    const answer = await createPath({ servers: { dc1: leader } }).read(kvList, everything);
+    expect([keysOf(answer.value), answer.isTrimmed]).toEqual([keys.slice(0, -1), true]);
+  });
+
+  test('if a server half makes it', async () => {
+    const served: ServerEndpoint<typeof everything, readonly KvPair[]> = {
+      ...kvList,
+      kind: 'server',
+      isLeaderOnly: false,
+      isRepeatable: true,
+    };
+    const { value: pairs } = await createPath({ role: {} }).read(kvList, everything);
+    const leader = createPath({ role: { serve: async () => pairs }, authorizer });
+    const onTrimmed = vi.fn();
+    expect(keysOf(await leader.serve(served, everything, { onTrimmed }))).toEqual(
+      keys.slice(0, -1),
+    );
+    expect(onTrimmed).toHaveBeenCalledOnce();
   });
 });
 

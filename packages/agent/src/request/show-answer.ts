@@ -15,8 +15,8 @@ export interface PartOptions {
 export interface Found {
   readonly value: unknown;
   /**
-   * Produces the value a second time, because a list may be an iterator that can only be read once.
-   * If absent, the header that reports hidden items covers only the first part of a long list.
+   * Produces the value a second time. It must be given if the value may be an iterator, which can
+   * only be read once. Default: `value` itself.
    */
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
@@ -25,11 +25,11 @@ export interface Found {
 /**
  * Builds the answer, with only those items that the caller may see. A list that is too large for
  * one turn of the event loop is sent in parts. The header that reports hidden items precedes the
- * first part, so the whole list is searched for hidden items beforehand if `again` is given.
+ * first part, so the whole list is searched for hidden items beforehand.
  */
 export async function showAnswer(
   call: Call,
-  { value, again, metadata }: Found,
+  { value, again = () => value, metadata }: Found,
   { may, parts }: { readonly may: AclVerdict; readonly parts: PartOptions },
 ): Promise<Answer> {
   const { endpoint } = call;
@@ -52,7 +52,6 @@ export async function showAnswer(
   const isMarked =
     isTrimmed ||
     (isNamed(may) &&
-      again !== undefined &&
       (await isAnyPart(new ListParts(again() as Iterable<unknown>, partWeightMax), turns, (part) =>
         isTold(show(part)),
       )));

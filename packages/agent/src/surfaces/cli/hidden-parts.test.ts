@@ -21,6 +21,8 @@ test.each([
   expect(told.stderr.match(/the answer is not complete/g)).toHaveLength(1);
   const untold = await new FakeHost({ [`GET /v1/${path}`]: denying }).run(...words);
   expect(untold.stderr).toMatch(/may not be complete.*no token was given/);
+  const anonymous = new FakeHost({ [`GET /v1/${path}`]: denying });
+  expect((await anonymous.run(...words, '-token=anonymous')).stderr).toBe(untold.stderr);
   const whole = await new FakeHost({ [`GET /v1/${path}`]: denying }).run(...words, '-token=x');
   expect(whole.stderr).not.toMatch(/complete/);
 });

@@ -7,16 +7,17 @@ export type HiddenParts = 'none' | 'some' | 'unknown';
 
 /**
  * Determines from the headers of an answer whether access control has removed something. The agent
- * never tells this to a caller without a token. If the default policy is `deny`, such a caller may
- * well be missing items, so the result is `unknown`.
+ * never tells this to a caller who sends no token, or the anonymous token. If the default policy is
+ * `deny`, such a caller may well be missing items, so the result is `unknown`.
  */
 export function hiddenParts(
   { headers }: Pick<HttpResponse, 'headers'>,
-  hasToken: boolean,
+  token: string | undefined,
 ): HiddenParts {
   const header = (name: string): string => String(headers[name] ?? '').toLowerCase();
   if (header('x-consul-results-filtered-by-acls') === 'true') return 'some';
-  return !hasToken && header('x-consul-default-acl-policy') === 'deny' ? 'unknown' : 'none';
+  const isAnonymous = token === undefined || token === '' || token === 'anonymous';
+  return isAnonymous && header('x-consul-default-acl-policy') === 'deny' ? 'unknown' : 'none';
 }
 
 /** Paths below `/v1/` that answer with a list, from which access control removes items. */

@@ -87,7 +87,7 @@ export class ApiClient {
       ...(call.signal === undefined ? {} : { signal: call.signal }),
     });
     if (response.status === 200 || call.accepts?.includes(response.status) === true) {
-      const hidden = hiddenParts(response, token !== undefined && token !== '');
+      const hidden = hiddenParts(response, token);
       this.#tellOfHiddenParts(call, hidden);
       return { ...response, hidden };
     }
