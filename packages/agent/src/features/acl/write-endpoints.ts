@@ -48,8 +48,8 @@ function change<Input, Value>(
   };
 }
 
-/** Whether a token is global. True for unknown tokens too. */
-export function isKnownGlobal(accessorId: string, state: State): boolean {
+/** Whether a token is global, or does not exist in this datacenter. */
+export function isGlobalOrUnknown(accessorId: string, state: State): boolean {
   return tokensOf(state).byAccessor(accessorId)?.isLocal !== true;
 }
 
@@ -111,13 +111,13 @@ export const tokenUpdate: WriteEndpoint<TokenUpdate, AclToken> = change(
   updateToken,
   {
     response: tokenTable.record,
-    isGlobal: ({ token }, state) => isKnownGlobal(token.accessorId, state),
+    isGlobal: ({ token }, state) => isGlobalOrUnknown(token.accessorId, state),
   },
 );
 export const tokenDelete: WriteEndpoint<AccessorInput, boolean> = {
   ...change('ACL.TokenDelete', deleteToken, {
     response: outcomeCodec,
-    isGlobal: ({ accessorId }, state) => isKnownGlobal(accessorId, state),
+    isGlobal: ({ accessorId }, state) => isGlobalOrUnknown(accessorId, state),
   }),
   rule: {
     ...writer,

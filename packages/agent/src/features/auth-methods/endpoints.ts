@@ -15,7 +15,7 @@ import type { AclToken } from '../acl/model.js';
 import type { IdInput } from '../acl/policy-commands.js';
 import { tokenTable } from '../acl/table.js';
 import { type AccessorInput, deleteToken } from '../acl/token-commands.js';
-import { isKnownGlobal } from '../acl/write-endpoints.js';
+import { isGlobalOrUnknown } from '../acl/write-endpoints.js';
 import { writtenEverywhere } from '../federation/global-writes.js';
 import { deleteAuthMethod, type MethodInput, setAuthMethod } from './method-commands.js';
 import type {
@@ -210,7 +210,9 @@ export const aclLogout: WriteEndpoint<AccessorInput, boolean> = {
     rule: anybody,
     response: outcomeCodec,
   }),
-  ...writtenEverywhere(deleteToken, ({ accessorId }, state) => isKnownGlobal(accessorId, state)),
+  ...writtenEverywhere(deleteToken, ({ accessorId }, state) =>
+    isGlobalOrUnknown(accessorId, state),
+  ),
   rule: {
     ...anybody,
     authorise(request, state, may) {
