@@ -23,6 +23,7 @@ let failures: Map<string, Error>;
 let asked: string[];
 let relays: string[];
 let isExpected: boolean;
+let isStopped: boolean;
 let tellNews: () => void;
 
 beforeEach(() => {
@@ -31,6 +32,7 @@ beforeEach(() => {
   asked = [];
   relays = ['hub', 'hub2'];
   isExpected = false;
+  isStopped = false;
   tellNews = () => undefined;
 });
 
@@ -50,6 +52,7 @@ const known: Relays = {
       .map((datacenter) => ({ datacenter, hasWay: (name) => name === `s1.${datacenter}` })),
   mayRelay: () => true,
   isExpected: () => isExpected,
+  isStopped: () => isStopped,
   failuresOf: (datacenter) =>
     datacenter === 'hub2' ? [{ server: 's1.hub2', reason: 'connection refused' }] : [],
   onChanged(listener) {
@@ -155,6 +158,15 @@ describe('a call to another datacenter', () => {
     });
     expect(await send(callOf(kvApply))).toMatchObject({ metadata: { route: ['dc3'] } });
     expect(clock.nowMs()).toBe(1234);
+  });
+
+  test('is refused at once by a server that stops, so that a client agent asks another', async () => {
+    relays = [];
+    isExpected = true;
+    isStopped = true;
+    const refusal = await send(callOf(kvApply));
+    expect([refusal, clock.nowMs()]).toMatchObject([{ code: 'NOT_READY' }, 0]);
+    expect(await send(callOf(kvApply, ['dc1']))).toMatchObject({ code: 'DATACENTER_UNREACHABLE' });
   });
 
   test('waits for four seconds at most, and not at all in a relay', async () => {

@@ -84,6 +84,11 @@ export class FarCalls {
         news.forget();
         const found = await this.#byAnyWay(call, datacenter);
         if (found instanceof Answer) return found;
+        // A stopping server has closed its areas. `NOT_READY` makes a client agent repeat the call,
+        // which then reaches another server. A held write would fail when the port closes.
+        if (isFirst && relays?.isStopped() === true) {
+          throw new RequestError('NOT_READY', 'this server is stopping');
+        }
         const isHopeful = isFirst && relays?.isExpected(datacenter) === true;
         if (!isHopeful || clock.nowMs() >= untilMs) throw this.#noWay(call, datacenter, found);
         await news.wait(pauseMs, clock, call.signal);

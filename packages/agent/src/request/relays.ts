@@ -22,6 +22,8 @@ export interface Relays {
    * about to join an area with it.
    */
   isExpected(datacenter: string): boolean;
+  /** Whether this server is stopping, and so gets no new routes. */
+  isStopped(): boolean;
   /** Why servers of a linked datacenter cannot be called. */
   failuresOf(datacenter: string): readonly Pick<WayFailure, 'server' | 'reason'>[];
   /**

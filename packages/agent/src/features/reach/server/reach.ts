@@ -52,6 +52,7 @@ export class Reach implements Relays {
   readonly #core: ReachCore;
   readonly #listeners = new Set<() => void>();
   #driver: Driver<ReachInput, ReachEffect> | undefined;
+  #isStopped = false;
 
   constructor(parts: ReachParts) {
     this.#parts = parts;
@@ -76,7 +77,12 @@ export class Reach implements Relays {
   }
 
   stop(): void {
+    this.#isStopped = true;
     this.#driver?.stop();
+  }
+
+  isStopped(): boolean {
+    return this.#isStopped;
   }
 
   /** Answers the heartbeat of a server in another datacenter. */
