@@ -67,13 +67,19 @@ export async function endSession(visitor, { servers: [agent] }) {
   assert.equal((await agent.get('/v1/kv/jobs/backup'))[0].Session, undefined);
 }
 
-/** The visitor checks a connection that is denied, and allows it on the intentions page. */
+/**
+ * The visitor checks a connection that is denied, and allows it on the intentions page. The first
+ * attempt is refused, because somebody else has written the intention since the check.
+ */
 export async function allowConnection(visitor, { servers: [agent] }) {
   await visitor.turnTo('intentions');
   await visitor.fill('Source', 'web');
   await visitor.fill('Destination', 'db');
   await visitor.press('Check');
   await visitor.sees('web may not connect to db.');
+  await agent.put('/v1/connect/intentions/exact?source=web&destination=db', { Action: 'deny' });
+  await visitor.confirm('Allow');
+  await visitor.sees('Nothing was changed: somebody else has just changed the intentions of db.');
   await visitor.confirm('Allow');
   await visitor.sees('web may connect to db.');
   const [{ SourceName, Action }] = await agent.get('/v1/connect/intentions');

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, askJson } from '../data/api';
+import { askJson } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { matching } from '../data/words';
@@ -8,21 +8,14 @@ import { Confirmed, Field, Problem, Search } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
+import { changeIntention, type Intention, queryOf, readIntention } from './intention-writes';
 
-interface Ends {
-  readonly SourceName: string;
-  readonly DestinationName: string;
-}
-
-interface Intention extends Ends {
-  /** Absent if the intention has per-request HTTP permissions instead of one action. */
-  readonly Action?: string;
-  readonly Description?: string;
-  readonly Meta?: Readonly<Record<string, string>>;
-}
-
-function queryOf({ SourceName, DestinationName }: Ends): string {
-  return `source=${encodeURIComponent(SourceName)}&destination=${encodeURIComponent(DestinationName)}`;
+/** The result of checking a connection. */
+interface Checked {
+  readonly query: string;
+  readonly Allowed: boolean;
+  /** The intention between exactly these two services at the time of the check. */
+  readonly present: Intention | undefined;
 }
 
 /**
@@ -37,9 +30,7 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
   const remove = (one: Intention): JSX.Element => (
     <Confirmed
       label="Delete"
-      onConfirm={() =>
-        action.run(() => ask(`connect/intentions/exact?${queryOf(one)}`, { method: 'DELETE' }))
-      }
+      onConfirm={() => action.run(() => changeIntention(one, one, 'delete'))}
     >
       Delete the intention from {one.SourceName} to {one.DestinationName}? The next matching
       intention, or the default, then decides about these connections.
@@ -50,7 +41,7 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
       <Head title="Intentions" live={live}>
         Rules for connections between services. The first one that matches decides.
       </Head>
-      {live.value !== undefined && <Decision intentions={all} />}
+      {live.value !== undefined && <Decision />}
       {live.value?.length === 0 && (
         <Empty>There is no intention, so the default decides about every connection.</Empty>
       )}
@@ -89,26 +80,24 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
  * A form that checks whether one service may connect to another, and offers to reverse that
  * decision.
  */
-function Decision({ intentions }: { readonly intentions: readonly Intention[] }): JSX.Element {
+function Decision(): JSX.Element {
   const [source, setSource] = useState('');
   const [destination, setDestination] = useState('');
-  const [answer, setAnswer] = useState<{ readonly query: string; readonly Allowed: boolean }>();
+  const [answer, setAnswer] = useState<Checked>();
   const action = useAction();
   const ends = { SourceName: source.trim(), DestinationName: destination.trim() };
   const query = queryOf(ends);
   const check = async (): Promise<void> => {
+    // Read the intention first. If it changes between the two requests, a later write is refused.
+    const present = await readIntention(ends);
     const { Allowed } = await askJson<{ Allowed: boolean }>(`connect/intentions/check?${query}`);
-    setAnswer({ query, Allowed });
+    setAnswer({ query, Allowed, present });
   };
-  const present = intentions.find((one) => queryOf(one) === query);
+  const present = answer?.present;
   const loss =
     present !== undefined && !present.Action && ' This deletes the rules for single HTTP requests.';
-  const set = async (Action: string): Promise<void> => {
-    const { Description, Meta } = present ?? {};
-    const body = JSON.stringify({ Action, Description, Meta });
-    await ask(`connect/intentions/exact?${query}`, { method: 'PUT', body });
-    await check();
-  };
+  const set = (change: 'allow' | 'deny'): Promise<void> =>
+    changeIntention(ends, present, change).finally(check);
   return (
     <div class="card">
       <form

@@ -250,6 +250,47 @@ test('intentions for single HTTP requests must have the action allow or deny', a
   });
 });
 
+describe('an intention with ?cas', () => {
+  const path = `${BASE}/exact?source=web&destination=db`;
+  const index = async (): Promise<number> =>
+    (parse(await api.get(path)) as { ModifyIndex: number }).ModifyIndex;
+  const put = async (cas: number, Action: string): Promise<string> =>
+    (await api.put(`${path}&cas=${cas}`, { Action })).body;
+  const remove = async (cas: number): Promise<string> =>
+    (await api.send('DELETE', `${path}&cas=${cas}`)).body;
+
+  test('of 0 is created by one of two callers, beside the intentions of other sources', async () => {
+    await say('api', 'db', 'deny');
+    const [allow, deny] = await Promise.all([put(0, 'allow'), put(0, 'deny')]);
+    expect([allow, deny].sort()).toEqual(['false', 'true']);
+    expect(await isAllowed('web', 'db')).toBe(allow === 'true');
+    expect(await isAllowed('api', 'db')).toBe(false);
+  });
+
+  test('is changed and deleted only if nobody has changed it since it was read', async () => {
+    await say('web', 'db', 'allow');
+    const outdated = await index();
+    await say('web', 'db', 'deny');
+    expect([await put(outdated, 'allow'), await remove(outdated)]).toEqual(['false', 'false']);
+    expect(await isAllowed('web', 'db')).toBe(false);
+    expect(await put(await index(), 'allow')).toBe('true');
+    expect(await isAllowed('web', 'db')).toBe(true);
+    const last = await index();
+    expect(await remove(last)).toBe('true');
+    expect([await put(last, 'deny'), await remove(0)]).toEqual(['false', 'true']);
+    expect(parse(await api.get(BASE))).toEqual([]);
+  });
+
+  test('is read under every spelling of the destination that a write accepts', async () => {
+    await say('web', 'DB', 'deny');
+    expect(await put(await index(), 'allow')).toBe('true');
+  });
+
+  test('that is no number is refused', async () => {
+    expect((await api.put(`${path}&cas=x`, { Action: 'deny' })).status).toBe(400);
+  });
+});
+
 function writeSources(...Sources: readonly object[]): ReturnType<typeof api.put> {
   return api.put('/v1/config', { Kind: 'service-intentions', Name: 'db', Sources });
 }

@@ -82,7 +82,8 @@ function kindOf(request: ApiRequest): string {
   throw new HttpError(400, `invalid config entry kind: ${request.parameter('kind')}`);
 }
 
-function conditionOf(request: ApiRequest): Condition {
+/** Reads `?cas`. @throws HttpError 400 if it is no index. */
+export function conditionOf(request: ApiRequest): Condition {
   if (!request.query.has('cas')) return { isConditional: false, expectedIndex: 0 };
   return {
     isConditional: true,

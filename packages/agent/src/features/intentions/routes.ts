@@ -5,9 +5,13 @@ import { type ApiResponse, json } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import { onlyDefault, record, text as textField } from '../../kit/http/json-decode.js';
 import type { Route } from '../../kit/http/route.js';
+import { foldCase } from '../../store/byte-string.js';
 import { filterOf } from '../catalog/list-query.js';
+import { conditionOf } from '../config-entries/routes.js';
+import type { ConfigEntry } from '../config-entries/table.js';
 import type { RouteContext } from '../route-context.js';
 import { readDefinition, serviceName } from './body.js';
+import { changeEntry } from './change-entry.js';
 import { type Ends, settingOf } from './commands.js';
 import { defaultDecision } from './default-rule.js';
 import {
@@ -24,7 +28,13 @@ import {
   missing,
   readIntention,
 } from './id-routes.js';
-import { concerns, type Intention } from './model.js';
+import {
+  concerns,
+  type Intention,
+  intentionsOf,
+  withIntention,
+  withoutIntention,
+} from './model.js';
 import { intentionSchema, intentionView, reasonOf } from './views.js';
 
 const authorizeBody = record({
@@ -51,17 +61,8 @@ export function intentionRoutes(context: RouteContext): readonly Route[] {
       summary: 'Reads, sets or deletes the intention between two services.',
       methods: {
         GET: (request) => readExact(context, request),
-        PUT: async (request) => {
-          const ends = endsOf(request);
-          const definition = await readDefinition(request, '', () => ends);
-          return json(
-            await context.gateway.write(intentionApply, settingOf(definition), request.options),
-          );
-        },
-        DELETE: async (request) => {
-          const command = { type: 'intention-delete', ...endsOf(request) } as const;
-          return json(await context.gateway.write(intentionApply, command, request.options));
-        },
+        PUT: (request) => setExact(context, request),
+        DELETE: (request) => deleteExact(context, request),
       },
     },
     {
@@ -113,15 +114,47 @@ function endsOf(request: ApiRequest): Ends {
 
 function readExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { source, destination } = endsOf(request);
+  // Ignore the letter case of the destination, as writes do.
+  const folded = foldCase(destination);
   let found: Intention | undefined;
   return answerGathered(context, request, {
     endpoint: intentionList,
     query: EVERY_INTENTION,
     gather(part) {
-      found ??= part.find((one) => one.source === source && one.destination === destination);
+      found ??= part.find((one) => one.source === source && foldCase(one.destination) === folded);
     },
     answer: () => (found === undefined ? missing() : json(intentionView(found))),
   });
+}
+
+async function setExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { isConditional, expectedIndex } = conditionOf(request);
+  const ends = endsOf(request);
+  const definition = await readDefinition(request, '', () => ends);
+  const isDone = isConditional
+    ? await changeEntry(context, request, ends.destination, (entry) =>
+        indexOf(entry, ends) === expectedIndex ? withIntention(entry, definition) : 'unchanged',
+      )
+    : await context.gateway.write(intentionApply, settingOf(definition), request.options);
+  return json(isDone);
+}
+
+async function deleteExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { isConditional, expectedIndex } = conditionOf(request);
+  const ends = endsOf(request);
+  const command = { type: 'intention-delete', ...ends } as const;
+  const isDone = isConditional
+    ? await changeEntry(context, request, ends.destination, (entry) => {
+        if (indexOf(entry, ends) !== expectedIndex) return 'unchanged';
+        return (entry && withoutIntention(entry, ends.source)) ?? 'deleted';
+      })
+    : await context.gateway.write(intentionApply, command, request.options);
+  return json(isDone);
+}
+
+/** The `ModifyIndex` of an intention in its destination's config entry; 0 if it does not exist. */
+function indexOf(entry: ConfigEntry | undefined, { source }: Ends): number {
+  return (entry && intentionsOf(entry).find((one) => one.source === source))?.modifyIndex ?? 0;
 }
 
 function answerMatch(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
