@@ -18,7 +18,7 @@ import {
 /** `global undo`. */
 export const globalUndo: CliCommand = {
   usage: '[options] KEY',
-  help: `Restores the previous value of a global entry in all datacenters. The undo fails and changes nothing if somebody writes the entry after the command has read its history. Root certificates have a history, but cannot be restored. The undo is a change itself, so a second undo reverts the first; use -to to go further back. ${KEY_FORMS}`,
+  help: `Restores the previous value of a global entry in all datacenters. The undo fails and changes nothing if somebody writes the entry after the command has read its history. Root certificates have a history, but cannot be restored. The undo is a change itself, so a second undo reverts the first; use -to to go further back. A halted or aborted rollout needs no undo: it is rolled back already, and is not in the history. ${KEY_FORMS}`,
   flags: [
     ...clientFlags,
     ...confirmFlags,

@@ -8,6 +8,8 @@ import { notesOf, progressOf } from './render.js';
 const RETRY_INTERVAL_MS = 1000;
 /** Failures in a row that are tolerated, for example during the election of a leader. */
 const FAILURES_MAX = 30;
+const ROLLED_BACK =
+  'The rollout is rolled back automatically. Do not run "konsul global undo": it would revert the change before this rollout.';
 
 /**
  * Prints each step of a rollout until it ends.
@@ -34,6 +36,7 @@ export async function follow(
     const line = [`Rollout ${id} is ${state} at wave ${progressOf(rollout)}`, ...notesOf(rollout)];
     if (line.join('; ') !== told) tell(line.join('; '));
     told = line.join('; ');
+    if (state === 'halted') tell(ROLLED_BACK);
     if (state !== 'open' && state !== 'paused') return state === 'done' ? 0 : 1;
   }
 }
