@@ -279,6 +279,12 @@ async function services(directory, judge) {
   const ask = (name) => ({ at: server.address, name });
   await judge.expect('a service with a failing check', 'checks-failing', ask('web'));
   await judge.expect('a service in maintenance', 'maintenance', ask('api'));
+  const Connect = { SidecarService: {} };
+  await one.put('/v1/agent/service/register', { Name: 'db', Port: 5432, Connect });
+  await eventually('the sidecar is registered', async () => {
+    assert.equal((await server.get('/v1/health/connect/db')).length, 1);
+  });
+  await judge.expect('a sidecar proxy that does not run', 'proxy-failing', ask('db'));
   await left.put('/v1/agent/leave');
   await gone.stop('SIGKILL');
   const statusOf = async (name) => {

@@ -88,3 +88,56 @@ test('the gauge for the alert counts an area whose peer has never answered', asy
     expect(text).toMatch(/reach_hops\{[^}]*datacenter="dc2"[^}]*\} 0/);
   });
 });
+
+test('explain names servers that have left an area or the WAN pool', async () => {
+  const hcl = 'performance { leave_drain_time = "1ms" }';
+  const [hub, dc3, dc4] = await Promise.all([
+    start({ host: '127.0.178.8', datacenter: 'hub' }),
+    start({ host: '127.0.178.9', name: 'c', datacenter: 'dc3', hcl }),
+    start({ host: '127.0.178.12', name: 'c', datacenter: 'dc4', hcl }),
+  ]);
+  await link(hub, { PeerDatacenter: 'dc3' });
+  await expectCauses(hub, 'dc3', 'not-joined dc3');
+  await link(dc3, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
+  await eventually(async () =>
+    expect(await dc4.put(`/v1/agent/join/${hub.host}?wan=1`)).toMatchObject({ status: 200 }),
+  );
+  for (const name of ['dc3', 'dc4']) await expectCauses(hub, name);
+  await Promise.all([dc3.agent.leave(), dc4.agent.leave()]);
+  for (const name of ['dc3', 'dc4']) {
+    const evidence = await expectCauses(hub, name, `servers-left ${name}`);
+    expect(evidence).toBe(`c.${name} has the status left`);
+    await expectCauses(hub, `c.${name}`, `node-left c.${name}`);
+  }
+});
+
+test('explain names the datacenters of a service to a token that may read it', async () => {
+  const hcl = `acl {
+    enabled = true
+    default_policy = "deny"
+    tokens { initial_management = "root" }
+  }`;
+  const [dc1, dc3] = await Promise.all([
+    start({ host: '127.0.178.10', name: 'a', hcl }),
+    start({ host: '127.0.178.11', datacenter: 'dc3' }),
+  ]);
+  const write = (path: string, body?: object): Promise<string> =>
+    eventually(async () => {
+      const { status, text } = await dc1.put(path, body);
+      expect(status, text).toBe(200);
+      return text;
+    });
+  await write(`/v1/agent/join/${dc3.host}?wan=1&token=root`);
+  const Rules = 'operator = "read"\nservice "api" { policy = "read" }';
+  await write('/v1/acl/policy?token=root', { Name: 'api', Rules });
+  const token = await write('/v1/acl/token?token=root', { Policies: [{ Name: 'api' }] });
+  const { SecretID } = JSON.parse(token) as { SecretID: string };
+  for (const Name of ['api', 'secret']) await dc3.put('/v1/agent/service/register', { Name });
+
+  await expectCauses(dc1, 'secret?token=root', 'service-elsewhere secret');
+  await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
+  expect(await expectCauses(dc1, `API?token=${SecretID}`, 'service-elsewhere API')).toBe(
+    'healthy instances in dc3: 1; "konsul explain -datacenter=dc3 API" tells more',
+  );
+  await expectCauses(dc1, 'api?dc=dc3&token=root');
+});

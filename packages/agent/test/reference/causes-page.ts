@@ -20,6 +20,11 @@ directions. A datacenter behind a relay is only asked for its state, through the
 its own servers, it probes them itself and reports what is wrong with them, whatever name was given. With access
 control, the token needs \`operator:read\`.
 
+A service is judged by the latest results of its health checks and of those of its proxies. A sidecar proxy is checked
+every 10 s by default, so a stopped one can go unnoticed for that long. A service whose proxies all fail counts as not
+working. If only other datacenters have the service, the command names them, provided that the token has
+\`service:read\` for it; \`-datacenter\` examines the service there.
+
 \`GET /v1/internal/explain/NAME\` returns the same as JSON. \`Working\` says whether the datacenter, service or node works.
 Each item of \`Causes\` has the name of a cause (\`Cause\`), \`Subject\`, \`Text\`, \`Cure\` and \`Evidence\`. The names of the
 causes are stable, so programs can compare against them. When any other request cannot reach another datacenter, its

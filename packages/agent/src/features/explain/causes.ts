@@ -31,6 +31,7 @@ export type CauseName =
   | 'gateway-wrong'
   | 'gateway-unset'
   | 'behind-gateway'
+  | 'servers-left'
   | 'nothing-found'
   | 'name-unresolved'
   | 'no-route'
@@ -49,7 +50,9 @@ export type CauseName =
   | 'node-failed'
   | 'maintenance'
   | 'checks-failing'
+  | 'proxy-failing'
   | 'not-registered'
+  | 'service-elsewhere'
   | 'not-joined'
   | 'unknown';
 
@@ -146,6 +149,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'is not reached by the gateway of its datacenter, although the gateway works',
     cure: 'Start the agent there. If it runs, let the gateway connect to its server port (ports.server).',
   },
+  'servers-left': {
+    text: 'has no servers: they have all left',
+    cure: 'Start its servers again. If they run and do not come back, check their network area with this datacenter, and join them again: konsul operator area join, or konsul join -wan.',
+  },
   'nothing-found': {
     text: 'finds no address to join',
     cure: "Compare the cloud query in retry_join with the tags or labels of the servers, and give this agent's credentials the right to list them.",
@@ -218,13 +225,21 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'has failing checks',
     cure: 'Fix the problem that the output of the check reports.',
   },
+  'proxy-failing': {
+    text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
+    cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',
+  },
   'not-registered': {
     text: 'runs on this agent, but is missing in the catalogue',
     cure: 'Give the agent a token with service:write for it (acl.tokens.default); its log tells what was refused.',
   },
+  'service-elsewhere': {
+    text: 'is registered only in other datacenters',
+    cure: 'Examine it there: konsul explain -datacenter=DATACENTER SERVICE. Callers here find it as SERVICE.service.global.consul, or by naming its datacenter.',
+  },
   'not-joined': {
-    text: 'was never joined',
-    cure: 'Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
+    text: 'was never joined, or its servers have been forgotten',
+    cure: 'Start its servers if they do not run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',

@@ -5,6 +5,7 @@ import type { Verdict } from './explain-datacenter.js';
 import { explainNode } from './explain-node.js';
 import { explainService } from './explain-service.js';
 
+const place = { id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} };
 let log: StateLog;
 
 beforeEach(() => {
@@ -12,7 +13,6 @@ beforeEach(() => {
 });
 
 function register(node: string, ...checks: readonly Parameters<typeof checkWith>[0][]): void {
-  const place = { id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} };
   log.apply({
     type: 'register',
     node: { node, ...place },
@@ -64,4 +64,29 @@ test('a node is explained by its agent, its checks and what it said before it fe
     'node-failed',
     'refused',
   ]);
+});
+
+test("a service's failing proxy is named, unless it only repeats the service's failure", () => {
+  const proxyOn = (node: string, ...checks: readonly Parameters<typeof checkWith>[0][]): void => {
+    const proxy = { destinationServiceName: 'web', destinationServiceId: 'web-1', settings: '' };
+    log.apply({
+      type: 'register',
+      node: { node, ...place },
+      skipNodeUpdate: false,
+      service: serviceWith({ id: 'side', service: 'side', kind: 'connect-proxy', proxy }),
+      checks: checks.map((check) => checkWith({ node, serviceId: 'side', ...check })),
+    });
+  };
+  const web = (): readonly unknown[] => shown(explainService(log.state, 'web') as Verdict);
+  const stopped = 'proxy-failing: side on a: port is critical';
+  proxyOn('a', { checkId: 'port', status: 'critical' });
+  expect(web()).toEqual([false, stopped]);
+  register('a');
+  expect(web()).toEqual([false, stopped]);
+  register('b');
+  proxyOn('b');
+  expect(web()).toEqual([true, stopped]);
+  register('b', { checkId: 'db', status: 'critical' });
+  proxyOn('b', { checkId: 'copy', type: 'alias', status: 'critical' });
+  expect(web()).toEqual([false, 'checks-failing: web-1 on b: db is critical', stopped]);
 });

@@ -1,8 +1,11 @@
 import { allOf } from '../../store/sifted.js';
 import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';
+import { CONNECT_PROXY } from '../catalog/mesh.js';
+import { meshInstancesOf } from '../catalog/mesh-instances.js';
 import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
 import { instancesOfService, withChecks } from '../catalog/services.js';
+import type { Cause } from './causes.js';
 import { checkCauses } from './check-causes.js';
 import type { Verdict } from './explain-datacenter.js';
 
@@ -10,20 +13,49 @@ import type { Verdict } from './explain-datacenter.js';
 const SHOWN_COUNT_MAX = 20;
 
 /**
- * Tells whether a service has an instance that is not critical, and why its unhealthy instances
- * fail. Returns undefined if the catalogue has no such service.
+ * Tells whether a service works, and why its unhealthy instances and proxies fail. It works if one
+ * instance is not critical; if it has proxies, the service mesh must reach one, too. Returns
+ * undefined if the catalogue has neither an instance nor a proxy of the service.
  */
 export function explainService(state: State, service: string): Verdict | undefined {
-  const found = instancesOfService(state, { service }, ignoredWatches).value;
-  const instances = allOf(withChecks(state, found));
-  if (instances.length === 0) return undefined;
-  const ill = instances.filter(({ checks }) => worstOf(checks) !== 'passing');
+  const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] =>
+    allOf(withChecks(state, find(state, { service }, ignoredWatches).value));
+  const instances = healthOf(instancesOfService);
+  const inMesh = healthOf(meshInstancesOf);
+  const groups = [instances, inMesh].filter((group) => group.length > 0);
+  if (groups.length === 0) return undefined;
+  const ill = instances.filter(isIll);
+  const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
-    isWorking: instances.some(({ checks }) => worstOf(checks) !== 'critical'),
-    causes: ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
+    isWorking: groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
+    causes: [
+      ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
+      ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
+    ],
   };
 }
 
-function causesOf({ node, service, checks }: ServiceHealth): Verdict['causes'] {
+function isIll({ checks }: ServiceHealth): boolean {
+  return worstOf(checks) !== 'passing';
+}
+
+function causesOf({ node, service, checks }: ServiceHealth): readonly Cause[] {
   return checkCauses(`${service.id} on ${node.node}`, checks);
+}
+
+/**
+ * Explains an unhealthy proxy. If the instance behind it is unhealthy, too, the proxy's alias check
+ * and the checks of the node are left out, because they repeat the causes of that instance.
+ */
+function causesOfProxy(proxy: ServiceHealth, ill: readonly ServiceHealth[]): readonly Cause[] {
+  const servedId = proxy.service.proxy?.destinationServiceId;
+  const isRepeating = ill.some(
+    ({ node, service }) => node.node === proxy.node.node && service.id === servedId,
+  );
+  const checks = proxy.checks.filter(
+    ({ serviceId, type }) => !isRepeating || (serviceId !== '' && type !== 'alias'),
+  );
+  return causesOf({ ...proxy, checks }).map((one) =>
+    one.cause === 'checks-failing' ? { ...one, cause: 'proxy-failing' } : one,
+  );
 }

@@ -90,7 +90,8 @@ function isRefusal(error: unknown): boolean {
 
 /**
  * Handles a service that is registered on this agent but missing from the catalogue. The servers
- * know nothing of it, so their explanation is replaced with the cause `not-registered`.
+ * know nothing of this instance, so their explanation is replaced with the cause
+ * `not-registered`.
  */
 function withOwnService(
   { config, local }: RouteContext,
@@ -101,7 +102,8 @@ function withOwnService(
   const isHere = [...local.services.services().values()].some(
     ({ service }) => service.toLowerCase() === wanted,
   );
-  if (!isHere || explanation.kinds.length > 0) return explanation;
+  const isElsewhere = explanation.causes.some(({ cause }) => cause === 'service-elsewhere');
+  if (!isHere || (explanation.kinds.length > 0 && !isElsewhere)) return explanation;
   const subject = `${name} on ${config.nodeName}`;
   const evidence = [`the catalogue of ${config.datacenter} has no service ${name}`];
   const causes = [{ cause: 'not-registered', subject, evidence }] as const;

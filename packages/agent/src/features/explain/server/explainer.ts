@@ -23,10 +23,12 @@ import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
 import type { ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
+import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
 import type { Door, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
+import { serviceElsewhere } from './service-elsewhere.js';
 
 /** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
@@ -63,10 +65,7 @@ export class Explainer {
     ]);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
-    if (kinds.length === 0 && ofPrimary.length === 0) {
-      const { isDatacenter, ...verdict } = await this.#unknown(name, asker);
-      return explanationOf(name, isDatacenter ? ['datacenter'] : [], [verdict]);
-    }
+    if (kinds.length === 0 && ofPrimary.length === 0) return await this.#notHere(name, asker);
     const verdicts = kinds.flatMap(([, verdict]) => verdict ?? []);
     // A datacenter serves its local data without the primary, so it still counts as working.
     const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
@@ -80,6 +79,21 @@ export class Explainer {
   /** Explains to a neighbour why its calls are not relayed to a datacenter. */
   explainRelay(request: RelayRequest, asker: Asker): Promise<Explanation> {
     return this.#relays.answer(request, asker);
+  }
+
+  /** Explains a name that is neither a known datacenter, nor a service or node of this one. */
+  async #notHere(name: string, asker: Asker): Promise<Explanation> {
+    const [{ isDatacenter, ...verdict }, service] = await Promise.all([
+      this.#unknown(name, asker),
+      serviceElsewhere(this.#server, name, asker),
+    ]);
+    const kinds = isDatacenter ? ['datacenter'] : [];
+    if (service === undefined) return explanationOf(name, kinds, [verdict]);
+    return explanationOf(
+      name,
+      [...kinds, 'service'],
+      isDatacenter ? [verdict, service] : [service],
+    );
   }
 
   #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
@@ -105,11 +119,19 @@ export class Explainer {
     return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
   }
 
-  /** Probes a datacenter. Returns undefined if there is neither a link nor a route to it. */
+  /**
+   * Probes a datacenter. Returns undefined if there is neither a link nor a route to it, and none
+   * of its servers is known to have left.
+   */
   async #knownDatacenter(datacenter: string): Promise<Verdict | undefined> {
     const doors = this.#doorsTo(datacenter);
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
-    return isListed || doors.length > 0 ? await this.#datacenter(datacenter, doors) : undefined;
+    const isKnown = isListed || doors.length > 0 || this.#leftOf(datacenter).length > 0;
+    return isKnown ? await this.#datacenter(datacenter, doors) : undefined;
+  }
+
+  #leftOf(datacenter: string): readonly PoolMember[] {
+    return leftServers(this.#server).filter(({ tags }) => tags['dc'] === datacenter);
   }
 
   /** The network areas that lead to a datacenter, with the addresses to join there. */
@@ -134,9 +156,9 @@ export class Explainer {
       const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter)];
       return { ...verdict, causes };
     }
-    if (findings.servers.length > 0 || findings.joins.length > 0) return verdict;
-    const evidence = ['a network area with it exists, and no server there was ever reached'];
-    return { ...verdict, causes: [{ cause: 'not-joined', subject: datacenter, evidence }] };
+    if (findings.servers.length > 0) return verdict;
+    const more = serverlessCauses(datacenter, this.#leftOf(datacenter), findings.joins);
+    return { ...verdict, causes: [...more, ...verdict.causes] };
   }
 
   /**
@@ -178,7 +200,8 @@ export class Explainer {
       .flatMap(({ servers }) => servers)
       .find((server) => tableKey(server.name) === key);
     const known = treeOf(state, nodeTable).get(key);
-    if (member === undefined && known === undefined) return far && (await this.#farServer(far));
+    if (member === undefined && known === undefined)
+      return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
     const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
     return explainNode({
       name: member?.name ?? known?.node ?? name,
@@ -187,6 +210,14 @@ export class Explainer {
       failure: member && (await this.#touch(member)),
       checks: checks.filter(({ serviceId }) => serviceId === ''),
     });
+  }
+
+  /** Explains a server of another datacenter that has left. Returns undefined if there is none. */
+  #leftServer(key: string, asker: Asker): Verdict | undefined {
+    const left = leftServers(this.#server).find(
+      ({ name, tags }) => tableKey(name) === key && this.#mayLearn(asker, tags['dc'] ?? ''),
+    );
+    return left && explainNode({ name: left.name, status: 'left', isDiskFull: false, checks: [] });
   }
 
   async #farServer(server: RouterServer): Promise<Verdict> {

@@ -60,6 +60,13 @@ export class InstanceFinder {
     ]);
   }
 
+  /** The other datacenters that have a service, healthy or not, nearest first. */
+  datacentersWith(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
+    return this.#others({ service, tags: [], passingOnly: false }, neighbour)
+      .filter(({ isRegistered }) => isRegistered)
+      .map(({ covered }) => covered);
+  }
+
   async #own({ service, tags, passingOnly }: GlobalLookup): Promise<Place> {
     const { context, holder } = this.#options.server;
     const { value } = instancesOfService(holder.state, { service, tags }, ignoredWatches);
@@ -82,7 +89,10 @@ export class InstanceFinder {
   }
 
   /** The other datacenters that answer, nearest first. */
-  #others(lookup: GlobalLookup, neighbour: string | undefined): readonly Place[] {
+  #others(
+    lookup: Pick<GlobalLookup, 'service' | 'tags' | 'passingOnly'>,
+    neighbour: string | undefined,
+  ): readonly Place[] {
     const { server, keeper } = this.#options;
     const { use, context } = server;
     const found = keeper.known.find(keyOf(lookup), context.clock.nowMs());
@@ -170,7 +180,7 @@ export class InstanceFinder {
 const NOTHING = new Uint8Array(0);
 
 /** The name of the service in the form that summaries use as their key. */
-function keyOf({ service }: GlobalLookup): string {
+function keyOf({ service }: Pick<GlobalLookup, 'service'>): string {
   return serviceIndexOf(service, 0).service;
 }
 

@@ -9,11 +9,14 @@ import { listServicesOf } from './list-services.js';
 import { OwnSummary } from './own-summary.js';
 import { SUMMARY_SUBJECT, SummaryKeeper } from './summary-keeper.js';
 
+/** The server half of service summaries, as other features use it. */
+export type SummaryHalf = ServerHalf & Pick<InstanceFinder, 'datacentersWith'>;
+
 /**
  * Serves this datacenter's summary to the others, and answers lookups of services in all
  * datacenters.
  */
-export function summaryServer(server: ServerParts): ServerHalf {
+export function summaryServer(server: ServerParts): SummaryHalf {
   const { context, holder, clusterId } = server;
   const { datacenter, acl, failoverReturnMs } = context.config;
   const own = new OwnSummary({ holder, clock: context.clock });
@@ -41,6 +44,7 @@ export function summaryServer(server: ServerParts): ServerHalf {
         listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known),
       ),
     ],
+    datacentersWith: (service, neighbour) => finder.datacentersWith(service, neighbour),
     connect: (gateway) => keeper.connect(gateway),
     stop() {
       keeper.stop();
