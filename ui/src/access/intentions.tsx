@@ -96,8 +96,13 @@ function Decision(): JSX.Element {
   const present = answer?.present;
   const loss =
     present !== undefined && !present.Action && ' This deletes the rules for single HTTP requests.';
-  const set = (change: 'allow' | 'deny'): Promise<void> =>
-    changeIntention(ends, present, change).finally(check);
+  const set = async (change: 'allow' | 'deny'): Promise<void> => {
+    try {
+      await changeIntention(ends, present, change);
+    } finally {
+      await check();
+    }
+  };
   return (
     <div class="card">
       <form
