@@ -28,7 +28,10 @@ export interface RunOptions extends AgentOptions {
    * again.
    */
   readonly recover: () => void;
-  /** The certificate that a client gets from the servers. */
+  /**
+   * Manages the TLS certificate that the servers issue to this client agent; undefined if the agent
+   * does not get its certificate from them.
+   */
   readonly certificate: ClientCertificate | undefined;
 }
 
@@ -69,8 +72,9 @@ export interface Agent {
    */
   reload(config: AgentConfig, options?: ReloadOptions): Promise<void>;
   /**
-   * Resolves with an exit code if the agent stops on its own: after a leave requested over HTTP, or
-   * because of a fault.
+   * Resolves with an exit code if the agent stops on its own: 0 after a leave requested over HTTP,
+   * 1 after a fault or when its join attempts are used up. A call of `leave` or `stop` does not
+   * resolve it.
    */
   readonly stopped: Promise<number>;
 }

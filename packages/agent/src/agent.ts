@@ -200,10 +200,13 @@ class RunningAgent implements Agent {
     await this.stop();
   }
 
-  /** Leaves because of a request over HTTP. */
+  /**
+   * Leaves the gossip pools because of a request over HTTP, and then stops the agent with exit code
+   * 0.
+   */
   async #leaveOnRequest(member: Server | Client): Promise<void> {
     await this.#leaveCluster(member);
-    // Send the answer to the HTTP caller before the port closes.
+    // Defer the stop, so that the HTTP caller gets its answer before the port closes.
     this.#context.clock.defer(() => void this.#end(0));
   }
 
@@ -233,8 +236,8 @@ class RunningAgent implements Agent {
   async #takeOver(config: AgentConfig): Promise<void> {
     const { live, tokens, logger, onPhase = () => undefined } = this.#options;
     const { local, http, watches } = this.#parts;
-    // Report no phase before the first join. Otherwise the end of a reload would report `ready` too
-    // early.
+    // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
+    // would report `ready` before the agent has joined its pool.
     const tell = this.#isReady ? onPhase : () => undefined;
     tell('reloading');
     try {
@@ -277,7 +280,8 @@ class RunningAgent implements Agent {
     await this.#parts.proxies?.stop();
     const unfinished = await stopInSteps(
       [
-        // Take the snapshot first, while the server still answers, so that it adds no downtime.
+        // Take the final Raft snapshot first, while the server still answers, so that it adds no
+        // downtime.
         { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
         { name: 'watches', stop: () => watches?.stop() },
         { name: 'DNS', stop: () => dns?.stop() },
@@ -290,8 +294,8 @@ class RunningAgent implements Agent {
       ],
       this.#context,
     );
-    // Keep the data directory locked if a part may still write to it. The lock then ends with the
-    // process.
+    // Unlock the data directory only if all parts have stopped. Otherwise one may still write to
+    // it, so the lock stays until the process ends.
     if (unfinished.length === 0) await this.#options.dataDirectory?.release();
   }
 

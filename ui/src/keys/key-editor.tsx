@@ -78,7 +78,8 @@ function Value({ name, present }: ValueProps): JSX.Element {
     next: string | undefined,
     flags?: number,
   ): Promise<void> => {
-    // A double click would send a second write, which fails because of the first.
+    // Ignore a click while a write is running: a double click would send a second write, which
+    // would fail because the first has changed the key.
     if (action.isBusy) return;
     await action.run(async () => {
       const rolloutId = await writeOver(name, before, { text: next, flags });

@@ -80,7 +80,10 @@ function keysIn(path: string, host: FileHost): readonly string[] {
   throw new Error('the file holds a certificate, and no key');
 }
 
-/** Removes damaged certificates: TLS would silently ignore all certificates after a damaged one. */
+/**
+ * Removes damaged certificates: TLS would silently ignore all certificates after a damaged one.
+ * Throws if all are damaged.
+ */
 function soundOnes(certificates: readonly string[]): readonly string[] {
   const sound = certificates.filter(isSound);
   if (sound.length > 0 || certificates.length === 0) return sound;
@@ -197,7 +200,8 @@ function isIssued(cert: string, ca: string): boolean {
       (issuers ?? []).some((by) => one.checkIssued(by) && one.verify(by.publicKey)),
     );
   } catch {
-    // Report nothing here: a file that cannot be read is reported separately.
+    // Treat a certificate that cannot be parsed as issued, to avoid a second message: the damaged
+    // file is reported separately.
     return true;
   }
 }

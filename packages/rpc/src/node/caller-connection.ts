@@ -64,7 +64,10 @@ export interface CallerConnectionOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly occasionalLog: OccasionalLog;
-  /** No more calls can be made: the connection has ended, or the peer accepts no more. */
+  /**
+   * Called once when no more calls can be made: the connection is closing or has ended, or the peer
+   * accepts no more.
+   */
   readonly onRetired: () => void;
   /** The connection is gone. */
   readonly onClosed: () => void;
@@ -86,7 +89,10 @@ export class CallerConnection {
   readonly #calls = new Map<number, OpenCall>();
   #lastId = 0;
   #isOpen = true;
-  /** Frames, or parts of them, that have arrived. */
+  /**
+   * Counts the frames and partial frames that have arrived. `ask` compares it to detect a sign of
+   * life.
+   */
   #heardCount = 0;
 
   constructor(options: CallerConnectionOptions) {

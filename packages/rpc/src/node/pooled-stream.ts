@@ -4,7 +4,10 @@ import type { PoolableConnection } from './connection-slot.js';
 import type { DialledConnection } from './dialer.js';
 import { PieceWriter } from './piece-writer.js';
 
-/** A connection of a raw protocol on which several users write whole messages. */
+/**
+ * A shared connection on which several users write whole messages of their own protocol, instead of
+ * making calls.
+ */
 export interface PooledStream {
   readonly remote: Endpoint;
   /** The peer's own description from its hello. */

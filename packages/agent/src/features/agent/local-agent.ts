@@ -169,7 +169,7 @@ export interface AgentControl {
   forceLeave(request: ForceLeaveRequest): Promise<void>;
   /** Reads the configuration again. If it is invalid, rejects `INTERNAL` and changes nothing. */
   reload(options: { readonly isForced: boolean }): Promise<void>;
-  /** The tools to repair the Raft group; only servers have them. */
+  /** Recovers the Raft group after the loss of most servers. Absent on a client agent. */
   readonly recovery?: Recovery | undefined;
   /** The metrics of the last complete interval, or of the current one if none is complete yet. */
   metrics(): IntervalSummary;
@@ -191,7 +191,7 @@ export type AgentTokenName = Exclude<keyof AclTokenSettings, 'initialManagement'
 export interface AgentTokens {
   /**
    * Sets the secret of one of the agent's tokens; an empty secret removes the token. Rejects
-   * `INTERNAL` if a restart would lose the change.
+   * `INTERNAL` if tokens are stored on disk and that write fails; the new secret is in use anyway.
    */
   set(name: AgentTokenName, secret: string): Promise<void>;
 }

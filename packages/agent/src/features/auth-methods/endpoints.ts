@@ -70,7 +70,7 @@ export const authMethodGet: ReadEndpoint<AclQuery, readonly AuthMethod[]> = {
   read: (state, { name }, watch) => listValue(state, authMethodTable, tableKey(name), watch),
 };
 
-/** Every auth method, by name. The request's fields are ignored. */
+/** Lists all auth methods, sorted by name. The request's fields are ignored. */
 export const authMethodList: ReadEndpoint<AclQuery, readonly AuthMethod[], Sifted<AuthMethod>> = {
   name: 'ACL.AuthMethodList',
   kind: 'read',
@@ -90,7 +90,7 @@ export const bindingRuleGet: ReadEndpoint<AclQuery, readonly BindingRule[]> = {
   read: (state, { id }, watch) => listValue(state, bindingRuleTable, tableKey(id), watch),
 };
 
-/** Every binding rule, by id. The request's fields are ignored. */
+/** Lists all binding rules, sorted by id. The request's fields are ignored. */
 export const bindingRuleList: ReadEndpoint<
   AclQuery,
   readonly BindingRule[],

@@ -65,7 +65,8 @@ export class ApiClient {
   /**
    * Sends a call.
    *
-   * @throws AgentError `UNREACHABLE` or `UNEXPECTED_RESPONSE`.
+   * @throws AgentError `UNREACHABLE` if there is no answer, or `UNEXPECTED_RESPONSE` if its status
+   * is neither 200 nor in `call.accepts`.
    */
   async send(call: ApiCall): Promise<ApiAnswer> {
     const token = call.isAnonymous === true ? undefined : await this.#token();
@@ -114,8 +115,8 @@ export class ApiClient {
   }
 
   /**
-   * Prints the warning about missing parts only once, since a command may request many lists, or
-   * the same one repeatedly.
+   * Warns that access control has, or may have, hidden parts of an answer. The warning is printed
+   * only once, since a command may request many lists, or the same one repeatedly.
    */
   #tellOfHiddenParts({ path, query }: ApiCall, hidden: HiddenParts): void {
     if (this.#areHiddenPartsTold || (hidden === 'unknown' && !asksForList(path, query))) return;

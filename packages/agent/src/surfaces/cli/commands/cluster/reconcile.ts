@@ -91,8 +91,8 @@ const silentMember: Omit<Member, 'name' | 'error'> = {
 };
 
 /**
- * Returns the text of an `AgentError`, which means that a request was refused. Any other error is a
- * bug in this program, and is rethrown.
+ * Returns the text of an `AgentError`, which means that a request failed. Any other error is a bug
+ * in this program, and is rethrown.
  */
 function ignoreRefusal(error: unknown): string {
   if (!(error instanceof AgentError)) throw error;

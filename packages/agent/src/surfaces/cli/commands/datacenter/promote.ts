@@ -15,8 +15,8 @@ import {
 } from './standing.js';
 
 /**
- * The time that the members have to answer. After that, the promotion continues without the members
- * that have not answered.
+ * The time that the members have to answer. After that, the promotion continues without those that
+ * have not answered, unless `-without=nobody` is given.
  */
 const ANSWER_WAIT_MS = 3000;
 /** Maximum time to wait until the members' data is merged. */
@@ -87,7 +87,7 @@ export async function promote(
   return await untilOpen(context, { dc, standing }, OPEN_WAIT_MS);
 }
 
-/** The plan of a promotion, which says what may be lost. */
+/** Describes a promotion, and the data that it may lose, for the operator to confirm. */
 export async function planOfPromotion(
   { client }: Pick<CommandContext, 'client'>,
   standing: JsonView,

@@ -51,7 +51,7 @@ export const datacenterSwitch: CliCommand = {
   },
 };
 
-/** The plan of a switch. */
+/** Describes a switch of the primary, for the operator to confirm. */
 export function planOfSwitch(from: string, to: string): readonly string[] {
   return [
     `${to} becomes the primary datacenter in place of ${from}.`,
@@ -60,8 +60,8 @@ export function planOfSwitch(from: string, to: string): readonly string[] {
 }
 
 /**
- * Lets the primary hand its role to another datacenter. @returns the state of the former primary,
- * also after a failure.
+ * Lets the primary hand its role to another datacenter, and waits for the result.
+ * @returns the state of the old primary. Its field `Primary` shows whether the switch has happened.
  */
 export async function switchPrimary(
   { client, host }: Pick<CommandContext, 'client' | 'host'>,

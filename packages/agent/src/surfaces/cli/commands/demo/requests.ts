@@ -33,8 +33,8 @@ export function portsOf({ answers }: Packet): readonly number[] {
 }
 
 /**
- * Sends a DNS query to an agent until the answer is the expected one, and shows the
- * last answer. It may take several queries: any server may answer, and followers are some
+ * Sends a DNS query to an agent until the answer is the expected one or the time is up, and shows
+ * the last answer. It may take several queries: any server may answer, and followers are some
  * milliseconds behind their leader.
  */
 export async function dig(

@@ -39,9 +39,10 @@ export interface DemoOptions {
 }
 
 /**
- * Runs the agents of a model on this machine and shows its steps.
+ * Runs the agents of a model on this machine and shows its steps. The demo always removes its data.
  *
- * @returns 0 if every step had the expected result. The demo always removes its data.
+ * @returns 0 if every step had the expected result, 1 if one did not, and 130 if a signal
+ * interrupted the steps.
  * @throws AgentError LISTEN_FAILED if a port is in use; nothing was started then.
  */
 export async function runDemo(options: DemoOptions): Promise<number> {

@@ -115,7 +115,8 @@ export class DemoStage {
   }
 
   /**
-   * Repeats a request until it gives a result. Resolves with undefined if there was none in time.
+   * Calls `probe` repeatedly until it gives a result. Resolves with that result, or with undefined
+   * if there was none in time.
    */
   until<T>(probe: () => Promise<T | undefined>): Promise<T | undefined> {
     const { clock, signal } = this;

@@ -14,7 +14,7 @@ const RETRY_MS_MAX = 30_000;
 /** `kv mirror`. */
 export const kvMirror: CliCommand = {
   usage: '[options] PREFIX...',
-  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since.',
+  help: 'Copies the keys below the prefixes from another datacenter, or from any Consul-compatible API, and keeps copying their changes until it is stopped. It stores its progress in the KV store of the destination, so it can be restarted at any time. A key that is missing at the source is deleted at the destination only if the mirror wrote it and nobody has changed it since. Give the mirror a token if the source has ACLs: the source does not tell an anonymous caller that it hides keys, so under the default policy allow a hidden key looks deleted.',
   flags: [
     ...clientFlags,
     ...valueFlags({

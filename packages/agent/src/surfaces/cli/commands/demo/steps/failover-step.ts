@@ -10,8 +10,8 @@ import { longestGap } from '../write-gap.js';
 const WRITE_INTERVAL_MS = 10;
 const IN_FLIGHT_COUNT_MAX = 100;
 /**
- * How many writes are acknowledged before the leader is killed, and again after the next leader is
- * known.
+ * How many acknowledged writes the step waits for: once before it kills the leader, and again after
+ * the next leader is known.
  */
 const SETTLED_WRITE_COUNT = 100;
 const KEY_PREFIX = 'failover/';
@@ -98,7 +98,10 @@ async function untilWritten(stage: DemoStage, writer: SteadyWriter, count: numbe
   );
 }
 
-/** Waits for the next leader of dc2. @returns its address, as dc1 sees it. */
+/**
+ * Waits for the next leader of dc2.
+ * @returns its address as dc1 sees it, or undefined if there was no new leader in time.
+ */
 function untilReplaced(stage: DemoStage, former: AgentChild): Promise<string | undefined> {
   return stage.until(async () => {
     try {

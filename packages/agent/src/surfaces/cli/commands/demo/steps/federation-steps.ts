@@ -62,7 +62,10 @@ export const federationSteps: readonly DemoStep<DemoStage>[] = [
   },
 ];
 
-/** Waits until a datacenter has the expected state in the federation. */
+/**
+ * Waits until a datacenter lists itself with the given role and state in `datacenter list`.
+ * @returns whether it did in time.
+ */
 async function untilStanding(
   stage: DemoStage,
   datacenter: 'dc1' | 'dc2',

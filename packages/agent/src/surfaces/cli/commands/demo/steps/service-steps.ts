@@ -72,7 +72,10 @@ export const serviceSteps: readonly DemoStep<DemoStage>[] = [
   },
 ];
 
-/** Waits until the service is registered in the catalogue of dc2. */
+/**
+ * Asks from dc1 for the service `web` of dc2 until it is registered, and shows the answer.
+ * @returns its instances, or none if the time ran out.
+ */
 async function discover(stage: DemoStage): Promise<readonly JsonView[]> {
   const node = clientOf('dc1');
   const path = '/v1/health/service/web?dc=dc2';
