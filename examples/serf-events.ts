@@ -15,7 +15,7 @@ await Promise.all([web.start(), db.start()]);
 const { host, port } = web.localMember().endpoint;
 await db.join([`${host}:${port}`]);
 
-// An event reaches every member once.
+// An event is gossiped to all members, and each gets it at most once.
 const heard = new Promise<string>((resolve) => {
   web.once('user-event', ({ name, payload }) => resolve(`${name} ${Buffer.from(payload)}`));
 });

@@ -111,7 +111,7 @@ function introduction() {
       'all threads of the proxy. A ratio is our figure divided by that of HAProxy, as the median over the turns; above 1, ours needs less CPU.',
     'A profile (`--profile FOLDER`) shows where the time goes. For a new connection at the gateway, 70 % is ' +
       "in Node's sockets and their system calls, and 21 % in our code. For bytes to the service, 62 % is in " +
-      "the writes to the service's socket, and 3 % in our code; that ratio varies between runs by about 0.1.",
+      "the writes to the service's socket, and 3 % in our code; this ratio to HAProxy varies between runs by about 0.1.",
   ].join('\n\n');
 }
 

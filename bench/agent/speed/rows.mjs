@@ -37,7 +37,7 @@ export const ROWS = {
     peer: () => 'default read at the leader',
     measure: measureClient,
     method:
-      'Three servers and a client agent. Reads at the client agent are compared with reads at the leader; both figures count the CPU time of all four agents. Writes go to the same agent as the reads.',
+      'Three servers and a client agent. Reads at the client agent are compared with reads at the leader; both figures count the CPU time of all four agents. Every hundredth request is a write, which goes to the same agent as the reads.',
     missedBecause:
       'A client agent sends the same cached bytes as the leader, so at best it is as cheap as the leader. For default reads it must also ask the leader whether its cached answers are unchanged, and each write and each read of a changed answer passes through a second agent. In the CPU profile of the client agent only sending stands out: it takes a sixth of the time.',
   },
@@ -81,7 +81,7 @@ export const ROWS = {
     method:
       'One server with 100,000 instances that have a check each. The time runs from the start of the process until a default read lists the instances that were written last.',
     missedBecause:
-      'The snapshot has 210,000 records with 630,000 keys. A fifth of the time to load it is garbage collection, a fifth is inserting keys into the trees, and the rest is decoding and hashing. After SIGKILL, the log since the last snapshot is replayed, too.',
+      'The snapshot has 210,000 nodes, instances and checks. A fifth of the time to load it is garbage collection, a fifth is inserting them into the index trees, and the rest is decoding and hashing. After SIGKILL, the log since the last snapshot is replayed, too.',
   },
   command: {
     title: 'command',

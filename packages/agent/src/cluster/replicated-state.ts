@@ -29,9 +29,9 @@ export const STEPS_PER_TURN = 128;
 export interface StateRules {
   readonly schema: StateSchema;
   /**
-   * Called after a restored backup has replaced the state, to carry over the data that a backup
-   * must not remove. `before` is the state before the restore. The work is done in steps, one for
-   * each yielded value.
+   * Called after a restored backup has replaced the state, to adjust the new state with the help of
+   * the former one (`before`), for example to start lock delays for lost locks. The work is done in
+   * steps, one for each yielded value.
    */
   readonly afterBackup: (transaction: StateTransaction, before: State) => Iterable<undefined>;
 }

@@ -21,8 +21,9 @@ export function systemCertificates(logger: Logger): {
    */
   refuseForeign(config: AgentConfig, agent: ReloadedAgent): Promise<void>;
   /**
-   * Renews the certificate of a running agent with a security file. @returns a function that stops
-   * this.
+   * If the agent has a security file, keeps renewing its certificate while it runs.
+   *
+   * @returns a function that stops the renewals.
    */
   renew(agent: CertifiedAgent): Promise<() => void>;
   /**

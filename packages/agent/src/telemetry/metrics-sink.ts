@@ -68,8 +68,8 @@ export interface CumulativeSummary {
 }
 
 /**
- * The total of one series since the start. `name` is the metric's name without any prefix, as in
- * the list of metrics.
+ * One series: the current value of a gauge, or the sum of a counter or sample since the start.
+ * `name` is the metric's name without any prefix, as in the list of metrics.
  */
 export interface SeriesTotal {
   readonly name: string;

@@ -161,7 +161,7 @@ class Shrinking {
     });
   }
 
-  /** Rounds the numbers, so that people can read them. */
+  /** Rounds times and conditions for readability, wherever the same invariant still fails. */
   #roundOff(): void {
     const round = (value: number): number => Math.round(value);
     const { acts } = this.#found.script;

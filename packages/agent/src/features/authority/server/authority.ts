@@ -136,8 +136,9 @@ export class Authority {
   }
 
   /**
-   * Asks the primary datacenter to create the certificate authority for all datacenters. The root
-   * is then replicated to this datacenter.
+   * Asks the primary datacenter to create the certificate authority, unless its root is already
+   * here. Waits until the root is replicated, then obtains this datacenter's intermediate
+   * certificate.
    */
   async #foundBy(primary: string): Promise<Record<string, never>> {
     const { state, config } = this.#options;
