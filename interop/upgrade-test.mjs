@@ -98,6 +98,14 @@ async function findLostKeys({ servers }) {
   return lost;
 }
 
+/** Prints the writes that failed since the last call, so that each stands below its restart. */
+function logFailedWrites(loads) {
+  for (const { name, writers } of loads) {
+    for (const [error, count] of writers.errors) log(`  ${count} ${name} failed: ${error}`);
+    writers.errors.clear();
+  }
+}
+
 async function upgrade(directory, release) {
   const cluster = new UpgradeCluster(directory);
   const flaws = [];
@@ -124,6 +132,7 @@ async function upgrade(directory, release) {
       for (const agent of cluster.agents) {
         await replace(agent, checkout, run);
         log(`${agent.name} is of ${to}`);
+        logFailedWrites(loads);
         const isOneLeft = agent === cluster.servers[1] && checkout === ownCheckout;
         if (isOneLeft) await isNewRefused(run);
       }
@@ -139,12 +148,12 @@ async function upgrade(directory, release) {
     flaws.push(`${agent.name} ended by itself:\n${await agent.logTail()}`);
   }
   for (const { name, writers } of loads) {
-    const { acknowledged, errors, pauseMsMax } = writers;
+    const { acknowledged, pauseMsMax } = writers;
     log(
       `${acknowledged.size} ${name} were acknowledged; the longest pause was ${(pauseMsMax / 1000).toFixed(1)} s`,
     );
-    for (const [error, count] of errors) log(`${count} ${name} failed: ${error}`);
   }
+  logFailedWrites(loads);
   log(`${watch.lookCount} looks at ${Object.values(cluster.serviceIds).flat().length} services`);
   await Promise.all(cluster.agents.map((agent) => agent.stop('SIGKILL')));
   return flaws;
