@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, clusterOfThisFile, untilLevel } from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
+import { untilLevel } from './federation-steps.js';
 
 const ROOT = '99999999-9999-4999-8999-999999999999';
 

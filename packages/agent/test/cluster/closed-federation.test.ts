@@ -2,13 +2,8 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  foundFederation,
-  runKonsul,
-  untilLevel,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, runKonsul } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 const FEDERATION = '/v1/operator/federation';

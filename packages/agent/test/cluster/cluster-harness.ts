@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, expect } from 'vitest';
+import { afterAll, afterEach } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 
 const preloadUrl = new URL('./end-with-parent.mjs', import.meta.url).href;
@@ -353,25 +353,6 @@ export function leaderKnownBy(agent: AgentProcess): Promise<string> {
     if (address === '') throw new Error(`${agent.name} knows no leader`);
     if (sameCount < SAME_LEADER_COUNT) throw new Error(`${address} has only begun to lead`);
     return address;
-  });
-}
-
-/**
- * Creates a federation with this agent's datacenter as the primary, unless the agent has done so
- * already. A configured primary does that by itself, but only after ten seconds as the leader.
- */
-export async function foundFederation(primary: AgentProcess): Promise<void> {
-  await eventually(async () => {
-    await primary.http('/v1/operator/federation/found', { method: 'PUT' });
-    expect(await primary.get('/v1/operator/federation')).toMatchObject({ Role: 'primary' });
-  });
-}
-
-/** Waits until the agent's datacenter has joined a federation and holds all its global data. */
-export async function untilLevel(secondary: AgentProcess): Promise<void> {
-  await eventually(async () => {
-    const standing = await secondary.get('/v1/operator/federation');
-    expect(standing).toMatchObject({ Role: 'secondary', State: 'level' });
   });
 }
 

@@ -1,11 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  leaderKnownBy,
-  untilLevel,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import { untilLevel } from './federation-steps.js';
 import { follow } from './runbook.js';
 
 interface Standing {

@@ -2,14 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  type CommandResult,
-  clusterOfThisFile,
-  foundFederation,
-  runKonsul,
-  untilLevel,
-} from './cluster-harness.js';
+import { type AgentProcess, type CommandResult, clusterOfThisFile, runKonsul } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 
 const FEDERATION = '/v1/operator/federation';
 const page = readFileSync(new URL('../../../../docs/guides/access.md', import.meta.url), 'utf8');

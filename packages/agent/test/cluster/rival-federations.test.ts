@@ -1,7 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { clusterOfThisFile, foundFederation, untilLevel } from './cluster-harness.js';
+import { clusterOfThisFile } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 
 const FEDERATION = '/v1/operator/federation';
 const firstHost = '127.0.50.1';

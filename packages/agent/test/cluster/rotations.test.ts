@@ -1,12 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  foundFederation,
-  leaderKnownBy,
-  untilLevel,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 import { MeshService, MeshTraffic } from './mesh-service.js';
 
 /** The number of roots that each datacenter makes while it is the primary. The nightly job sets it to 4. */

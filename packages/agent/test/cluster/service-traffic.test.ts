@@ -2,7 +2,8 @@ import { createServer } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { callOnce, openCall } from '../support/echo-calls.js';
-import { clusterOfThisFile, foundFederation, untilLevel } from './cluster-harness.js';
+import { clusterOfThisFile } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 
 const WEST = '127.0.67.1';
 const EAST = '127.0.67.2';

@@ -1,11 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import {
-  type AgentProcess,
-  clusterOfThisFile,
-  foundFederation,
-  untilLevel,
-} from './cluster-harness.js';
+import { type AgentProcess, clusterOfThisFile } from './cluster-harness.js';
+import { foundFederation, untilLevel } from './federation-steps.js';
 
 interface Standing {
   readonly Primary: string;
