@@ -2,7 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { type AgentProcess, type CommandResult, clusterOfThisFile, runKonsul } from './cluster-harness.js';
+import {
+  type AgentProcess,
+  type CommandResult,
+  clusterOfThisFile,
+  runKonsul,
+} from './cluster-harness.js';
 import { foundFederation, untilLevel } from './federation-steps.js';
 
 const FEDERATION = '/v1/operator/federation';
