@@ -47,6 +47,21 @@ export function globalWritesOf(
 }
 
 /**
+ * Like {@link globalWritesOf}, for a change that returns whether its condition holds. Returns
+ * `conflict` if it does not: an empty list of writes would be reported as a success.
+ */
+export function conditionalWritesOf(
+  shown: State,
+  change: (transaction: StateTransaction) => boolean,
+): ReturnType<typeof globalWritesOf> | 'conflict' {
+  let isMet = true;
+  const writes = globalWritesOf(shown, (transaction) => {
+    isMet = change(transaction);
+  });
+  return isMet ? writes : 'conflict';
+}
+
+/**
  * Adds global writes to a write endpoint. In a federation, the endpoint's change is sent to the
  * primary (see {@link globalWritesOf}); otherwise the datacenter's own log stores it. The answer
  * for the caller is computed by a dry run on this datacenter's copy of the data.
