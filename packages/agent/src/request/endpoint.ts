@@ -130,6 +130,11 @@ export interface ServerEndpoint<Request, Response> {
    * answer was lost.
    */
   readonly isRepeatable: boolean;
+  /**
+   * Marks a repeatable request as a write, whose failure must tell whether it may have been applied
+   * (`repeated-writes.ts`). Returns the reason if a response is a refusal, or else undefined.
+   */
+  refusalIn?(response: Response): string | undefined;
 }
 
 /** Any endpoint. */

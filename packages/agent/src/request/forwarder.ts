@@ -19,6 +19,7 @@ import { cancelled } from './local-read.js';
 import { askForParts } from './long-call.js';
 import type { Relays } from './relays.js';
 import { forwardFailureOf, fromRpcError } from './remote-failure.js';
+import { RepeatedWrites } from './repeated-writes.js';
 import { RequestError } from './request-error.js';
 import { RetryNews } from './retry-news.js';
 import type { Tracer } from './tracer.js';
@@ -97,6 +98,7 @@ export class Forwarder {
    */
   #unreachableBecause: string | undefined;
   readonly #farCalls: FarCalls;
+  readonly #writes = new RepeatedWrites();
 
   constructor(options: ForwarderOptions) {
     this.#options = options;
@@ -110,7 +112,7 @@ export class Forwarder {
 
   /** Sends a call from a server to another datacenter, see {@link FarCalls}. */
   toDatacenter(call: Call, datacenter: string): Promise<Answer> {
-    return this.#farCalls.send(call, datacenter);
+    return this.#writes.outcome(call, this.#farCalls.send(call, datacenter));
   }
 
   /**
@@ -217,7 +219,7 @@ export class Forwarder {
       return await this.#send(call, { ...found.leader, datacenter: this.#options.datacenter });
     };
     try {
-      return await this.#retrying(call, attempt, news);
+      return await this.#writes.outcome(call, this.#retrying(call, attempt, news));
     } finally {
       news.stop();
     }
@@ -299,10 +301,12 @@ export class Forwarder {
       datacenter: server.datacenter,
       useTls: server.useTls ?? usesTls,
     };
-    if (tracer === undefined) return this.#ask(call, peer, attempt);
+    if (tracer === undefined) return this.#writes.attempt(call, this.#ask(call, peer, attempt));
     const { datacenter, minIndex } = call.options;
     const hop = { endpoint: call.endpoint.name, datacenter, peer, isBlocking: minIndex > 0 };
-    return tracer.hop(hop, (parent) => this.#ask(call.withTraceparent(parent), peer, attempt));
+    const ask = (parent: string | undefined): Promise<Answer> =>
+      this.#ask(call.withTraceparent(parent), peer, attempt);
+    return this.#writes.attempt(call, tracer.hop(hop, ask));
   }
 
   async #ask(

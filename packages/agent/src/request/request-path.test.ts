@@ -12,6 +12,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { autopilotState } from '../features/autopilot/endpoints.js';
 import { federationCommand } from '../features/federation/commands.js';
+import { federationWrite } from '../features/federation/endpoints.js';
 import { kvApply, kvGet } from '../features/kv/endpoints.js';
 import { operatorRaftTransferLeader } from '../features/operator/endpoints.js';
 import { queryExecute } from '../features/queries/endpoints.js';
@@ -489,6 +490,40 @@ describe('a request for another datacenter', () => {
       code: 'DENIED',
     });
     expect(pool.calls.map(({ peer }) => peer.port)).toEqual([9001, 9001]);
+  });
+});
+
+describe.each(['dc1', 'dc2'])('a global write that is repeated on its way to %s', (datacenter) => {
+  const lost = new RpcError('CONNECTION_CLOSED', 'reset', { mayHaveRun: true });
+  const notSent = new RpcError('DIAL_FAILED', 'connect: connection refused');
+  const notReady = methodError('NOT_READY', 'this server is stopping', { isNotRun: true });
+  const answered = (refusal: string): Uint8Array => {
+    const body = federationWrite.response.encode({ refusal, run: '', index: 0 });
+    const metadata = { index: 0, lastContactMs: 0, isLeaderKnown: true };
+    return answerEnvelopeCodec.encode({ ...metadata, consistency: 'default', body });
+  };
+
+  test.each([
+    ['is lost, then not sent', lost, notSent, 'UNKNOWN_OUTCOME'],
+    ['is lost, then meets a stopping server', lost, notReady, 'UNKNOWN_OUTCOME'],
+    ['is lost, then meets a former primary', lost, answered('not-primary'), 'UNKNOWN_OUTCOME'],
+    ['is lost, then recognised', lost, answered('repeated'), 'repeated'],
+    ['is lost, then fails its condition', lost, answered('conflict'), 'conflict'],
+    ['is not sent, then meets a stopping server', notSent, notReady, 'NOT_READY'],
+    ['is not sent, then meets a former primary', notSent, answered('not-primary'), 'not-primary'],
+  ])('%s', async (_name, first, later, expected) => {
+    role.lead({ isReadyLeader: false, leaderEndpoint: { host: '127.0.0.1', port: 8300 } });
+    addServer('a', 'dc2', 9001);
+    addServer('b', 'dc2', 9002);
+    pool.reply = () => (pool.calls.length === 1 ? first : later);
+    const call = { from: 'dc3', command: new Uint8Array(), seals: [] };
+    const outcome = createPath({ isServer: true })
+      .serve(federationWrite, call, { datacenter })
+      .then(
+        ({ refusal }) => refusal,
+        ({ code }) => code,
+      );
+    expect(await advanceUntilSettled(outcome)).toBe(expected);
   });
 });
 

@@ -80,6 +80,9 @@ export const federationWrite: ServerEndpoint<FederationWriteCall, GlobalWriteRes
   response: globalWriteResultCodec,
   isLeaderOnly: true,
   isRepeatable: true,
+  // The primary looks for a known id before it checks the conditions, so `conflict` is certain, too.
+  refusalIn: ({ refusal }) =>
+    ['', 'repeated', 'conflict'].includes(refusal) ? undefined : refusal,
 };
 
 const forgetCodec: Codec<Tagged<typeof forgetSetAsideCommand>> = entryCodec(forgetSetAsideCommand);
