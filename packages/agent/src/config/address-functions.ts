@@ -182,6 +182,9 @@ function orderOf(word: string, host: ConfigHost): Order {
       return (one, other) =>
         Number(one.isIpv6) - Number(other.isIpv6) ||
         sign * ((one.prefixLength ?? 0) - (other.prefixLength ?? 0));
+    case 'port':
+      // The addresses of interfaces have no port, so they are all equal in this order.
+      return () => 0;
     case 'address':
     case 'string':
     case 'name':
@@ -190,7 +193,7 @@ function orderOf(word: string, host: ConfigHost): Order {
         sign * attribute(one, name).localeCompare(attribute(other, name), 'en', { numeric: true });
     default:
       throw new TemplateProblem(
-        `"${word}" is no known sort order; address, default, name, private, size and type are`,
+        `"${word}" is no known sort order; address, default, name, port, private, size and type are`,
       );
   }
 }

@@ -74,6 +74,7 @@ test.each([
   ['-default', '127.0.0.1 172.17.0.1 8.8.4.4 10.1.2.3 fd00::3 fe80::1'],
   ['size', '127.0.0.1 172.17.0.1 8.8.4.4 10.1.2.3 fd00::3 fe80::1'],
   ['-size', '10.1.2.3 8.8.4.4 172.17.0.1 127.0.0.1 fe80::1 fd00::3'],
+  ['port,-size', '10.1.2.3 8.8.4.4 172.17.0.1 127.0.0.1 fe80::1 fd00::3'],
   ['+private', '127.0.0.1 172.17.0.1 10.1.2.3 fd00::3 fe80::1 8.8.4.4'],
   ['-private', '8.8.4.4 127.0.0.1 172.17.0.1 10.1.2.3 fd00::3 fe80::1'],
   ['Default, -type, -SIZE', 'fe80::1 fd00::3 10.1.2.3 8.8.4.4 172.17.0.1 127.0.0.1'],
@@ -84,7 +85,7 @@ test.each([
 test('an unknown sort order is refused even if there is only one address', () => {
   expect(fillAddressTemplate('{{ GetAllInterfaces | limit 1 | sort "speed" }}', host)).toEqual({
     problem: expect.stringContaining(
-      '"speed" is no known sort order; address, default, name, private, size and type are',
+      '"speed" is no known sort order; address, default, name, port, private, size and type are',
     ),
   });
 });
