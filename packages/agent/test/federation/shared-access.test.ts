@@ -25,6 +25,7 @@ afterAll(async () => {
 
 test('the number for another first token can be used once, also in a federation', async () => {
   const { holder, federation } = both.of('dc1');
+  let isLeading = true;
   const ask = (digit: string): Promise<BootstrapResult> => {
     const [accessorId = '', secretId = ''] = ['a', 'b'].map(
       (kind) => `${digit.repeat(8)}-1111-4111-8111-${kind.repeat(12)}`,
@@ -36,7 +37,10 @@ test('the number for another first token can be used once, also in a federation'
       dataDirectory,
       holder,
       consensus: {
-        propose: async (entry: Uint8Array) => holder.apply(entry, holder.appliedIndex + 1),
+        propose: async (entry: Uint8Array) => {
+          if (!isLeading) throw new Error('No cluster leader');
+          return holder.apply(entry, holder.appliedIndex + 1);
+        },
       },
       writeGlobally: federation.write.bind(federation),
       logger: silentLogger,
@@ -50,6 +54,12 @@ test('the number for another first token can be used once, also in a federation'
   expect((await ask('2')).token).toBeDefined();
   await writeFile(file, String(resetIndex));
   await expect(ask('3')).rejects.toThrow(/^\[INTERNAL\] Invalid bootstrap reset index/);
+
+  // The caller gets a token that was written, even if the leadership is lost right afterwards.
+  await rm(file);
+  await writeFile(file, String((await ask('4')).resetIndex));
+  isLeading = false;
+  expect((await ask('5')).token).toBeDefined();
 });
 
 test("a datacenter reports the primary's index up to which it has policies and tokens", async () => {

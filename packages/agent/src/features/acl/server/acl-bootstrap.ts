@@ -60,6 +60,10 @@ export async function bootstrap(
   // the bootstrap. Record a new index separately in that case. Otherwise a reset file with the old
   // index would allow yet another bootstrap.
   const isNoted = treeOf(holder.state, bootstrapTable).get('')?.resetIndex !== last;
-  if (!isNoted) await options.consensus.propose(entryOf(noteBootstrap, {}));
+  if (isNoted) return made;
+  // Report no failure: the token exists, and an error would keep its secret from the caller.
+  await options.consensus.propose(entryOf(noteBootstrap, {})).catch((error: unknown) => {
+    logger.warn('the reset index of the bootstrap was not renewed', { error });
+  });
   return made;
 }
