@@ -283,9 +283,10 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Status.Ping': open,
   // A caller does not need these rights if it proves that it is a member of the federation.
   'Status.Summary': refused('node:read', 'service:read')(),
-  // Everybody may call these two endpoints. `summary/endpoints.test.ts` checks what their answers
+  // Everybody may call these three endpoints. `summary/endpoints.test.ts` checks what their answers
   // reveal.
   'Summary.Instances': anybody,
+  'Summary.Places': anybody,
   'Summary.Services': anybody,
   'Txn.Apply': refused('key:write')(operation('set')),
   'Txn.Read': less('key:read')(operation('get')),

@@ -54,6 +54,13 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await relayTo('dc3');
   await expectCauses(dc1, 'dc3');
   await expectCauses(dc1, 'dc3?dc=hub');
+  await dc3.put('/v1/agent/service/register', { Name: 'web' });
+  await expectCauses(dc1, 'web', 'service-elsewhere web');
+  await relayTo();
+  expect(await expectCauses(dc1, 'dc3', 'route-lost dc3')).toMatch(/^dc3 last answered \w+ ago/);
+  await expectCauses(dc1, 'web', 'route-lost dc3', 'service-cut-off web');
+  await relayTo('dc3');
+  await expectCauses(dc1, 'web', 'service-elsewhere web');
   await hub.put('/v1/operator/federation/found');
   await eventually(async () =>
     expect(await dc1.put('/v1/operator/federation/join?name=hub')).toMatchObject({ status: 200 }),
@@ -61,7 +68,9 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await expectCauses(dc1, '');
 
   await hub.stop();
-  expect(await expectCauses(dc1, 'dc3', 'refused b.hub', 'unknown dc3')).not.toContain('dc1, hub');
+  expect(await expectCauses(dc1, 'dc3', 'refused b.hub')).toContain('dc3 may be behind hub');
+  expect(await expectCauses(dc1, 'dc9', 'refused b.hub', 'unknown dc9')).not.toContain('dc1, hub');
+  await expectCauses(dc1, 'web', 'refused b.hub', 'service-cut-off web');
   await expectCauses(dc1, '', 'refused b.hub', 'primary-unreachable hub');
 });
 
@@ -111,6 +120,24 @@ test('explain names servers that have left an area or the WAN pool', async () =>
   }
 });
 
+test("explain names the hub's relay list for a datacenter that has moved behind it", async () => {
+  const hcl = 'performance { leave_drain_time = "1ms" }';
+  const [dc1, hub, dc3] = await Promise.all([
+    start({ host: '127.0.178.13' }),
+    start({ host: '127.0.178.14', datacenter: 'hub' }),
+    start({ host: '127.0.178.15', datacenter: 'dc3', hcl }),
+  ]);
+  await link(hub, { PeerDatacenter: 'dc1', RelayTo: ['dc33'] });
+  await link(hub, { PeerDatacenter: 'dc3' });
+  await link(dc1, { PeerDatacenter: 'hub', RetryJoin: [hub.host] });
+  await eventually(async () =>
+    expect(await dc3.put(`/v1/agent/join/${dc1.host}?wan=1`)).toMatchObject({ status: 200 }),
+  );
+  await expectCauses(dc1, 'dc3');
+  await dc3.agent.leave();
+  await expectCauses(dc1, 'dc3', 'servers-left dc3', 'relay-denied dc3');
+});
+
 test('explain names the datacenters of a service to a token that may read it', async () => {
   const hcl = `acl {
     enabled = true
@@ -119,7 +146,7 @@ test('explain names the datacenters of a service to a token that may read it', a
   }`;
   const [dc1, dc3] = await Promise.all([
     start({ host: '127.0.178.10', name: 'a', hcl }),
-    start({ host: '127.0.178.11', datacenter: 'dc3' }),
+    start({ host: '127.0.178.11', name: 'd', datacenter: 'dc3' }),
   ]);
   const write = (path: string, body?: object): Promise<string> =>
     eventually(async () => {
@@ -140,4 +167,10 @@ test('explain names the datacenters of a service to a token that may read it', a
     'healthy instances in dc3: 1; "konsul explain -datacenter=dc3 API" tells more',
   );
   await expectCauses(dc1, 'api?dc=dc3&token=root');
+
+  await dc3.stop();
+  expect(
+    await expectCauses(dc1, `api?token=${SecretID}`, 'refused d.dc3', 'service-cut-off api'),
+  ).toMatch(/dc3 last answered \w+ ago; healthy instances at that time: 1$/);
+  await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
 });

@@ -44,6 +44,7 @@ export type CauseName =
   | 'area-missing'
   | 'relay-denied'
   | 'no-way'
+  | 'route-lost'
   | 'no-leader'
   | 'primary-unreachable'
   | 'node-left'
@@ -52,6 +53,7 @@ export type CauseName =
   | 'checks-failing'
   | 'proxy-failing'
   | 'not-registered'
+  | 'service-cut-off'
   | 'service-elsewhere'
   | 'not-joined'
   | 'unknown';
@@ -201,6 +203,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'is in the federation, but no route leads there from here',
     cure: 'Connect the two datacenters by a network area, or let a datacenter between them relay calls.',
   },
+  'route-lost': {
+    text: 'was reachable earlier, but no route leads there from here',
+    cure: 'If it was reached through a hub, run konsul explain at the hub: the hub may have lost contact with it, or may have stopped relaying calls to it (konsul operator area update -relay-to). Otherwise join it again.',
+  },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
@@ -232,6 +238,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'not-registered': {
     text: 'runs on this agent, but is missing in the catalogue',
     cure: 'Give the agent a token with service:write for it (acl.tokens.default); its log tells what was refused.',
+  },
+  'service-cut-off': {
+    text: 'was last seen in a datacenter that has stopped answering',
+    cure: 'Repair that datacenter or the link to it (konsul explain DATACENTER), or start the service in another datacenter.',
   },
   'service-elsewhere': {
     text: 'is registered only in other datacenters',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../test/support/definitions.js';
 import type { AclVerdict } from '../../request/access-rule.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import { statusSummary, summaryInstances, summaryServices } from './endpoints.js';
+import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from './endpoints.js';
 import type { GlobalPiece } from './lookup-messages.js';
 
 const indexes = { createIndex: 0, modifyIndex: 0 };
@@ -50,7 +50,13 @@ test('the list of services shows those that the token may read', () => {
   expect([value, isTrimmed]).toEqual([[services[1]], true]);
 });
 
-test('whoever asks for everything must be allowed to read everything, or prove membership', () => {
+test('the datacenters of a service are shown only to a token that may read the service', () => {
+  const places = [{ ...covered, service: 'web' }];
+  expect(summaryPlaces.rule.show(places, mayRead('service:web')).value).toEqual(places);
+  expect(summaryPlaces.rule.show(places, mayRead('service:db')).value).toEqual([]);
+});
+
+test('a caller that asks for everything must be allowed to read everything, or prove membership', () => {
   const request = { from: 'dc2', clusterId: '', after: { index: 0, key: '', goneUpTo: 0 } };
   const ask = (seals: readonly Uint8Array[], may: AclVerdict): string | undefined =>
     statusSummary.rule.authorise({ ...request, seals }, { trees: {}, tableIndexes: {} }, may);

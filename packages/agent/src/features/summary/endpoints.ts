@@ -5,10 +5,14 @@ import { servicesCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import type { ServiceTags } from '../catalog/services.js';
 import {
+  type CoveredDatacenter,
   type GlobalLookup,
   type GlobalPiece,
   globalLookupCodec,
   globalPiecesCodec,
+  type PlacesRequest,
+  placesCodec,
+  placesRequestCodec,
 } from './lookup-messages.js';
 import {
   type SummaryPage,
@@ -47,6 +51,17 @@ export const summaryServices: ServerEndpoint<NoRequest, readonly ServiceTags[]> 
   rule: listOf(({ service }, may) => may({ resource: 'service', name: service, access: 'read' })),
   request: noRequestCodec,
   response: servicesCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
+};
+
+/** The other datacenters that have a service, or had it when they last answered. */
+export const summaryPlaces: ServerEndpoint<PlacesRequest, readonly CoveredDatacenter[]> = {
+  name: 'Summary.Places',
+  kind: 'server',
+  rule: listOf(({ service }, may) => may({ resource: 'service', name: service, access: 'read' })),
+  request: placesRequestCodec,
+  response: placesCodec,
   isLeaderOnly: false,
   isRepeatable: true,
 };

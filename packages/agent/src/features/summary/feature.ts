@@ -1,5 +1,5 @@
 import { defineFeature, type Feature } from '../feature.js';
-import { statusSummary, summaryInstances, summaryServices } from './endpoints.js';
+import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from './endpoints.js';
 import { summaryServer } from './server/summary-server.js';
 
 /**
@@ -7,6 +7,6 @@ import { summaryServer } from './server/summary-server.js';
  * datacenters.
  */
 export const summary: Feature = defineFeature({
-  endpoints: [statusSummary, summaryInstances, summaryServices],
+  endpoints: [statusSummary, summaryInstances, summaryPlaces, summaryServices],
   server: summaryServer,
 });

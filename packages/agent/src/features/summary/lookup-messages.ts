@@ -35,6 +35,11 @@ export interface GlobalLookup {
   readonly maxStaleMs: number;
 }
 
+/** Asks which other datacenters have a service, or had it when they last answered. */
+export interface PlacesRequest {
+  readonly service: string;
+}
+
 /** A datacenter that an answer covers. */
 export interface CoveredDatacenter {
   readonly datacenter: string;
@@ -45,7 +50,10 @@ export interface CoveredDatacenter {
   readonly service: string;
   /** Time since the datacenter last confirmed its data; 0 for the local datacenter. */
   readonly ageMs: number;
-  /** `own`, `wan`, `area` or `relay`: the kind of link over which the datacenter's data came. */
+  /**
+   * `own`, `wan`, `area` or `relay`: the kind of link over which the datacenter's data came. In the
+   * answer to a {@link PlacesRequest}, `lost` marks a datacenter that has stopped answering.
+   */
   readonly way: string;
   /** Instances whose checks all pass. */
   readonly passing: number;
@@ -73,20 +81,25 @@ export const globalLookupCodec: Codec<GlobalLookup> = messageCodec({
   maxStaleMs: count(7),
 });
 
+const coveredCodec = messageCodec<CoveredDatacenter>({
+  datacenter: text(1),
+  service: text(2),
+  ageMs: count(3),
+  way: text(4),
+  passing: count(5),
+  warning: count(6),
+});
+
+/** Codec of {@link PlacesRequest}. */
+export const placesRequestCodec: Codec<PlacesRequest> = messageCodec({ service: text(1) });
+
+/** Codec of the answer to a {@link PlacesRequest}. */
+export const placesCodec: Codec<readonly CoveredDatacenter[]> = listCodec(coveredCodec);
+
 /** Codec of the answer to a {@link GlobalLookup}. */
 export const globalPiecesCodec: Codec<readonly GlobalPiece[]> = listCodec(
   messageCodec<GlobalPiece>({
-    covered: maybeNested(
-      1,
-      messageCodec<CoveredDatacenter>({
-        datacenter: text(1),
-        service: text(2),
-        ageMs: count(3),
-        way: text(4),
-        passing: count(5),
-        warning: count(6),
-      }),
-    ),
+    covered: maybeNested(1, coveredCodec),
     instances: nested(2, serviceHealthCodec),
   }),
 );

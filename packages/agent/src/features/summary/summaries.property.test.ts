@@ -5,6 +5,7 @@ import { START, type SummaryPage } from './messages.js';
 import { SummaryLog } from './summary-log.js';
 
 const NOTHING = new Uint8Array(0);
+const DAY_MS = 86_400_000;
 const PAGE_BYTES = 60;
 
 /** The services of a datacenter by name: the content of each, and the log index of its last change. */
@@ -109,7 +110,7 @@ test('a datacenter that does not answer for 4 s leaves all answers, and comes ba
   expect([
     known.lost('web', SUMMARY_TIMEOUT_MS - 1),
     known.lost('web', SUMMARY_TIMEOUT_MS),
-  ]).toEqual([[], ['x']]);
+  ]).toMatchObject([[], [{ datacenter: 'x', ageMs: SUMMARY_TIMEOUT_MS }]]);
   const [asked] = known.step({ type: 'look', datacenters: ['x'] }, 9000);
   expect(asked).toEqual({ type: 'ask', datacenter: 'x', clusterId: 'c', after: page.upTo });
   const nothingNew = { ...page, isFirst: false, entries: [] };
@@ -117,10 +118,33 @@ test('a datacenter that does not answer for 4 s leaves all answers, and comes ba
   expect(known.find('web', 9500)).toMatchObject([{ ageMs: 0, body: new Uint8Array(3) }]);
 });
 
-test('a datacenter that can no longer be called is forgotten at once', () => {
+test('a datacenter without a route leaves all answers at once, and counts as lost for a day', () => {
   const known = knowing('x');
-  known.step({ type: 'look', datacenters: [] }, 1);
-  expect(known.find('web', 1)).toEqual([]);
+  known.step({ type: 'look', datacenters: ['x'] }, 1);
+  known.step({ type: 'look', datacenters: [] }, 2);
+  expect(known.step({ type: 'answered', datacenter: 'x', page }, 3)).toEqual([]);
+  expect([known.find('web', 3), [...known.all(3)]]).toEqual([[], []]);
+  known.step({ type: 'look', datacenters: [] }, DAY_MS - 1);
+  expect(known.lost('web', DAY_MS - 1)).toMatchObject([{ datacenter: 'x', ageMs: DAY_MS - 1 }]);
+  expect(known.silenceMsOf('x', DAY_MS - 1)).toBe(DAY_MS - 1);
+  known.step({ type: 'look', datacenters: [] }, DAY_MS);
+  expect([known.lost('web', DAY_MS), known.silenceMsOf('x', DAY_MS)]).toEqual([[], undefined]);
+});
+
+test.each([
+  [100, 3, 64],
+  [3, 12 * 1024 * 1024, 2],
+])('of %i lost summaries of %i bytes, the newest %i are kept', (count, size, keptCount) => {
+  const known = new KnownSummaries();
+  const entries = [{ index: 5, key: 'web', body: new Uint8Array(size) }];
+  const names = Array.from({ length: count }, (_, at) => `dc${at}`);
+  for (const [nowMs, datacenter] of names.entries()) {
+    known.step({ type: 'look', datacenters: [datacenter] }, nowMs);
+    known.step({ type: 'answered', datacenter, page: { ...page, datacenter, entries } }, nowMs);
+  }
+  known.step({ type: 'look', datacenters: [] }, count);
+  const kept = known.lost('web', count).map(({ datacenter }) => datacenter);
+  expect(kept).toEqual(names.slice(-keptCount));
 });
 
 test('a summary in the name of another datacenter is refused, and is no sign of life', () => {

@@ -1,23 +1,16 @@
-import type { RouterServer } from '@konsul/federation-router';
-import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
 import type { Asker, ServerParts } from '../../../cluster/server-half.js';
 import { GLOBAL_DATA_SERVICE } from '../../../config/agent-services.js';
-import { tableKey } from '../../../store/byte-string.js';
 import { readValues } from '../../../store/read-table.js';
-import { allOf } from '../../../store/sifted.js';
-import { treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
-import { checksOfNode } from '../../catalog/checks.js';
-import { nodeTable } from '../../catalog/table.js';
 import { roleOf } from '../../federation/table.js';
 import { reachServer } from '../../reach/server/reach-server.js';
+import { summaryServer } from '../../summary/server/summary-server.js';
 import type { Cause } from '../causes.js';
 import { statusCondition } from '../endpoints.js';
-import { causesOfServer, explainDatacenter, type Verdict } from '../explain-datacenter.js';
-import { explainNode } from '../explain-node.js';
+import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
 import { explanationOf } from '../explanation.js';
@@ -25,10 +18,11 @@ import type { ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
 import { linkFailure } from './link-cause.js';
+import { NodeInquiry } from './node-inquiry.js';
 import type { Door, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
-import { serviceElsewhere } from './service-elsewhere.js';
+import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
 
 /** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
@@ -37,11 +31,13 @@ const FAR_TIMEOUT_MS = 4000;
 export class Explainer {
   readonly #server: ServerParts;
   readonly #prober: Prober;
+  readonly #nodes: NodeInquiry;
   readonly #relays: RelayInquiry;
 
   constructor(server: ServerParts, prober: Prober) {
     this.#server = server;
     this.#prober = prober;
+    this.#nodes = new NodeInquiry(server, prober);
     this.#relays = new RelayInquiry(server, (datacenter) => this.#knownDatacenter(datacenter));
   }
 
@@ -59,8 +55,8 @@ export class Explainer {
     const service = explainService(holder.state, name);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
     const [node, place, ofPrimary] = await Promise.all([
-      this.#node(name, asker),
-      this.#mayLearn(asker, datacenter) ? this.#knownDatacenter(datacenter) : undefined,
+      this.#nodes.explain(name, asker),
+      this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
     ]);
     const found = { datacenter: place, service, node };
@@ -85,7 +81,9 @@ export class Explainer {
   async #notHere(name: string, asker: Asker): Promise<Explanation> {
     const [{ isDatacenter, ...verdict }, service] = await Promise.all([
       this.#unknown(name, asker),
-      serviceElsewhere(this.#server, name, asker),
+      serviceElsewhere(this.#server, name, asker, (datacenter) =>
+        this.#anyDatacenter(datacenter, asker),
+      ),
     ]);
     const kinds = isDatacenter ? ['datacenter'] : [];
     if (service === undefined) return explanationOf(name, kinds, [verdict]);
@@ -109,7 +107,7 @@ export class Explainer {
     const own = context.config.datacenter;
     const primary = roleOf(holder.state).record?.primary ?? own;
     if (primary === own) return [];
-    const verdict = (await this.#knownDatacenter(primary)) ?? (await this.#unknown(primary, asker));
+    const verdict = await this.#anyDatacenter(primary, asker);
     if (verdict.isWorking) return [];
     if (!this.#mayLearn(asker, primary)) {
       const evidence = [`an agent of ${own} tells more`];
@@ -117,6 +115,26 @@ export class Explainer {
     }
     const evidence = [`${own} is a secondary of ${primary}`];
     return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
+  }
+
+  async #anyDatacenter(datacenter: string, asker: Asker): Promise<Verdict> {
+    const known = await this.#knownOrMoved(datacenter, asker);
+    return known ?? (await this.#unknown(datacenter, asker));
+  }
+
+  /**
+   * Probes a known datacenter. If its servers have left, it may have moved behind a hub, so the
+   * neighbours are asked, too.
+   */
+  async #knownOrMoved(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
+    const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
+    const mayHaveMoved = !isListed && this.#leftOf(datacenter).length > 0;
+    const [verdict, relays] = await Promise.all([
+      this.#knownDatacenter(datacenter),
+      mayHaveMoved ? this.#relays.ask({ datacenter, asked: [datacenter] }, asker) : undefined,
+    ]);
+    if (verdict === undefined || relays?.isConfirmed !== true) return verdict;
+    return { ...verdict, causes: [...verdict.causes, ...relays.causes] };
   }
 
   /**
@@ -189,52 +207,6 @@ export class Explainer {
     return explainDatacenter({ datacenter, servers: [finding], joins: [] });
   }
 
-  async #node(name: string, asker: Asker): Promise<Verdict | undefined> {
-    const { holder, lanMembers, router } = this.#server;
-    const { state } = holder;
-    const key = tableKey(name);
-    const member = lanMembers().find((one) => tableKey(one.name) === key);
-    const far = router
-      .datacenters()
-      .filter(({ datacenter }) => this.#mayLearn(asker, datacenter))
-      .flatMap(({ servers }) => servers)
-      .find((server) => tableKey(server.name) === key);
-    const known = treeOf(state, nodeTable).get(key);
-    if (member === undefined && known === undefined)
-      return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
-    const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
-    return explainNode({
-      name: member?.name ?? known?.node ?? name,
-      status: member?.status,
-      isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,
-      failure: member && (await this.#touch(member)),
-      checks: checks.filter(({ serviceId }) => serviceId === ''),
-    });
-  }
-
-  /** Explains a server of another datacenter that has left. Returns undefined if there is none. */
-  #leftServer(key: string, asker: Asker): Verdict | undefined {
-    const left = leftServers(this.#server).find(
-      ({ name, tags }) => tableKey(name) === key && this.#mayLearn(asker, tags['dc'] ?? ''),
-    );
-    return left && explainNode({ name: left.name, status: 'left', isDiskFull: false, checks: [] });
-  }
-
-  async #farServer(server: RouterServer): Promise<Verdict> {
-    const finding = await this.#prober.look(server);
-    return { isWorking: finding.condition !== undefined, causes: causesOfServer(finding) };
-  }
-
-  /**
-   * Tests whether a member accepts connections: on its server port if it is a server, or on its
-   * gossip port if it is a client.
-   */
-  #touch({ endpoint, status, tags }: PoolMember): ReturnType<Prober['touch']> {
-    if (status === 'left') return Promise.resolve(undefined);
-    const port = decodeServerTags(tags)?.rpcPort ?? endpoint.port;
-    return this.#prober.touch({ host: endpoint.host, port });
-  }
-
   /**
    * Explains an unknown name: it may belong to a datacenter that cannot be joined, or to which
    * there is no route.
@@ -250,7 +222,7 @@ export class Explainer {
       const causes = [{ cause: 'unknown', subject: name, evidence }] as const;
       return { isWorking: false, causes, isDatacenter: false };
     }
-    const { holder } = this.#server;
+    const { holder, use } = this.#server;
     const [findings, relays] = await Promise.all([
       this.#prober.lookAt(datacenter),
       this.#relays.ask({ datacenter, asked: [] }, asker),
@@ -258,14 +230,19 @@ export class Explainer {
     const verdict = explainDatacenter(findings);
     if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
     const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
-    const isDatacenter = isMember || relays.isConfirmed;
+    const silenceMs = use(summaryServer).silenceMsOf(datacenter);
+    const isDatacenter = isMember || relays.isConfirmed || silenceMs !== undefined;
     const causes = [...verdict.causes, ...relays.causes];
     if (isDatacenter && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
-    const cause: Cause = {
-      cause: isMember ? 'no-way' : 'unknown',
-      subject: name,
-      evidence: [this.#reachedText(asker), ...relays.notes],
-    };
+    const evidence = [this.#reachedText(asker), ...relays.notes];
+    const cause: Cause =
+      silenceMs === undefined
+        ? { cause: isMember ? 'no-way' : 'unknown', subject: name, evidence }
+        : {
+            cause: 'route-lost',
+            subject: name,
+            evidence: [lastAnswerText(datacenter, silenceMs), ...evidence],
+          };
     return { isWorking: false, causes: [...causes, cause], isDatacenter };
   }
 

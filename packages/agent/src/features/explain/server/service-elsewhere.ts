@@ -1,30 +1,58 @@
 import type { Asker, ServerParts } from '../../../cluster/server-half.js';
-import { tableKey } from '../../../store/byte-string.js';
-import { summaryServices } from '../../summary/endpoints.js';
-import { summaryServer } from '../../summary/server/summary-server.js';
+import { shortDuration } from '../../../config/schema/values.js';
+import { reachServer } from '../../reach/server/reach-server.js';
+import { summaryPlaces } from '../../summary/endpoints.js';
+import type { CoveredDatacenter } from '../../summary/lookup-messages.js';
+import type { Cause } from '../causes.js';
 import type { Verdict } from '../explain-datacenter.js';
 
+/** The most lost datacenters that are probed for one service. */
+const PROBED_COUNT_MAX = 3;
+
 /**
- * Names the other datacenters that have a service, according to their service summaries. Returns
- * undefined if the caller may learn of none, or may not read the service.
+ * Names the other datacenters that have a service, according to their service summaries, and
+ * explains those that had it and have stopped answering. Returns undefined if the caller may learn
+ * of none, or may not read the service.
  */
 export async function serviceElsewhere(
   { use, gateway }: ServerParts,
   name: string,
   { token, neighbour }: Asker,
+  probe: (datacenter: string) => Promise<Verdict>,
 ): Promise<Verdict | undefined> {
-  const places = use(summaryServer).datacentersWith(name, neighbour);
+  // The endpoint checks the token. It takes this server for the caller, so it hides no datacenter.
+  const readable = await gateway().serve(summaryPlaces, { service: name }, { token });
+  const places = readable.filter((one) => use(reachServer).mayLearn(neighbour, one.datacenter));
   if (places.length === 0) return undefined;
-  // This list has only the services that the token may read.
-  const readable = await gateway().serve(summaryServices, {}, { token });
-  const key = tableKey(name);
-  if (!readable.some(({ service }) => tableKey(service) === key)) return undefined;
-  const evidence = places.map(({ datacenter, passing, warning }) => {
-    const health = `healthy instances in ${datacenter}: ${passing + warning}`;
-    return `${health}; "konsul explain -datacenter=${datacenter} ${name}" tells more`;
-  });
+  const heard = places.filter(({ way }) => way !== 'lost');
+  const lost = places.filter(({ way }) => way === 'lost');
+  const probed = await Promise.all(
+    lost.slice(0, PROBED_COUNT_MAX).map(({ datacenter }) => probe(datacenter)),
+  );
   return {
-    isWorking: places.some(({ passing, warning }) => passing + warning > 0),
-    causes: [{ cause: 'service-elsewhere', subject: name, evidence }],
+    isWorking: heard.some(({ passing, warning }) => passing + warning > 0),
+    causes: [
+      ...probed.flatMap(({ causes }) => causes),
+      ...lost.map((place) => lostCause(name, place)),
+      ...heard.map((place) => heardCause(name, place)),
+    ],
   };
+}
+
+function heardCause(name: string, { datacenter, passing, warning }: CoveredDatacenter): Cause {
+  const health = `healthy instances in ${datacenter}: ${passing + warning}`;
+  const evidence = [`${health}; "konsul explain -datacenter=${datacenter} ${name}" tells more`];
+  return { cause: 'service-elsewhere', subject: name, evidence };
+}
+
+function lostCause(name: string, place: CoveredDatacenter): Cause {
+  const { datacenter, ageMs, passing, warning } = place;
+  const health = `healthy instances at that time: ${passing + warning}`;
+  const evidence = [`${lastAnswerText(datacenter, ageMs)}; ${health}`];
+  return { cause: 'service-cut-off', subject: name, evidence };
+}
+
+/** Says when a datacenter last sent its service summary. */
+export function lastAnswerText(datacenter: string, silenceMs: number): string {
+  return `${datacenter} last answered ${shortDuration(1000 * Math.round(silenceMs / 1000))} ago`;
 }

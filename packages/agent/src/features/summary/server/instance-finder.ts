@@ -11,6 +11,7 @@ import { hasTags, instancesOfService, withChecks } from '../../catalog/services.
 import { serviceIndexOf } from '../../catalog/table.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import type { GradualReturn } from '../gradual-return.js';
+import type { HeardSummary } from '../known-summaries.js';
 import type { CoveredDatacenter, GlobalLookup, GlobalPiece } from '../lookup-messages.js';
 import { serviceSummaryCodec } from '../service-summary.js';
 import { healthOfTold } from '../told-instance.js';
@@ -21,6 +22,9 @@ export interface InstanceFinderOptions {
   readonly keeper: SummaryKeeper;
   readonly returns: GradualReturn;
 }
+
+/** The part of a lookup that selects instances. */
+type Wanted = Pick<GlobalLookup, 'service' | 'tags' | 'passingOnly'>;
 
 /** The instances of one datacenter. */
 interface Place {
@@ -60,11 +64,21 @@ export class InstanceFinder {
     ]);
   }
 
-  /** The other datacenters that have a service, healthy or not, nearest first. */
-  datacentersWith(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
-    return this.#others({ service, tags: [], passingOnly: false }, neighbour)
-      .filter(({ isRegistered }) => isRegistered)
-      .map(({ covered }) => covered);
+  /**
+   * The other datacenters that have a service, healthy or not, nearest first. They are followed by
+   * those that had it when they last answered.
+   */
+  placesOf(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
+    const { server, keeper } = this.#options;
+    const lookup = { service, tags: [], passingOnly: false };
+    const heard = this.#others(lookup, neighbour).filter(({ isRegistered }) => isRegistered);
+    const lost = keeper.known
+      .lost(keyOf(lookup), server.context.clock.nowMs())
+      .flatMap((known) => this.#placeOf(known, lookup, neighbour));
+    return [
+      ...heard.map(({ covered }) => covered),
+      ...lost.map(({ covered }) => ({ ...covered, way: 'lost' })),
+    ];
   }
 
   async #own({ service, tags, passingOnly }: GlobalLookup): Promise<Place> {
@@ -89,34 +103,36 @@ export class InstanceFinder {
   }
 
   /** The other datacenters that answer, nearest first. */
-  #others(
-    lookup: Pick<GlobalLookup, 'service' | 'tags' | 'passingOnly'>,
-    neighbour: string | undefined,
-  ): readonly Place[] {
+  #others(lookup: Wanted, neighbour: string | undefined): readonly Place[] {
     const { server, keeper } = this.#options;
-    const { use, context } = server;
-    const found = keeper.known.find(keyOf(lookup), context.clock.nowMs());
+    const found = keeper.known.find(keyOf(lookup), server.context.clock.nowMs());
     const heard = new Map(found.map((one) => [one.datacenter, one]));
     return keeper.others.flatMap((datacenter) => {
       const known = heard.get(datacenter);
-      if (known === undefined || !use(reachServer).mayLearn(neighbour, datacenter)) return [];
-      const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);
-      if (isMalformed(summary)) return [];
-      const instances = summary.instances
-        .filter(({ service, hasWarning }) => {
-          return hasTags(service, lookup.tags) && !(hasWarning && lookup.passingOnly);
-        })
-        .map((instance) => healthOfTold(instance, datacenter));
-      const covered = {
-        datacenter,
-        service: summary.service || lookup.service,
-        ageMs: Math.round(known.ageMs),
-        way: this.#wayTo(datacenter),
-        passing: summary.passing,
-        warning: summary.warning,
-      };
-      return [{ covered, instances, isRegistered: known.body !== undefined }];
+      return known === undefined ? [] : this.#placeOf(known, lookup, neighbour);
     });
+  }
+
+  /** Decodes a summary. Returns nothing if it is malformed, or hidden from the caller. */
+  #placeOf(known: HeardSummary, lookup: Wanted, neighbour: string | undefined): readonly Place[] {
+    const { datacenter } = known;
+    if (!this.#options.server.use(reachServer).mayLearn(neighbour, datacenter)) return [];
+    const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);
+    if (isMalformed(summary)) return [];
+    const instances = summary.instances
+      .filter(({ service, hasWarning }) => {
+        return hasTags(service, lookup.tags) && !(hasWarning && lookup.passingOnly);
+      })
+      .map((instance) => healthOfTold(instance, datacenter));
+    const covered = {
+      datacenter,
+      service: summary.service || lookup.service,
+      ageMs: Math.round(known.ageMs),
+      way: this.#wayTo(datacenter),
+      passing: summary.passing,
+      warning: summary.warning,
+    };
+    return [{ covered, instances, isRegistered: known.body !== undefined }];
   }
 
   #wayTo(datacenter: string): string {
@@ -134,7 +150,7 @@ export class InstanceFinder {
   #inOrder(places: readonly Place[], lookup: GlobalLookup): readonly Place[] {
     const { server, keeper } = this.#options;
     for (const lost of keeper.known.lost(keyOf(lookup), server.context.clock.nowMs())) {
-      this.#isDrawn(lost, lookup, false);
+      this.#isDrawn(lost.datacenter, lookup, false);
     }
     const drawn = places.map((place) => ({
       place,

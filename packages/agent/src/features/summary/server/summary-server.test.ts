@@ -32,11 +32,14 @@ let sites: Map<string, Site>;
 let refusals: unknown[];
 /** The datacenter name that dc3 claims in its answers. */
 let mask: string;
+/** The datacenters to which a route leads. */
+let listed: readonly string[];
 
 beforeEach(() => {
   clock = new VirtualClock();
   refusals = [];
   mask = 'dc3';
+  listed = NAMES;
   sites = new Map(NAMES.map((name) => [name, createSite(name)]));
 });
 afterEach(async () => {
@@ -63,7 +66,7 @@ function createSite(datacenter: string): Site {
       request: unknown,
       { datacenter: to = datacenter }: RequestOptions = {},
     ): Promise<unknown> {
-      if (name === catalogDatacenters.name) return [datacenter, ...NAMES];
+      if (name === catalogDatacenters.name) return [datacenter, ...listed];
       const site = siteOf(to);
       if (site.isDead) return await NEVER;
       site.callCount += 1;
@@ -264,4 +267,32 @@ test('callers come back in steps once instances are healthy again', async () => 
   expect(counts[0]).toBeLessThan(25);
   expect(counts).toEqual([...counts].sort((left, right) => left - right));
   expect(counts.at(-1)).toBe(100);
+});
+
+test('callers come back in steps to a datacenter whose route was lost', async () => {
+  register('dc2', 'a', 'passing');
+  register('dc3', 'a', 'passing');
+  await pass(1500);
+  const countFirst = async (): Promise<number> => {
+    const lookup = { service: 'web', tags: [], passingOnly: false, targets: [] };
+    const answer = answerOf(siteOf('dc1'), summaryInstances.name);
+    let count = 0;
+    for (let at = 0; at < 100; at += 1) {
+      const found = (await answer({ ...lookup, scope: 'global-name' }, {})) as GlobalPiece[];
+      const [first] = found.flatMap(({ instances }) => instances);
+      if (first?.node.datacenter === 'dc2') count += 1;
+    }
+    return count;
+  };
+  expect(await countFirst()).toBe(100);
+  listed = ['dc1', 'dc3'];
+  await pass(10_000);
+  expect(await countFirst()).toBe(0);
+  listed = NAMES;
+  await pass(2500);
+  const count = await countFirst();
+  expect(count).toBeGreaterThan(0);
+  expect(count).toBeLessThan(25);
+  await pass(30_000);
+  expect(await countFirst()).toBe(100);
 });

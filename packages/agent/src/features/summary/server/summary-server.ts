@@ -1,7 +1,7 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { RequestError } from '../../../request/request-error.js';
 import { isByMember } from '../../federation/server/member-proof.js';
-import { statusSummary, summaryInstances, summaryServices } from '../endpoints.js';
+import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from '../endpoints.js';
 import { GradualReturn } from '../gradual-return.js';
 import { START, type SummaryPage, type SummaryRequest } from '../messages.js';
 import { InstanceFinder } from './instance-finder.js';
@@ -10,7 +10,10 @@ import { OwnSummary } from './own-summary.js';
 import { SUMMARY_SUBJECT, SummaryKeeper } from './summary-keeper.js';
 
 /** The server half of service summaries, as other features use it. */
-export type SummaryHalf = ServerHalf & Pick<InstanceFinder, 'datacentersWith'>;
+export interface SummaryHalf extends ServerHalf {
+  /** The time since a datacenter last sent its summary. Undefined if it is not remembered. */
+  silenceMsOf(datacenter: string): number | undefined;
+}
 
 /**
  * Serves this datacenter's summary to the others, and answers lookups of services in all
@@ -38,13 +41,14 @@ export function summaryServer(server: ServerParts): SummaryHalf {
     answers: [
       bind(statusSummary, tell),
       bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
+      bind(summaryPlaces, ({ service }, { neighbour }) => finder.placesOf(service, neighbour)),
       bind(summaryServices, (_, { neighbour }) =>
         // If the caller is another datacenter, list only local services. That caller asks the other
         // datacenters directly.
         listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known),
       ),
     ],
-    datacentersWith: (service, neighbour) => finder.datacentersWith(service, neighbour),
+    silenceMsOf: (other) => keeper.known.silenceMsOf(other, context.clock.nowMs()),
     connect: (gateway) => keeper.connect(gateway),
     stop() {
       keeper.stop();

@@ -1,0 +1,99 @@
+import { START, type SummaryEntry, type SummaryPage, type SummaryPlace } from './messages.js';
+
+/**
+ * How long a datacenter may answer with an older log index than before. For a short time this only
+ * means that the answering server lags. After this time, assume that the datacenter has lost the
+ * end of its log, and request the whole summary again.
+ */
+const BEHIND_MS_MAX = 10_000;
+/** Largest size of the summary of one datacenter. */
+export const SUMMARY_BYTES_MAX = 33_554_432;
+
+/** The copy of one other datacenter's summary, and the state of the requests for it. */
+export interface Known {
+  readonly services: Map<string, Uint8Array>;
+  clusterId: string;
+  place: SummaryPlace;
+  byteCount: number;
+  /** During a full resend of the summary, the services that have not appeared in any page yet. */
+  unconfirmed: Set<string> | undefined;
+  heardAtMs: number;
+  behindSinceMs: number | undefined;
+  isAsked: boolean;
+  /** Whether the last poll listed the datacenter as one that can be called. */
+  isListed: boolean;
+  /** The number of pages received since the last poll. */
+  pageCount: number;
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** The state of a datacenter that has not answered yet. */
+export function nothingKnown(): Known {
+  return {
+    services: new Map(),
+    clusterId: '',
+    place: START,
+    byteCount: 0,
+    unconfirmed: undefined,
+    heardAtMs: Number.NEGATIVE_INFINITY,
+    behindSinceMs: undefined,
+    isAsked: false,
+    isListed: true,
+    pageCount: 0,
+  };
+}
+
+/**
+ * Applies a page of changes to the copy.
+ * @returns false if a service was dropped, because the summary exceeds its size limit.
+ */
+export function takePage(known: Known, page: SummaryPage, nowMs: number): boolean {
+  if (page.isFirst) known.unconfirmed = new Set(known.services.keys());
+  const isWhole = page.entries.map((entry) => store(known, entry)).every(Boolean);
+  if (page.isLast) {
+    for (const key of known.unconfirmed ?? []) store(known, { key, index: 0, body: NOTHING });
+    known.unconfirmed = undefined;
+  }
+  known.clusterId = page.clusterId;
+  advance(known, page, nowMs);
+  return isWhole;
+}
+
+/**
+ * Stores the summary of one service, or removes it if `body` is empty.
+ * @returns false if it would exceed the datacenter's size limit; the service is then dropped.
+ */
+function store(known: Known, { key, body }: SummaryEntry): boolean {
+  const { services, unconfirmed } = known;
+  unconfirmed?.delete(key);
+  const before = services.get(key);
+  if (before !== undefined) known.byteCount -= sizeOf(key, before);
+  services.delete(key);
+  if (body.length === 0) return true;
+  const size = sizeOf(key, body);
+  if (known.byteCount + size > SUMMARY_BYTES_MAX) return false;
+  known.byteCount += size;
+  services.set(key, body);
+  return true;
+}
+
+function sizeOf(key: string, body: Uint8Array): number {
+  return key.length + body.length;
+}
+
+/**
+ * Advances the cursor to the end of a page. A page from a lagging server does not move the cursor
+ * back. If pages keep lagging for {@link BEHIND_MS_MAX}, the cursor is reset to the start.
+ */
+function advance(known: Known, { isFirst, upTo }: SummaryPage, nowMs: number): void {
+  if (isFirst || upTo.index >= known.place.index) {
+    known.place = upTo;
+    known.behindSinceMs = undefined;
+    return;
+  }
+  known.behindSinceMs ??= nowMs;
+  if (nowMs - known.behindSinceMs < BEHIND_MS_MAX) return;
+  known.place = START;
+  known.behindSinceMs = undefined;
+}
