@@ -29,6 +29,8 @@ export interface RelayRun {
   readonly callCount: number;
   /** Answered calls that went through another datacenter. */
   readonly relayedCount: number;
+  /** Whether the policies let two datacenters without a common link call each other. */
+  readonly hasRelayedPair: boolean;
   /**
    * The duration of the slowest read between two datacenters that had a permitted route the whole
    * time.
@@ -119,8 +121,16 @@ class Run {
       violations: this.#violations,
       callCount: this.#callCount,
       relayedCount: this.#relayedCount,
+      hasRelayedPair: this.#hasRelayedPair(),
       slowestReadMs: this.#slowestReadMs,
     };
+  }
+
+  #hasRelayedPair(): boolean {
+    const everyLink = new RelayOracle(this.#links, this.#mayRelay, 0);
+    const isRelayed = (from: string, to: string): boolean =>
+      from !== to && !this.#world.network.linkOf(from, to) && everyLink.hasWay(from, to);
+    return this.#names.some((from) => this.#names.some((to) => isRelayed(from, to)));
   }
 
   /** Picks a random link. Cuts it if it works, and heals it if it is cut. */

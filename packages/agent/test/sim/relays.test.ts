@@ -11,9 +11,10 @@ const seeds = Array.from({ length: seedCount }, (_, at) => firstSeed + at);
 
 describe('calls through other datacenters', () => {
   test.each(seeds)('keep their promises while links fail: seed %i', async (seed) => {
-    const { violations, relayedCount } = await runRelays(seed);
+    const { violations, relayedCount, hasRelayedPair } = await runRelays(seed);
     expect(violations).toEqual([]);
-    expect(relayedCount).toBeGreaterThan(0);
+    // A few seeds, such as 972, draw policies that forbid every route through a relay.
+    if (hasRelayedPair) expect(relayedCount).toBeGreaterThan(0);
   });
 });
 
