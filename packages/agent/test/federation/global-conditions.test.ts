@@ -1,4 +1,8 @@
-import { expect, test } from 'vitest';
+import type { WriteOperation } from '@konsul/replicator';
+import { expect, onTestFinished, test } from 'vitest';
+import { configApply, configDelete } from '../../src/features/config-entries/endpoints.js';
+import { intentionApply } from '../../src/features/intentions/endpoints.js';
+import { FederatedDatacenters } from '../support/federated-datacenters.js';
 import { stopAgentsAfterEach } from './agents.js';
 import { startPair } from './global-pair.js';
 
@@ -40,4 +44,35 @@ test('of several callers that create the same intention, one succeeds in a feder
   expect(sources.filter((_, at) => answers[at])).toEqual(['a', 'b', 'c', 'd']);
   const stored = await dc1.ok<{ SourceName: string }[]>('GET connect/intentions');
   expect(stored.map(({ SourceName }) => SourceName).sort()).toEqual(['a', 'b', 'c', 'd']);
+});
+
+test('a change that has no effect on an outdated copy is not reported as done', async () => {
+  const both = await new FederatedDatacenters({ dc1: undefined, dc2: undefined }).start();
+  onTestFinished(() => both.stop());
+  const [dc1, dc2] = [both.of('dc1'), both.of('dc2')];
+  const always = { isConditional: false, expectedIndex: 0 };
+  const change = (name: string, Protocol: string) => ({
+    entry: { kind: 'service-defaults', name, content: { Protocol } },
+    ...always,
+  });
+  await dc1.path.write(configApply, change('web', 'http'));
+  await both.level();
+  const { state } = dc2.holder;
+  const ends = { source: 'web', destination: 'db' };
+  const planned = [
+    configApply.global?.(change('web', 'http'), state),
+    configDelete.global?.({ kind: 'service-defaults', name: 'api', ...always }, state),
+    intentionApply.global?.({ type: 'intention-delete', ...ends }, state),
+  ] as WriteOperation[][];
+  const send = (): Promise<boolean[]> =>
+    Promise.all(planned.map(async (writes) => (await dc2.federation.write(writes)).isDone));
+  expect(await send()).toEqual([true, true, true]);
+
+  for (const name of ['web', 'api']) await dc1.path.write(configApply, change(name, 'tcp'));
+  const content = { Sources: [{ Name: 'web', Action: 'allow' }] };
+  await dc1.path.write(configApply, {
+    entry: { kind: 'service-intentions', name: 'db', content },
+    ...always,
+  });
+  expect(await send()).toEqual([false, false, false]);
 });

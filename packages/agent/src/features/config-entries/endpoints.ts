@@ -8,7 +8,7 @@ import { listCodec, messageCodec, text } from '../../store/message.js';
 import { listValue, listValues } from '../../store/read-table.js';
 import type { Sifted } from '../../store/sifted.js';
 import { type State, treeOf } from '../../store/state.js';
-import { answerGlobalWrite, conditionalWritesOf } from '../federation/global-writes.js';
+import { answerGlobalWrite, itemWritesOf } from '../federation/global-writes.js';
 import {
   applyChange,
   applyRemoval,
@@ -101,7 +101,9 @@ export const configApply: WriteEndpoint<EntryChange, boolean> = {
     return entryProblem(written.entry, present) ?? applyEntry.command(written, facts, state);
   },
   global: (change, state) =>
-    conditionalWritesOf(state, (transaction) => applyChange(transaction, spelled(change))),
+    itemWritesOf(state, entryKey(change.entry.kind, change.entry.name), (transaction) =>
+      applyChange(transaction, spelled(change)),
+    ),
   answerGlobal: outcomeOfGlobal,
 };
 
@@ -114,7 +116,9 @@ export const configDelete: WriteEndpoint<EntryRemoval, boolean> = {
     check: ({ kind }) => kindProblem(kind),
   }),
   global: (removal, state) =>
-    conditionalWritesOf(state, (transaction) => applyRemoval(transaction, removal)),
+    itemWritesOf(state, entryKey(removal.kind, removal.name), (transaction) =>
+      applyRemoval(transaction, removal),
+    ),
   answerGlobal: outcomeOfGlobal,
 };
 

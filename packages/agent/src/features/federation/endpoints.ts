@@ -80,7 +80,8 @@ export const federationWrite: ServerEndpoint<FederationWriteCall, GlobalWriteRes
   response: globalWriteResultCodec,
   isLeaderOnly: true,
   isRepeatable: true,
-  // The primary looks for a known id before it checks the conditions, so `conflict` is certain, too.
+  // The primary looks for a known id before it checks the conditions, so `conflict` also means that
+  // no earlier attempt has been applied so far.
   refusalIn: ({ refusal }) =>
     ['', 'repeated', 'conflict'].includes(refusal) ? undefined : refusal,
 };

@@ -47,18 +47,24 @@ export function globalWritesOf(
 }
 
 /**
- * Like {@link globalWritesOf}, for a change that returns whether its condition holds. Returns
- * `conflict` if it does not: an empty list of writes would be reported as a success.
+ * Like {@link globalWritesOf}, for a change of one item that returns whether its condition holds.
+ * Returns `conflict` if it does not. If the change leaves this datacenter's copy as it is, the
+ * primary must still confirm that the copy is current: it may hold another value.
  */
-export function conditionalWritesOf(
+export function itemWritesOf(
   shown: State,
+  key: string,
   change: (transaction: StateTransaction) => boolean,
 ): ReturnType<typeof globalWritesOf> | 'conflict' {
   let isMet = true;
   const writes = globalWritesOf(shown, (transaction) => {
     isMet = change(transaction);
   });
-  return isMet ? writes : 'conflict';
+  if (!isMet) return 'conflict';
+  if (writes === undefined || isFailure(writes) || writes.length > 0) return writes;
+  const state = withoutStaged(shown, globalKinds);
+  const head = new GlobalItems(globalKinds, stateReader(state)).head(key);
+  return [{ type: 'check', key, expected: head?.isDeleted === false ? head.version : 'absent' }];
 }
 
 /**

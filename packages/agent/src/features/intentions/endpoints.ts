@@ -13,7 +13,7 @@ import { entryDemands } from '../config-entries/endpoints.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { intentionDemand } from '../config-entries/kinds.js';
 import { configTable, entryKey, jsonObjectCodec } from '../config-entries/table.js';
-import { answerGlobalWrite, globalWritesOf } from '../federation/global-writes.js';
+import { answerGlobalWrite, itemWritesOf } from '../federation/global-writes.js';
 import {
   applyIntention,
   deleteIntention,
@@ -174,6 +174,8 @@ export const intentionApply: WriteEndpoint<IntentionCommand, boolean> = {
   command: (command) => commandCodec.encode(command),
   answer: outcomeOf,
   global: (command, state) =>
-    globalWritesOf(state, (transaction) => applyIntention(transaction, command)),
+    itemWritesOf(state, entryKey(INTENTIONS_KIND, command.destination), (transaction) =>
+      applyIntention(transaction, command),
+    ),
   answerGlobal: answerGlobalWrite,
 };
