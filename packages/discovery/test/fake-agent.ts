@@ -39,6 +39,9 @@ export async function startInstance(
 /** A fake agent that only serves lists of instances, with blocking queries. */
 export class FakeAgent {
   readonly asked: string[] = [];
+  /** The answer to `?failover` while there is no other instance. */
+  failover: readonly Listed[] = [];
+  isEveryReadStale = true;
   #index = 1;
   #list: readonly Listed[] = [];
   readonly #waiting = new Set<ServerResponse>();
@@ -47,6 +50,7 @@ export class FakeAgent {
     const server = createServer((request, response) => {
       const url = new URL(request.url ?? '', 'http://agent');
       this.asked.push(`${url.pathname} ${url.searchParams.get('dc')}`);
+      this.isEveryReadStale &&= url.searchParams.has('stale');
       const index = Number(url.searchParams.get('index') ?? 0);
       if (index === this.#index) this.#waiting.add(response);
       else this.#answer(response);
@@ -63,7 +67,8 @@ export class FakeAgent {
 
   #answer(response: ServerResponse): void {
     response.setHeader('X-Consul-Index', this.#index);
-    const entries = this.#list.map(({ datacenter, port }) => ({
+    const isAway = this.#list.length === 0 && response.req.url?.includes('failover') === true;
+    const entries = (isAway ? this.failover : this.#list).map(({ datacenter, port }) => ({
       Node: { Node: 'node', Datacenter: datacenter, Address: '127.0.0.1' },
       Service: { ID: `web-${port}`, Service: 'web', Address: '', Port: port, Tags: [], Meta: {} },
     }));

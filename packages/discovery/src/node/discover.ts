@@ -21,6 +21,7 @@ import { type BreakerSettings, defaultBreakerSettings } from '../core/place-brea
 import { parseServiceHost } from '../core/service-host.js';
 import { DiscoveryError } from '../errors.js';
 import { type AgentOptions, createAgentApi } from './agent-client.js';
+import { FailoverList } from './failover-list.js';
 import { FollowedValue } from './followed-value.js';
 import { readHealthEntries } from './health-entries.js';
 
@@ -89,7 +90,13 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
   readonly #balancer: Balancer<Instance>;
   readonly #hub: EventHub<DiscoveryEvents>;
   readonly #list: FollowedValue;
+  /** Undefined if a datacenter was named: the `failover` block applies only to the agent's own. */
+  readonly #failover: FailoverList | undefined;
+  readonly #returnMs: number;
+  #listed: readonly Instance[] = [];
   #instances: readonly Instance[] = [];
+  /** After a failover, the other datacenter keeps a share of the calls until this time. */
+  #returnedAtMs: number | undefined;
 
   /** Call {@link discover} instead: it waits for the first list. */
   constructor(name: string, options: DiscoveryOptions) {
@@ -101,17 +108,23 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     this.#hub = createEventHub<DiscoveryEvents>(logger, EVENT_NAMES);
     const breaker = { ...defaultBreakerSettings, ...withoutUndefined(options.breaker ?? {}) };
     this.#balancer = new Balancer(instanceKeys, breaker, rng);
-    this.#list = new FollowedValue(
-      { api: createAgentApi(options), clock, rng, logger },
-      {
-        path: `health/service/${encodeURIComponent(name)}`,
-        query: withoutUndefined({ passing: 'true', dc: datacenter, tag }) as Record<string, string>,
-        // For all datacenters together, the index is a hash of the content, because they have no
-        // common counter of changes.
-        isIndexUnordered: datacenter === '*',
-        onValue: (text) => this.#onList(text),
-      },
-    );
+    this.#returnMs = breaker.returnMs;
+    const world = { api: createAgentApi(options), clock, rng, logger };
+    // Accept the answer of any server, as DNS does, so that discovery works without a leader.
+    const query = withoutUndefined({ passing: 'true', stale: '', dc: datacenter, tag });
+    const asked = {
+      path: `health/service/${encodeURIComponent(name)}`,
+      query: query as Record<string, string>,
+    };
+    this.#list = new FollowedValue(world, {
+      ...asked,
+      // For all datacenters together, the index is a hash of the content, because they have no
+      // common counter of changes.
+      isIndexUnordered: datacenter === '*',
+      onValue: (text) => this.#onList(text),
+    });
+    if (datacenter === undefined)
+      this.#failover = new FailoverList(world, asked, () => this.#update());
   }
 
   readonly on: EventSource<DiscoveryEvents>['on'] = (name, listener) =>
@@ -134,7 +147,12 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
    * @throws DiscoveryError NO_INSTANCE if there is none left.
    */
   choose(tried: readonly Instance[] = []): ChosenInstance {
-    const instance = this.#balancer.choose(this.#clock.nowMs(), tried);
+    const nowMs = this.#clock.nowMs();
+    if (this.#returnedAtMs !== undefined && nowMs >= this.#returnedAtMs) {
+      this.#returnedAtMs = undefined;
+      this.#balancer.setInstances(this.#instances, nowMs);
+    }
+    const instance = this.#balancer.choose(nowMs, tried);
     if (instance === undefined) throw this.#noInstance();
     let isDone = false;
     const done = (hasFailed = false): void => {
@@ -145,18 +163,37 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
   }
 
   /** Reads the first list, then follows the changes until {@link stop}. */
-  start(): Promise<void> {
-    return this.#list.start();
+  async start(): Promise<void> {
+    await this.#list.start();
+    await this.#failover?.started;
   }
 
   /** Stops following changes. The last list stays available. */
   stop(): void {
     this.#list.stop();
+    this.#failover?.stop();
   }
 
   #onList(text = '[]'): void {
-    this.#instances = readHealthEntries(text);
-    this.#balancer.setInstances(this.#instances, this.#clock.nowMs());
+    const wasAway = this.#listed.length === 0 && this.#instances.length > 0;
+    this.#listed = readHealthEntries(text);
+    if (this.#listed.length === 0) this.#failover?.start();
+    else {
+      this.#failover?.stop();
+      if (wasAway) this.#returnedAtMs = this.#clock.nowMs() + this.#returnMs;
+    }
+    this.#update();
+  }
+
+  #update(): void {
+    const elsewhere = this.#failover?.instances ?? [];
+    const [local] = this.#listed;
+    this.#instances = local === undefined ? elsewhere : this.#listed;
+    const isReturning = local !== undefined && this.#returnedAtMs !== undefined;
+    const others = isReturning
+      ? elsewhere.filter((one) => one.datacenter !== local.datacenter)
+      : [];
+    this.#balancer.setInstances([...this.#instances, ...others], this.#clock.nowMs());
     this.#hub.emit('changed', this.#instances);
   }
 

@@ -1,0 +1,47 @@
+import { seededRng } from '@konsul/runtime';
+import { VirtualClock } from '@konsul/simulation';
+import { expect, test } from 'vitest';
+import { discover } from '../src/index.js';
+import { FakeAgent } from './fake-agent.js';
+
+const agent = new FakeAgent();
+const address = await agent.start();
+
+test("callers follow a service's failover block, and come back in steps", async () => {
+  const clock = new VirtualClock();
+  agent.failover = [{ datacenter: 'dc2', port: 2 }];
+  const web = await discover('web', { agent: address, clock, rng: seededRng(1) });
+  const countLocal = (): number =>
+    Array.from({ length: 100 }, () => {
+      const instance = web.choose();
+      instance.done();
+      return instance;
+    }).filter(({ datacenter }) => datacenter === 'dc1').length;
+  const expectListed = (datacenter: string): Promise<void> =>
+    expect.poll(() => web.instances).toMatchObject([{ datacenter }]);
+  expect(countLocal()).toBe(0);
+  clock.advanceBy(60_000);
+
+  agent.setInstances({ datacenter: 'dc1', port: 1 });
+  await expectListed('dc1');
+  clock.advanceBy(15_000);
+  const count = countLocal();
+  expect(count).toBeGreaterThan(30);
+  expect(count).toBeLessThan(70);
+  clock.advanceBy(15_000);
+  expect(countLocal()).toBe(100);
+  expect(() => web.choose(web.instances)).toThrow('no further instance');
+
+  agent.setInstances();
+  await expectListed('dc2');
+  web.stop();
+});
+
+test('a named datacenter has no failover, and any server may answer', async () => {
+  agent.failover = [{ datacenter: 'dc2', port: 2 }];
+  agent.setInstances();
+  const web = await discover('web.service.dc1.consul', { agent: address });
+  web.stop();
+  expect(web.instances).toEqual([]);
+  expect(agent.isEveryReadStale).toBe(true);
+});
