@@ -32,6 +32,8 @@ interface Place {
   readonly instances: readonly ServiceHealth[];
   /** Whether the datacenter has the service at all, healthy or not. */
   readonly isRegistered: boolean;
+  /** The `failover` block of a local instance, healthy or not. */
+  readonly failover?: readonly FailoverTarget[] | undefined;
 }
 
 /** Finds instances in several datacenters, without a call to any of them. */
@@ -86,11 +88,13 @@ export class InstanceFinder {
     const { value } = instancesOfService(holder.state, { service, tags }, ignoredWatches);
     const counts = { passing: 0, warning: 0, critical: 0 };
     const instances: ServiceHealth[] = [];
+    let failover: Place['failover'];
     const pace = paceOf(context.clock);
     for (const instance of withChecks(holder.state, value)) {
       if (instance !== passedOver) {
         const status = worstOf(instance.checks);
         counts[status] += 1;
+        failover ??= instance.service.failover;
         if (status === 'passing' || !passingOnly) instances.push(instance);
       }
       await pace.spend();
@@ -99,7 +103,7 @@ export class InstanceFinder {
     const name = instances[0]?.service.service ?? service;
     const { datacenter } = context.config;
     const covered = { datacenter, service: name, ageMs: 0, way: 'own', passing, warning };
-    return { covered, instances, isRegistered: passing + warning + counts.critical > 0 };
+    return { covered, instances, isRegistered: passing + warning + counts.critical > 0, failover };
   }
 
   /** The other datacenters that answer, nearest first. */
@@ -163,7 +167,7 @@ export class InstanceFinder {
   }
 
   #firstUsable([own, ...others]: readonly [Place, ...Place[]], lookup: GlobalLookup): Place {
-    const targets = targetsOf(lookup, own);
+    const targets = lookup.scope === 'own-failover' ? (own.failover ?? []) : lookup.targets;
     if (targets.length === 0 || this.#isReady(own, lookup)) return own;
     for (const { datacenter, instanceCount } of targets) {
       const name = datacenter.toLowerCase();
@@ -198,12 +202,4 @@ const NOTHING = new Uint8Array(0);
 /** The name of the service in the form that summaries use as their key. */
 function keyOf({ service }: Pick<GlobalLookup, 'service'>): string {
   return serviceIndexOf(service, 0).service;
-}
-
-function targetsOf(
-  { scope, targets }: GlobalLookup,
-  { instances }: Place,
-): readonly FailoverTarget[] {
-  if (scope !== 'own-failover') return targets;
-  return instances.find(({ service }) => service.failover !== undefined)?.service.failover ?? [];
 }

@@ -238,6 +238,7 @@ test('the first failover target with a healthy instance takes over, in the numbe
   for (const name of ['a', 'b']) register('dc2', name, 'passing');
   await pass(1500);
   expect(await lookUp('own-failover')).toEqual(['dc2-a 192.0.2.2']);
+  expect(await lookUp('own-failover', { passingOnly: true })).toEqual(['dc2-a 192.0.2.2']);
   const targets = [{ datacenter: 'dc3', instanceCount: 0 }];
   expect(await lookUp('failover', { targets })).toHaveLength(2);
 });
