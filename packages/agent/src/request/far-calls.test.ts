@@ -53,6 +53,7 @@ const known: Relays = {
   mayRelay: () => true,
   isExpected: () => isExpected,
   isStopped: () => isStopped,
+  wasRelayed: () => false,
   failuresOf: (datacenter) =>
     datacenter === 'hub2' ? [{ server: 's1.hub2', reason: 'connection refused' }] : [],
   onChanged(listener) {

@@ -99,11 +99,15 @@ export class FarCalls {
   }
 
   #noWay(call: Call, datacenter: string, found: readonly FailedWay[]): RequestError {
-    const { advise } = this.#options;
+    const { advise, relays } = this.#options;
     // Only the datacenter where the call began appends advice to the error; relaying datacenters do
     // not.
     const isFirst = passedBy(call).length === 0;
-    return noWay(call, found, isFirst ? advise?.(datacenter, found[0]?.error) : undefined);
+    const advice = isFirst ? advise?.(datacenter, found[0]?.error) : undefined;
+    // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
+    // that code, the sender would take it for a refusal to relay.
+    const hasNoLink = isFirst && found[0]?.failure.type === 'no-link';
+    return noWay(found, hasNoLink && relays?.wasRelayed(datacenter) !== true, advice);
   }
 
   /** @returns the answer, or all routes that failed. Rejects if the call must not be retried. */
@@ -168,7 +172,11 @@ function mayGoOn(error: unknown, isRead: boolean): boolean {
 }
 
 /** The error for a call that no route can deliver. */
-function noWay(call: Call, failed: readonly FailedWay[], advice: string | undefined): RequestError {
+function noWay(
+  failed: readonly FailedWay[],
+  isUnknown: boolean,
+  advice: string | undefined,
+): RequestError {
   const ways = failed.map(({ failure }) => failure);
   const reasons = [...new Set(ways.map(({ reason }) => reason)), ...(advice ? [advice] : [])];
   const detail = reasons.join('; ');
@@ -176,9 +184,6 @@ function noWay(call: Call, failed: readonly FailedWay[], advice: string | undefi
   if (lost !== undefined) {
     return new RequestError('UNKNOWN_OUTCOME', detail, { cause: lost.error, ways });
   }
-  // Only the datacenter where the call began may use `NO_PATH_TO_DATACENTER`. If a relay returned
-  // that code, the sender would take it for a refusal to relay.
-  const isUnknown = ways[0]?.type === 'no-link' && passedBy(call).length === 0;
   const code = isUnknown ? 'NO_PATH_TO_DATACENTER' : 'DATACENTER_UNREACHABLE';
   return new RequestError(code, detail, { cause: failed.at(-1)?.error, ways });
 }

@@ -22,6 +22,11 @@ export interface Relays {
    * about to join an area with it.
    */
   isExpected(datacenter: string): boolean;
+  /**
+   * Whether the last route to a datacenter led through a relay. Without a route, such a datacenter
+   * counts as unreachable instead of unknown: no gossip pool lists its servers as failed.
+   */
+  wasRelayed(datacenter: string): boolean;
   /** Whether this server is stopping, and so gets no new routes. */
   isStopped(): boolean;
   /** Why servers of a linked datacenter cannot be called. */

@@ -20,6 +20,8 @@ export interface AgentSpec {
   readonly isClient?: boolean;
   /** The data directory. Default: a new temporary directory. */
   readonly directory?: string;
+  /** A server whose cluster this one joins. Default: a server founds a cluster of its own. */
+  readonly joins?: TestAgent;
   readonly hcl?: string;
 }
 
@@ -76,7 +78,9 @@ export async function start(spec: AgentSpec): Promise<TestAgent> {
     ['client', [host]],
     ['node', [name]],
     ['datacenter', [datacenter]],
-    ...(spec.isClient ? [] : [['server', ['true']] as const, ['bootstrap', ['true']] as const]),
+    ...(spec.isClient ? [] : [['server', ['true']]]),
+    ...(spec.isClient || spec.joins ? [] : [['bootstrap', ['true']]]),
+    ...(spec.joins ? [['retry-join', [spec.joins.host]]] : []),
     ['data-dir', [spec.directory ?? (await temporaryDirectory())]],
   ] as [string, string[]][]);
   const config = await loadConfig({ flags, hcl: [PATIENT_LEADER, spec.hcl ?? ''] });

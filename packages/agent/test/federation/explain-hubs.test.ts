@@ -1,5 +1,7 @@
+import { discover } from '@konsul/discovery';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { askByStream } from '../cluster/dns-client.js';
 import { start, stopAgentsAfterEach, type TestAgent } from './agents.js';
 
 stopAgentsAfterEach();
@@ -7,6 +9,7 @@ stopAgentsAfterEach();
 const CHANGES = '/v1/internal/ui/changes';
 
 interface Explained {
+  readonly Working: boolean;
   readonly Causes: readonly { Cause: string; Subject: string; Evidence: readonly string[] }[];
 }
 
@@ -48,7 +51,9 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await eventually(async () => expect((await hub.ask(CHANGES)).text).toContain('dc3'));
   expect(JSON.stringify(await dc1.get(`${CHANGES}?dc=hub`))).not.toContain('dc3');
   await relayTo('dc4');
-  expect(await expectCauses(dc1, 'dc3', 'relay-denied dc3')).toContain('-relay-to=dc4');
+  expect(await expectCauses(dc1, 'dc3', 'relay-denied dc3')).toContain(
+    '-peer-datacenter=dc1 -relay-to=dc4,dc3',
+  );
   await expectCauses(dc1, 'dc9', 'unknown dc9');
 
   await relayTo('dc3');
@@ -56,6 +61,7 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await expectCauses(dc1, 'dc3?dc=hub');
   await dc3.put('/v1/agent/service/register', { Name: 'web' });
   await expectCauses(dc1, 'web', 'service-elsewhere web');
+  await expectCauses(dc1, 'web.service.dc3.consul');
   await relayTo();
   expect(await expectCauses(dc1, 'dc3', 'route-lost dc3')).toMatch(/^dc3 last answered \w+ ago/);
   await expectCauses(dc1, 'web', 'route-lost dc3', 'service-cut-off web');
@@ -68,9 +74,19 @@ test('explain names a wrong relay list, a dead hub and a dead primary', async ()
   await expectCauses(dc1, '');
 
   await hub.stop();
-  expect(await expectCauses(dc1, 'dc3', 'refused b.hub')).toContain('dc3 may be behind hub');
+  expect(await expectCauses(dc1, 'dc3', 'refused b.hub', 'route-lost dc3')).toContain(
+    'dc3 may be behind hub',
+  );
   expect(await expectCauses(dc1, 'dc9', 'refused b.hub', 'unknown dc9')).not.toContain('dc1, hub');
-  await expectCauses(dc1, 'web', 'refused b.hub', 'service-cut-off web');
+  await expectCauses(dc1, 'web', 'refused b.hub', 'route-lost dc3', 'service-cut-off web');
+  // Resolvers cache NXDOMAIN, so a datacenter that was reached before must not give it.
+  const question = { host: dc1.host, type: 'A' } as const;
+  expect(await askByStream({ ...question, name: 'web.service.dc3.consul' })).toMatchObject({
+    rcode: 'SERVFAIL',
+  });
+  expect(await askByStream({ ...question, name: 'web.service.dc9.consul' })).toMatchObject({
+    rcode: 'NXDOMAIN',
+  });
   await expectCauses(dc1, '', 'refused b.hub', 'primary-unreachable hub');
 });
 
@@ -143,7 +159,8 @@ test('explain names the datacenters of a service to a token that may read it', a
     enabled = true
     default_policy = "deny"
     tokens { initial_management = "root" }
-  }`;
+  }
+  services { name = "refused" }`;
   const [dc1, dc3] = await Promise.all([
     start({ host: '127.0.178.10', name: 'a', hcl }),
     start({ host: '127.0.178.11', name: 'd', datacenter: 'dc3' }),
@@ -159,7 +176,8 @@ test('explain names the datacenters of a service to a token that may read it', a
   await write('/v1/acl/policy?token=root', { Name: 'api', Rules });
   const token = await write('/v1/acl/token?token=root', { Policies: [{ Name: 'api' }] });
   const { SecretID } = JSON.parse(token) as { SecretID: string };
-  for (const Name of ['api', 'secret']) await dc3.put('/v1/agent/service/register', { Name });
+  for (const Name of ['refused', 'api', 'secret'])
+    await dc3.put('/v1/agent/service/register', { Name });
 
   await expectCauses(dc1, 'secret?token=root', 'service-elsewhere secret');
   await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
@@ -172,5 +190,51 @@ test('explain names the datacenters of a service to a token that may read it', a
   expect(
     await expectCauses(dc1, `api?token=${SecretID}`, 'refused d.dc3', 'service-cut-off api'),
   ).toMatch(/dc3 last answered \w+ ago; healthy instances at that time: 1$/);
+  await expectCauses(dc1, 'refused?token=root', 'not-registered refused on a');
   await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
+});
+
+test('explain tells where the failover block of a service sends its callers', async () => {
+  const [dc1, dc2] = await Promise.all([
+    start({ host: '127.0.178.16' }),
+    start({ host: '127.0.178.17', datacenter: 'dc2' }),
+  ]);
+  await eventually(async () =>
+    expect(await dc1.put(`/v1/agent/join/${dc2.host}?wan=1`)).toMatchObject({ status: 200 }),
+  );
+  const Failover = [{ Datacenter: 'dc22' }, { Datacenter: 'DC2' }];
+  await dc2.put('/v1/agent/service/register', { Name: 'web', Port: 82 });
+  await dc1.put('/v1/agent/service/register', { Name: 'web', Port: 81, Failover });
+  await eventually(async () =>
+    expect(await expectCauses(dc1, 'web', 'failover-unusable web')).toMatch(
+      /^dc22 reports [^\n]*$/,
+    ),
+  );
+
+  await dc1.put('/v1/agent/service/maintenance/web?enable=true');
+  await eventually(async () => {
+    const { Working, Causes } = await dc1.get<Explained>('/v1/internal/explain/web');
+    expect([Working, ...Causes.map(({ Cause }) => Cause)]).toEqual([
+      true,
+      'maintenance',
+      'failed-over',
+      'failover-unusable',
+    ]);
+    const web = await discover('web', { agent: `${dc1.host}:8500` });
+    web.stop();
+    expect(web.choose().port).toBe(82);
+  });
+});
+
+test('explain names a missing leader also when it is asked about a service', async () => {
+  const first = await start({ host: '127.0.178.18', name: 'a' });
+  const second = await start({ host: '127.0.178.19', name: 'b', joins: first });
+  await eventually(async () => {
+    const { Servers } = await first.get<{ Servers: object[] }>('/v1/operator/raft/configuration');
+    expect(Servers).toMatchObject([{ Voter: true }, { Voter: true }]);
+  });
+  await first.put('/v1/agent/service/register', { Name: 'web' });
+  await expectCauses(first, 'web');
+  await second.stop();
+  await expectCauses(first, 'web', 'refused b', 'no-leader dc1');
 });

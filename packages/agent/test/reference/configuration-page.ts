@@ -24,7 +24,8 @@ agent binds and advertises may be templates such as
 
 In an address template, \`sort\` takes a list of orders such as \`"default,-size"\`, where \`-\` reverses an order:
 \`address\`, \`name\`, \`type\`, \`private\` (private addresses first), \`size\` (the largest network first, and always IPv4
-before IPv6) and \`default\` (the interface of the default route first; Konsul finds that route only on Linux).
+before IPv6) and \`default\` (the interface of the default route first; Konsul finds that route only on Linux). The order
+\`port\` has no effect, since the addresses of interfaces have no port.
 
 ↻ marks keys that take effect on a reload: SIGHUP, \`konsul reload\` or \`PUT /v1/agent/reload\`. All other keys need a
 restart; if one of them has changed, a reload names it in the agent's log. \`konsul validate FILE\` checks a configuration

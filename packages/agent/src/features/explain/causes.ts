@@ -52,6 +52,8 @@ export type CauseName =
   | 'maintenance'
   | 'checks-failing'
   | 'proxy-failing'
+  | 'failed-over'
+  | 'failover-unusable'
   | 'not-registered'
   | 'service-cut-off'
   | 'service-elsewhere'
@@ -197,7 +199,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'relay-denied': {
     text: 'is behind a datacenter that does not relay calls from here',
-    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -relay-to in that datacenter.',
+    cure: 'Connect the two datacenters by a network area, or let the datacenter between them relay calls: run konsul operator area update -peer-datacenter=FROM -relay-to=LIST in that datacenter. The list replaces the old one, so keep the names that it has.',
   },
   'no-way': {
     text: 'is in the federation, but no route leads there from here',
@@ -205,7 +207,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   'route-lost': {
     text: 'was reachable earlier, but no route leads there from here',
-    cure: 'If it was reached through a hub, run konsul explain at the hub: the hub may have lost contact with it, or may have stopped relaying calls to it (konsul operator area update -relay-to). Otherwise join it again.',
+    cure: 'If it was reached through a hub, the hub may have lost contact with it, or may have stopped relaying calls to it: run konsul explain and konsul operator area list at the hub. Otherwise join it again.',
   },
   'no-leader': {
     text: 'has no leader, and accepts no writes',
@@ -235,13 +237,21 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'is a proxy with failing checks, so calls through the service mesh may not reach its service',
     cure: 'Start the proxy: konsul connect proxy -sidecar-for SERVICE_ID. If it runs, fix the problem that the output of the check reports.',
   },
+  'failed-over': {
+    text: 'has no healthy instance here, so its failover block sends callers to another datacenter',
+    cure: 'Repair the local instances; callers then return in steps.',
+  },
+  'failover-unusable': {
+    text: 'has a failover block with a datacenter that cannot take over',
+    cure: 'Correct the name of the datacenter, repair the link to it (konsul explain DATACENTER), or start the service there.',
+  },
   'not-registered': {
     text: 'runs on this agent, but is missing in the catalogue',
     cure: 'Give the agent a token with service:write for it (acl.tokens.default); its log tells what was refused.',
   },
   'service-cut-off': {
-    text: 'was last seen in a datacenter that has stopped answering',
-    cure: 'Repair that datacenter or the link to it (konsul explain DATACENTER), or start the service in another datacenter.',
+    text: 'was last seen in a datacenter that has stopped reporting its services',
+    cure: 'Repair that datacenter or the link to it (konsul explain DATACENTER), or start the service in another datacenter. If that datacenter works, its access control may refuse to list its services to this one.',
   },
   'service-elsewhere': {
     text: 'is registered only in other datacenters',
@@ -253,7 +263,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. If it is behind a hub, run konsul explain at the hub, too: the hub may have lost contact with it, or may not relay calls to it (konsul operator area update -relay-to).',
+    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
   },
 };
 

@@ -57,6 +57,7 @@ test('a node is explained by its agent, its checks and what it said before it fe
   expect(shown(explainNode({ ...well, status: undefined }))).toEqual([true]);
   expect(shown(explainNode({ ...well, status: 'left' }))[1]).toMatch(/^node-left: a/);
   const failure = { cause: 'refused', detail: 'port 8301' } as const;
+  expect(explainNode({ ...well, failure }).isWorking).toBe(false);
   const gone = explainNode({ ...well, status: 'failed', isDiskFull: true, failure });
   expect(gone.isWorking).toBe(false);
   expect(gone.causes.map(({ cause }) => cause).sort()).toEqual([

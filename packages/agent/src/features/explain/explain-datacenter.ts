@@ -31,7 +31,7 @@ export interface Verdict {
  */
 export function explainDatacenter(findings: DatacenterFindings): Verdict {
   const gateways = blameGateways(findings);
-  const { datacenter, servers, joins } = gateways.findings;
+  const { servers, joins } = gateways.findings;
   const answering = servers.filter(({ condition }) => condition !== undefined);
   const hasLeader = answering.some(({ condition }) => condition?.leader !== '');
   const isLeaderless = answering.length > 0 && !hasLeader;
@@ -39,14 +39,26 @@ export function explainDatacenter(findings: DatacenterFindings): Verdict {
     ...gateways.causes,
     ...servers.flatMap(causesOfServer),
     ...joins.map(({ cause, detail, address }) => ({ cause, subject: address, evidence: [detail] })),
-    ...(isLeaderless ? [leaderless(datacenter, answering, servers.length)] : []),
+    ...(isLeaderless ? [leaderless(gateways.findings, answering)] : []),
   ];
   return { isWorking: hasLeader, causes: sortCauses(causes) };
 }
 
-function leaderless(datacenter: string, answering: readonly ServerFinding[], all: number): Cause {
+function leaderless(
+  { datacenter, servers, isRelayed }: DatacenterFindings,
+  answering: readonly ServerFinding[],
+): Cause {
+  const all = servers.length;
   const voterCount = Math.max(...answering.map(({ condition }) => condition?.voterCount ?? 0));
   const needed = Math.floor(voterCount / 2) + 1;
+  if (isRelayed === true) {
+    const more = `"konsul explain" at an agent of ${datacenter} tells more`;
+    return {
+      cause: 'no-leader',
+      subject: datacenter,
+      evidence: [`a server there knows no leader; ${more}`],
+    };
+  }
   const evidence =
     voterCount === 0
       ? `${answering.length} of ${all} servers answer, and none belongs to a Raft group yet; compare bootstrap_expect with the number of servers`

@@ -30,6 +30,7 @@ export function explainNode(findings: NodeFindings): Verdict {
   if (failure !== undefined) note(failure.cause, failure.detail);
   if (status === 'left') note('node-left', 'its agent has said so');
   if (status === 'failed') note('node-failed', 'the other members get no answer');
-  const isThere = status === undefined || status === 'alive';
+  // Gossip takes seconds to notice a killed agent, but its port refuses connections at once.
+  const isThere = (status === undefined || status === 'alive') && failure?.cause !== 'refused';
   return { isWorking: isThere && checks.every((check) => check.status !== 'critical'), causes };
 }

@@ -3,6 +3,7 @@ import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';
 import { CONNECT_PROXY } from '../catalog/mesh.js';
 import { meshInstancesOf } from '../catalog/mesh-instances.js';
+import type { FailoverTarget } from '../catalog/model.js';
 import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
 import { instancesOfService, withChecks } from '../catalog/services.js';
 import type { Cause } from './causes.js';
@@ -12,12 +13,20 @@ import type { Verdict } from './explain-datacenter.js';
 /** The most instances that are described. */
 const SHOWN_COUNT_MAX = 20;
 
+/** The verdict on the local instances of a service. */
+export interface ServiceVerdict extends Verdict {
+  /** The datacenters of the service's `failover` block. */
+  readonly failover: readonly FailoverTarget[];
+  /** Whether all instances are critical, which sends callers to those datacenters. */
+  readonly isAllCritical: boolean;
+}
+
 /**
  * Tells whether a service works, and why its unhealthy instances and proxies fail. It works if one
  * instance is not critical; if it has proxies, the service mesh must reach one, too. Returns
  * undefined if the catalogue has neither an instance nor a proxy of the service.
  */
-export function explainService(state: State, service: string): Verdict | undefined {
+export function explainService(state: State, service: string): ServiceVerdict | undefined {
   const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] =>
     allOf(withChecks(state, find(state, { service }, ignoredWatches).value));
   const instances = healthOf(instancesOfService);
@@ -27,6 +36,8 @@ export function explainService(state: State, service: string): Verdict | undefin
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
+    failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
+    isAllCritical: instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking: groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
     causes: [
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),

@@ -52,6 +52,8 @@ export interface DatacenterFindings {
   readonly datacenter: string;
   readonly servers: readonly ServerFinding[];
   readonly joins: readonly JoinFinding[];
+  /** Whether it was asked through a relay, so that `servers` holds just the one that answered. */
+  readonly isRelayed?: boolean;
   /** The gateways that its servers announce. */
   readonly gateways?: readonly GatewayFinding[];
 }

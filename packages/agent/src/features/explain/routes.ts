@@ -8,6 +8,7 @@ import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import { explanationOf, explanationView } from './explanation.js';
 import type { Explanation } from './messages.js';
+import { subjectOf } from './subject.js';
 
 /**
  * The timeout for the servers' answer. It leaves the agent time to probe the servers itself if they
@@ -35,14 +36,14 @@ export function explainRoutes(context: RouteContext): readonly Route[] {
  */
 async function explain(context: RouteContext, request: ApiRequest): Promise<Explanation> {
   const { config } = context;
-  const { datacenter, tail: name } = request;
+  const { name, datacenter = request.datacenter } = subjectOf(request.tail, config);
   const isFar = datacenter !== '' && datacenter !== config.datacenter;
   if (!isFar) return withOwnService(context, name, await askOrLook(context, request, name));
   const way = askOrLook(context, request, datacenter);
   try {
     const { options } = request;
     return await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
-      context.gateway.serve(explainName, { name }, { ...options, signal }),
+      context.gateway.serve(explainName, { name }, { ...options, datacenter, signal }),
     );
   } catch (error) {
     if (isRefusal(error)) throw error;
@@ -102,7 +103,9 @@ function withOwnService(
   const isHere = [...local.services.services().values()].some(
     ({ service }) => service.toLowerCase() === wanted,
   );
-  const isElsewhere = explanation.causes.some(({ cause }) => cause === 'service-elsewhere');
+  const isElsewhere = explanation.causes.some(({ cause }) =>
+    ['service-elsewhere', 'service-cut-off'].includes(cause),
+  );
   if (!isHere || (explanation.kinds.length > 0 && !isElsewhere)) return explanation;
   const subject = `${name} on ${config.nodeName}`;
   const evidence = [`the catalogue of ${config.datacenter} has no service ${name}`];

@@ -146,6 +146,11 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return nowMs < lostAtMs + this.#msOf(OUT_BEATS - DOUBT_BEATS);
   }
 
+  /** See {@link WayBook.wasRelayed}. */
+  wasRelayed(datacenter: string): boolean {
+    return this.#book.wasRelayed(datacenter);
+  }
+
   /** Why servers of a neighbouring datacenter cannot be called. */
   failuresOf(datacenter: string): readonly (LastingFailure & { readonly server: string })[] {
     return [...this.#peers.values()].flatMap(({ neighbour, failure }) => {

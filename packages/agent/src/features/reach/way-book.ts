@@ -1,6 +1,9 @@
 import type { Advert } from './adverts.js';
 import { avoids, listWays, type Way, type WayStart, type WayTable } from './ways.js';
 
+/** The most datacenters whose last route through a relay is remembered. */
+const RELAYED_COUNT_MAX = 1000;
+
 /** A datacenter whose route has changed. Without a path, it has become unreachable. */
 export interface WayChange {
   readonly datacenter: string;
@@ -12,6 +15,8 @@ export class WayBook {
   readonly #own: string;
   #ways: WayTable = new Map();
   readonly #lostAtMs = new Map<string, number>();
+  /** The datacenters whose last route led through a relay, the most recent one last. */
+  readonly #relayed = new Set<string>();
 
   constructor(own: string) {
     this.#own = own;
@@ -31,11 +36,24 @@ export class WayBook {
       else this.#lostAtMs.delete(datacenter);
       if (path?.join('>') === before.get(datacenter)?.[0]?.path.join('>')) continue;
       changes.push({ datacenter, path });
+      if (path !== undefined) this.#noteRoute(datacenter, path);
     }
     for (const [datacenter, lostAtMs] of this.#lostAtMs) {
       if (nowMs >= lostAtMs + memoryMs) this.#lostAtMs.delete(datacenter);
     }
     return changes;
+  }
+
+  #noteRoute(datacenter: string, path: Way['path']): void {
+    this.#relayed.delete(datacenter);
+    if (path.length > 1) this.#relayed.add(datacenter);
+    const [oldest = ''] = this.#relayed;
+    if (this.#relayed.size > RELAYED_COUNT_MAX) this.#relayed.delete(oldest);
+  }
+
+  /** Whether the present or last route to a datacenter leads through a relay. */
+  wasRelayed(datacenter: string): boolean {
+    return this.#relayed.has(datacenter);
   }
 
   get datacenters(): readonly string[] {

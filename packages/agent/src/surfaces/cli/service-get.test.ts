@@ -10,6 +10,7 @@ const instance = (datacenter: string, node: string, status: string): object => (
 test('service get asks for the own datacenter, a named one, all, or the first that has any', async () => {
   const host = new FakeHost({
     'GET /v1/health/service/api': [instance('us-east', 'a', 'passing')],
+    'GET /v1/catalog/datacenters': ['us-east', 'eu-central'],
     'GET /v1/health/service/api?dc=us-west': [instance('us-west', 'b', 'warning')],
     'GET /v1/health/service/api?dc=*': [
       instance('us-east', 'a', 'passing'),
@@ -36,6 +37,8 @@ test('service get asks for the own datacenter, a named one, all, or the first th
   expect(await get('--failover', 'us-west,eu-central')).toEqual([
     expect.stringMatching(/^eu-central /),
   ]);
+  const { stderr } = await host.run('service', 'get', 'api', '-failover=us-west,eu-central');
+  expect(stderr).toMatch(/-failover names unknown datacenters: us-west\n$/);
 });
 
 test('service get exits with 1 if there is no instance, and refuses contradictions', async () => {

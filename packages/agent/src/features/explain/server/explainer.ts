@@ -22,7 +22,7 @@ import { NodeInquiry } from './node-inquiry.js';
 import type { Door, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
-import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
+import { lastAnswerText, serviceElsewhere, withFailover } from './service-elsewhere.js';
 
 /** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
 const FAR_TIMEOUT_MS = 4000;
@@ -52,12 +52,14 @@ export class Explainer {
     const { holder, context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
-    const service = explainService(holder.state, name);
+    const local = explainService(holder.state, name);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
-    const [node, place, ofPrimary] = await Promise.all([
+    const [service, node, place, ofPrimary, ofLeader] = await Promise.all([
+      local && withFailover(this.#server, name, asker, local),
       this.#nodes.explain(name, asker),
       this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
+      local === undefined ? [] : this.#leaderCauses(),
     ]);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
@@ -68,7 +70,7 @@ export class Explainer {
     return explanationOf(
       name,
       kinds.map(([kind]) => kind),
-      [...verdicts, primary],
+      [...verdicts, primary, { isWorking: true, causes: ofLeader }],
     );
   }
 
@@ -115,6 +117,16 @@ export class Explainer {
     }
     const evidence = [`${own} is a secondary of ${primary}`];
     return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
+  }
+
+  /**
+   * Explains why this datacenter has no leader. DNS still finds its services then, but their health
+   * is not updated, and reads without `?stale` fail.
+   */
+  async #leaderCauses(): Promise<readonly Cause[]> {
+    const { consensus, context } = this.#server;
+    if (consensus.isLeaderKnown) return [];
+    return (await this.#datacenter(context.config.datacenter, [])).causes;
   }
 
   async #anyDatacenter(datacenter: string, asker: Asker): Promise<Verdict> {
@@ -204,7 +216,7 @@ export class Explainer {
         (condition): ServerFinding => ({ ...server, condition }),
         (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
       );
-    return explainDatacenter({ datacenter, servers: [finding], joins: [] });
+    return explainDatacenter({ datacenter, servers: [finding], joins: [], isRelayed: true });
   }
 
   /**
@@ -231,9 +243,10 @@ export class Explainer {
     if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
     const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
     const silenceMs = use(summaryServer).silenceMsOf(datacenter);
-    const isDatacenter = isMember || relays.isConfirmed || silenceMs !== undefined;
+    const isConfirmed = isMember || relays.isConfirmed;
+    const isDatacenter = isConfirmed || silenceMs !== undefined;
     const causes = [...verdict.causes, ...relays.causes];
-    if (isDatacenter && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
+    if (isConfirmed && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
     const evidence = [this.#reachedText(asker), ...relays.notes];
     const cause: Cause =
       silenceMs === undefined

@@ -114,6 +114,7 @@ export class RelayInquiry {
     const evidence = [
       `the area with ${neighbour} has ${setting}`,
       ...mistyped.map((name) => `no datacenter ${name} is known`),
+      `to relay: konsul operator area update -peer-datacenter=${neighbour} -relay-to=${[...relayTo, datacenter].join(',')}`,
     ];
     return [{ cause: 'relay-denied', subject: datacenter, evidence }];
   }

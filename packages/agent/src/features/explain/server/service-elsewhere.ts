@@ -5,6 +5,7 @@ import { summaryPlaces } from '../../summary/endpoints.js';
 import type { CoveredDatacenter } from '../../summary/lookup-messages.js';
 import type { Cause } from '../causes.js';
 import type { Verdict } from '../explain-datacenter.js';
+import type { ServiceVerdict } from '../explain-service.js';
 
 /** The most lost datacenters that are probed for one service. */
 const PROBED_COUNT_MAX = 3;
@@ -15,14 +16,12 @@ const PROBED_COUNT_MAX = 3;
  * of none, or may not read the service.
  */
 export async function serviceElsewhere(
-  { use, gateway }: ServerParts,
+  server: ServerParts,
   name: string,
-  { token, neighbour }: Asker,
+  asker: Asker,
   probe: (datacenter: string) => Promise<Verdict>,
 ): Promise<Verdict | undefined> {
-  // The endpoint checks the token. It takes this server for the caller, so it hides no datacenter.
-  const readable = await gateway().serve(summaryPlaces, { service: name }, { token });
-  const places = readable.filter((one) => use(reachServer).mayLearn(neighbour, one.datacenter));
+  const places = await placesOf(server, name, asker);
   if (places.length === 0) return undefined;
   const heard = places.filter(({ way }) => way !== 'lost');
   const lost = places.filter(({ way }) => way === 'lost');
@@ -37,6 +36,55 @@ export async function serviceElsewhere(
       ...heard.map((place) => heardCause(name, place)),
     ],
   };
+}
+
+/**
+ * Adds the effect of a service's `failover` block to the verdict on its local instances: the
+ * datacenter that has taken over, and those that could not.
+ */
+export async function withFailover(
+  server: ServerParts,
+  name: string,
+  asker: Asker,
+  { failover, isAllCritical, ...verdict }: ServiceVerdict,
+): Promise<Verdict> {
+  const { mayLearn } = server.use(reachServer);
+  const targets = failover
+    .map(({ datacenter }) => datacenter.toLowerCase())
+    .filter(
+      (target) => target !== server.context.config.datacenter && mayLearn(asker.neighbour, target),
+    );
+  if (targets.length === 0) return verdict;
+  const places = await placesOf(server, name, asker);
+  const usable = places.filter(
+    ({ way, passing, warning }) => way !== 'lost' && passing + warning > 0,
+  );
+  const isUsable = (target: string): boolean =>
+    usable.some(({ datacenter }) => datacenter === target);
+  const causes = targets
+    .filter((target) => !isUsable(target))
+    .map((target): Cause => {
+      const evidence = [`${target} reports no healthy instance that this token may read`];
+      return { cause: 'failover-unusable', subject: name, evidence };
+    });
+  const taker = isAllCritical ? targets.find(isUsable) : undefined;
+  if (taker !== undefined) {
+    causes.push({ cause: 'failed-over', subject: name, evidence: [`${taker} has taken over`] });
+  }
+  return {
+    isWorking: verdict.isWorking || taker !== undefined,
+    causes: [...verdict.causes, ...causes],
+  };
+}
+
+async function placesOf(
+  { use, gateway }: ServerParts,
+  name: string,
+  { token, neighbour }: Asker,
+): Promise<readonly CoveredDatacenter[]> {
+  // The endpoint checks the token. It takes this server for the caller, so it hides no datacenter.
+  const readable = await gateway().serve(summaryPlaces, { service: name }, { token });
+  return readable.filter((one) => use(reachServer).mayLearn(neighbour, one.datacenter));
 }
 
 function heardCause(name: string, { datacenter, passing, warning }: CoveredDatacenter): Cause {

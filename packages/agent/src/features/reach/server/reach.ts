@@ -122,6 +122,10 @@ export class Reach implements Relays {
     );
   }
 
+  wasRelayed(datacenter: string): boolean {
+    return this.#core.wasRelayed(datacenter);
+  }
+
   onChanged(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);

@@ -28,7 +28,7 @@ export const serviceGet: CliCommand = {
       format: 'pretty, or json for tools.',
     }),
   ],
-  async run({ client, flags, positionals, say }) {
+  async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 1);
     const [name] = positionals;
     if (name === undefined || name === '') {
@@ -47,9 +47,28 @@ export const serviceGet: CliCommand = {
     if (flags.text('format') === 'json') say(JSON.stringify(answer.raw(), undefined, 2));
     else if (instances.length === 0) say(`No instance of ${JSON.stringify(name)} was found.`);
     else say(formatTable([COLUMNS, ...instances.map(rowOf)]));
+    const unknown = await unknownDatacenters(client, flags.text('failover'));
+    if (unknown.length > 0) complain(`-failover names unknown datacenters: ${unknown.join(', ')}`);
     return instances.length === 0 ? 1 : 0;
   },
 };
+
+/** The names in a list that are no datacenter to which the servers know a route or a link. */
+async function unknownDatacenters(
+  client: Parameters<typeof view>[1],
+  list: string | undefined,
+): Promise<readonly string[]> {
+  const names = (list ?? '')
+    .split(',')
+    .map((name) => name.trim().toLowerCase())
+    .filter((name) => name !== '');
+  if (names.length === 0) return [];
+  const listed = await view('Error listing the datacenters', client, {
+    path: 'catalog/datacenters',
+  });
+  const known = listed.items().map((datacenter) => datacenter.text());
+  return names.filter((name) => !known.includes(name));
+}
 
 function refuseSeveralPlaces(flags: FlagValues): void {
   const given = [
