@@ -77,6 +77,11 @@ export interface WriteEndpoint<Request, Response> {
     state: State,
   ): readonly WriteOperation[] | EndpointFailure | 'conflict' | undefined;
   /**
+   * A name that a global write takes and no other item may have, although it is not the item's key.
+   * Writes with the same name run one after the other.
+   */
+  uniqueName?(request: Request): string;
+  /**
    * Returns the writes to global keys that a lock request makes. Such a request goes directly into
    * the primary's own log, so these operations are only used to check the limits on global data.
    */

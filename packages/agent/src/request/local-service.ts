@@ -9,13 +9,14 @@ import { Answer, type Call, isKeepable } from './call.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from './endpoint.js';
 import type { AnswerMetadata } from './envelope.js';
 import type { Consistency } from './gateway.js';
+import { type Committed, GlobalCommits } from './global-commits.js';
 import type { AnswerBasis } from './kept/answer-basis.js';
 import { AnswerTracker } from './kept/answer-tracker.js';
 import { answerChanges } from './kept/changes-endpoint.js';
 import { type ReadWatch, readWatched } from './kept/watched-read.js';
 import { readLocally, type StateRead, type WaitingWorld } from './local-read.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
-import type { GlobalWriteReceipt, ServerRole } from './server-role.js';
+import type { ServerRole } from './server-role.js';
 import { type PartOptions, showAnswer } from './show-answer.js';
 import type { Tracer } from './tracer.js';
 
@@ -48,6 +49,7 @@ export class LocalService {
   readonly #tracer: Tracer | undefined;
   readonly #basisOf: LocalServiceOptions['basisOf'];
   readonly #tracker: AnswerTracker;
+  readonly #globalCommits: GlobalCommits;
 
   constructor(role: ServerRole, world: WaitingWorld, options: LocalServiceOptions) {
     this.#role = role;
@@ -57,6 +59,7 @@ export class LocalService {
     this.#tracer = options.tracer;
     this.#basisOf = options.basisOf;
     this.#tracker = new AnswerTracker(role, world);
+    this.#globalCommits = new GlobalCommits(role, world.clock);
   }
 
   answer(call: Call): Promise<Answer> {
@@ -164,8 +167,7 @@ export class LocalService {
     call: Call,
     may: AclVerdict,
   ): Promise<Answer> {
-    const command = endpoint.command(call.request, this.#role.facts, this.#role.state);
-    if (!(command instanceof Uint8Array)) throw commandError(command.code, command.message);
+    const command = this.#commandOf(endpoint, call);
     const { clock } = this.#world;
     const startedAtMs = clock.nowMs();
     const { answer, isHeld, rolloutId } = await this.#commit(endpoint, call, command);
@@ -179,31 +181,31 @@ export class LocalService {
     return await showAnswer(call, { value: answer, metadata }, { may, parts: this.#parts });
   }
 
+  /** @throws RequestError if the request is not valid. */
+  #commandOf(endpoint: WriteEndpoint<unknown, unknown>, { request }: Call): Uint8Array {
+    const command = endpoint.command(request, this.#role.facts, this.#role.state);
+    if (!(command instanceof Uint8Array)) throw commandError(command.code, command.message);
+    return command;
+  }
+
   async #commit(
     endpoint: WriteEndpoint<unknown, unknown>,
-    { request, options }: Call,
+    call: Call,
     command: Uint8Array,
-  ): Promise<Omit<GlobalWriteReceipt, 'isDone'> & { readonly answer: unknown }> {
-    const before = this.#role.state;
-    const global = endpoint.global?.(request, before);
-    if (isFailure(global)) return { answer: global, isHeld: true };
-    const written =
-      global === 'conflict'
-        ? { isDone: false, isHeld: true }
-        : global && (await this.#role.writeGlobally?.(global, options.token));
-    if (written === undefined) {
-      const propose = (): Promise<CommandResult> => this.#role.propose(command);
-      const locked = endpoint.lockedGlobal?.(request) ?? [];
-      const bounded =
-        locked.length === 0 ? undefined : this.#role.withinBounds?.(locked, options.token, propose);
-      return { answer: endpoint.answer(await (bounded ?? propose())), isHeld: true };
-    }
-    const { isDone } = written;
-    const answer =
-      endpoint.answerGlobal === undefined
-        ? endpoint.answer({ type: 'value', value: isDone })
-        : endpoint.answerGlobal(request, { before, after: this.#role.state, isDone });
-    return { ...written, answer };
+  ): Promise<Committed> {
+    const { request, options } = call;
+    const checkAgain = (): void => {
+      this.#judge(call);
+      this.#commandOf(endpoint, call);
+    };
+    const global = this.#globalCommits.commit(endpoint, call, checkAgain);
+    const committed = global && (await global);
+    if (committed !== undefined) return committed;
+    const propose = (): Promise<CommandResult> => this.#role.propose(command);
+    const locked = endpoint.lockedGlobal?.(request) ?? [];
+    const bounded =
+      locked.length === 0 ? undefined : this.#role.withinBounds?.(locked, options.token, propose);
+    return { answer: endpoint.answer(await (bounded ?? propose())), isHeld: true };
   }
 
   async #serve(

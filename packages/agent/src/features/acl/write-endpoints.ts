@@ -2,7 +2,6 @@ import { outcomeCodec } from '../../kit/plain-codecs.js';
 import { type WriteEndpointOptions, writeEndpoint } from '../../kit/write-endpoint.js';
 import type { WriteEndpoint } from '../../request/endpoint.js';
 import { tableKey } from '../../store/byte-string.js';
-import type { Codec } from '../../store/codec.js';
 import type { Command } from '../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../store/command-failure.js';
 import type { State } from '../../store/state.js';
@@ -36,15 +35,18 @@ function change<Input, Value>(
   command: Command<string, Input, Value>,
   {
     isGlobal,
+    uniqueName,
     ...options
-  }: Pick<WriteEndpointOptions<Input, Value>, 'response' | 'check'> & {
-    /** Whether the change applies to every datacenter. Default: always. */
-    readonly isGlobal?: (input: Input, state: State) => boolean;
-  },
+  }: Pick<WriteEndpointOptions<Input, Value>, 'response' | 'check'> &
+    Pick<WriteEndpoint<Input, Value>, 'uniqueName'> & {
+      /** Whether the change applies to every datacenter. Default: always. */
+      readonly isGlobal?: (input: Input, state: State) => boolean;
+    },
 ): WriteEndpoint<Input, Value> {
   return {
     ...writeEndpoint<Input, Value>(command, { name, rule: writer, ...options }),
     ...writtenEverywhere(command, isGlobal),
+    ...(uniqueName === undefined ? {} : { uniqueName }),
   };
 }
 
@@ -62,14 +64,20 @@ function rulesProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
   return read.type === 'problem' ? commandFailure('INVALID', read.reason) : undefined;
 }
 
-/**
- * Options shared by the endpoints that write policies: the codec of the response, and the check
- * that runs before the write.
- */
-const policyOptions: {
-  readonly response: Codec<AclPolicy>;
-  readonly check: typeof rulesProblem;
-} = { response: policyTable.record, check: rulesProblem };
+const policyOptions = {
+  response: policyTable.record,
+  check: rulesProblem,
+  uniqueName: ({ name }: PolicyDefinition): string => tableKey('policy', name),
+};
+const roleOptions = {
+  response: roleTable.record,
+  uniqueName: ({ name }: RoleDefinition): string => tableKey('role', name),
+};
+const newTokenOptions = {
+  response: tokenTable.record,
+  isGlobal: ({ isLocal }: TokenDefinition): boolean => !isLocal,
+  uniqueName: ({ secretId }: TokenDefinition): string => tableKey('secret', secretId),
+};
 
 export const policyCreate: WriteEndpoint<PolicyDefinition, AclPolicy> = change(
   'ACL.PolicyCreate',
@@ -90,12 +98,12 @@ export const policyDelete: WriteEndpoint<IdInput, boolean> = change(
 export const roleCreate: WriteEndpoint<RoleDefinition, AclRole> = change(
   'ACL.RoleCreate',
   createRole,
-  { response: roleTable.record },
+  roleOptions,
 );
 export const roleUpdate: WriteEndpoint<RoleDefinition, AclRole> = change(
   'ACL.RoleUpdate',
   updateRole,
-  { response: roleTable.record },
+  roleOptions,
 );
 export const roleDelete: WriteEndpoint<IdInput, boolean> = change('ACL.RoleDelete', deleteRole, {
   response: outcomeCodec,
@@ -104,7 +112,7 @@ export const roleDelete: WriteEndpoint<IdInput, boolean> = change('ACL.RoleDelet
 export const tokenCreate: WriteEndpoint<TokenDefinition, AclToken> = change(
   'ACL.TokenCreate',
   createToken,
-  { response: tokenTable.record, isGlobal: ({ isLocal }) => !isLocal },
+  newTokenOptions,
 );
 export const tokenUpdate: WriteEndpoint<TokenUpdate, AclToken> = change(
   'ACL.TokenUpdate',
@@ -136,10 +144,10 @@ export const policyImport: WriteEndpoint<PolicyDefinition, AclPolicy> = change(
 export const roleImport: WriteEndpoint<RoleDefinition, AclRole> = change(
   'ACL.RoleImport',
   importRole,
-  { response: roleTable.record },
+  roleOptions,
 );
 export const tokenImport: WriteEndpoint<TokenDefinition, AclToken> = change(
   'ACL.TokenImport',
   importToken,
-  { response: tokenTable.record, isGlobal: ({ isLocal }) => !isLocal },
+  newTokenOptions,
 );

@@ -1,7 +1,9 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import type { GlobalOutcome } from '../../request/endpoint.js';
+import type { ByteString } from '../../store/byte-string.js';
 import { type State, treeOf } from '../../store/state.js';
 import { StateTransaction } from '../../store/state-transaction.js';
+import { NAMED_MAX } from '../federation/reduce.js';
 import { isFederated } from '../federation/table.js';
 import { expectationOf } from '../kv/global-write.js';
 import { kvTable } from '../kv/table.js';
@@ -44,17 +46,54 @@ export function globalTxnOf(
   if (errorsOf(tryTxn(state, operations)).length > 0) return 'conflict';
   const checks: WriteOperation[] = [];
   const writes: WriteOperation[] = [];
+  /** The prefixes that `get-tree` has read, and whose keys are all checked. */
+  const checkedPrefixes: string[] = [];
+  const check = (key: ByteString): void => {
+    if (writes.some((write) => touches(write, key))) return;
+    const found = treeOf(state, kvTable).get(key);
+    const expected = expectationOf(state, key, found?.modifyIndex ?? 0) ?? 'absent';
+    checks.push({ type: 'check', key, expected });
+  };
   for (const operation of operations) {
     const { verb, kv } = operation;
     if (kv === undefined) continue;
-    if (CONDITIONS.has(verb) && !writes.some((write) => touches(write, kv.key))) {
-      const found = treeOf(state, kvTable).get(kv.key);
-      const expected = expectationOf(state, kv.key, found?.modifyIndex ?? 0) ?? 'absent';
-      checks.push({ type: 'check', key: kv.key, expected });
+    if (CONDITIONS.has(verb)) check(kv.key);
+    const keys = verb === 'get-tree' && keysBelow(state, kv.key, NAMED_MAX - checks.length);
+    if (keys) {
+      for (const key of keys) check(key);
+      checkedPrefixes.push(kv.key);
     }
-    writes.push(...writesOf(operation));
+    const isSeen = verb === 'delete-tree' && checkedPrefixes.some((one) => kv.key.startsWith(one));
+    writes.push(...(isSeen ? deletionsOf([...checks, ...writes], kv.key) : writesOf(operation)));
   }
   return [...checks, ...writes];
+}
+
+/** The keys that begin with a prefix. Undefined if there are more than `countMax`. */
+function keysBelow(
+  state: State,
+  prefix: ByteString,
+  countMax: number,
+): readonly ByteString[] | undefined {
+  const keys: ByteString[] = [];
+  for (const { value } of treeOf(state, kvTable).entries(prefix)) {
+    if (keys.push(value.key) > countMax) return undefined;
+  }
+  return keys;
+}
+
+/**
+ * Deletes the keys below a prefix that the transaction has read or written. The primary cannot
+ * check that a prefix has no further keys, so deleting the prefix would destroy keys that were added
+ * meanwhile, and that nobody has read.
+ */
+function deletionsOf(known: readonly WriteOperation[], prefix: string): readonly WriteOperation[] {
+  const keys = new Set<string>();
+  for (const one of known) {
+    if (one.type === 'delete') keys.delete(one.key);
+    else if (one.type !== 'delete-prefix' && one.key.startsWith(prefix)) keys.add(one.key);
+  }
+  return [...keys].map((key) => ({ type: 'delete', key }));
 }
 
 /** The answer to a transaction of global keys. */
