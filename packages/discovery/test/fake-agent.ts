@@ -39,7 +39,7 @@ export async function startInstance(
 /** A fake agent that only serves lists of instances, with blocking queries. */
 export class FakeAgent {
   readonly asked: string[] = [];
-  /** The answer to `?failover` while there is no other instance. */
+  /** The answer to `?failover`. */
   failover: readonly Listed[] = [];
   isEveryReadStale = true;
   #index = 1;
@@ -50,7 +50,7 @@ export class FakeAgent {
     const server = createServer((request, response) => {
       const url = new URL(request.url ?? '', 'http://agent');
       this.asked.push(`${url.pathname} ${url.searchParams.get('dc')}`);
-      this.isEveryReadStale &&= url.searchParams.has('stale');
+      this.isEveryReadStale &&= url.searchParams.has('max_stale');
       const index = Number(url.searchParams.get('index') ?? 0);
       if (index === this.#index) this.#waiting.add(response);
       else this.#answer(response);
@@ -67,7 +67,7 @@ export class FakeAgent {
 
   #answer(response: ServerResponse): void {
     response.setHeader('X-Consul-Index', this.#index);
-    const isAway = this.#list.length === 0 && response.req.url?.includes('failover') === true;
+    const isAway = response.req.url?.includes('failover') === true;
     const entries = (isAway ? this.failover : this.#list).map(({ datacenter, port }) => ({
       Node: { Node: 'node', Datacenter: datacenter, Address: '127.0.0.1' },
       Service: { ID: `web-${port}`, Service: 'web', Address: '', Port: port, Tags: [], Meta: {} },

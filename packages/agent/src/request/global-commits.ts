@@ -104,17 +104,22 @@ export class GlobalCommits {
       if (writes === 'conflict') return answered({ isDone: false, isHeld: true });
       const receipt = await this.#role.writeGlobally?.(writes, token);
       if (receipt === undefined) return undefined;
-      // An empty write changes nothing, perhaps only because the copy was outdated.
-      const isFinal = receipt.isDone && writes.length > 0;
-      const isSpent = count >= ATTEMPT_COUNT_MAX || this.#clock.nowMs() >= untilMs;
-      if (isFinal || isSpent || signal?.aborted === true) return answered(receipt);
+      if (receipt.isDone && writes.length > 0) return answered(receipt);
+      // An empty write changes nothing, perhaps only because the copy was outdated. It resolves once
+      // this datacenter holds all earlier writes of the primary, and counts as done only if the
+      // request still changes nothing then.
+      const undone = { ...receipt, isDone: false };
+      if (!receipt.isHeld) return answered(undone);
+      const isSpent =
+        count >= ATTEMPT_COUNT_MAX || this.#clock.nowMs() >= untilMs || signal?.aborted === true;
       plan = planAgain();
-      if (!receipt.isDone && isSame(plan.writes, writes)) {
-        // An empty write resolves once this datacenter holds all earlier writes of the primary.
+      if (!receipt.isDone && !isSpent && isSame(plan.writes, writes)) {
+        // The copy lacks the write that caused the conflict, so wait for it with an empty write.
         await this.#role.writeGlobally?.([], token).catch(() => undefined);
         plan = planAgain();
       }
       if (isSame(plan.writes, writes)) return answered(receipt);
+      if (isSpent) return answered(undone);
     }
   }
 }

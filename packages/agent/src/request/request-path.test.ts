@@ -373,6 +373,12 @@ describe('on a follower', () => {
   });
 });
 
+test.each([true, false])('an empty global write is done only if it is held: %s', async (isHeld) => {
+  role.writeGlobally = async () => ({ isDone: true, isHeld });
+  const endpoint = { ...kvApply, global: () => [] };
+  expect(await createPath({ isServer: true }).write(endpoint, put('k', 'v'))).toBe(isHeld);
+});
+
 describe('repeating a request', () => {
   beforeEach(() => {
     role.isReadyLeader = false;

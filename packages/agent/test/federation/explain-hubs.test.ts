@@ -237,4 +237,7 @@ test('explain names a missing leader also when it is asked about a service', asy
   await expectCauses(first, 'web');
   await second.stop();
   await expectCauses(first, 'web', 'refused b', 'no-leader dc1');
+  const web = await discover('web', { agent: `${first.host}:8500` });
+  web.stop();
+  expect(web.instances).toHaveLength(1);
 });

@@ -190,3 +190,10 @@ test('a start without waves uses those of the prefix, and a deleted prefix frees
   expect(await plain(scene, dc3, setting('global/app', 'at once'))).toEqual([true, undefined]);
   await expect(world.finish(setPrefix(dc3, 'app/'))).rejects.toThrow('must begin with "global/"');
 });
+
+test('a transaction may read a tree in which a rollout has staged a new key', async () => {
+  const scene = await startScene();
+  await scene.open({ writes: keys({ 'global/app': 'new', 'global/app/added': 'new' }) });
+  await transact(scene, scene.dc2, ['get-tree', 'global/app/'], ['set', 'global/other']);
+  expect(pairOf(scene.dc1, 'global/other')).toBeDefined();
+});

@@ -54,6 +54,11 @@ export interface ChosenInstance extends Instance {
   readonly done: (hasFailed?: boolean) => void;
 }
 
+/**
+ * A follower may answer if it has heard from its leader within this time, or if it knows no leader.
+ * So discovery works while the datacenter has none.
+ */
+const MAX_STALE = '5s';
 const EVENT_NAMES: EventNames<DiscoveryEvents> = { changed: true };
 const breakerRules: OptionRules<Partial<BreakerSettings>> = {
   required: {},
@@ -110,8 +115,7 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     this.#balancer = new Balancer(instanceKeys, breaker, rng);
     this.#returnMs = breaker.returnMs;
     const world = { api: createAgentApi(options), clock, rng, logger };
-    // Accept the answer of any server, as DNS does, so that discovery works without a leader.
-    const query = withoutUndefined({ passing: 'true', stale: '', dc: datacenter, tag });
+    const query = withoutUndefined({ passing: 'true', max_stale: MAX_STALE, dc: datacenter, tag });
     const asked = {
       path: `health/service/${encodeURIComponent(name)}`,
       query: query as Record<string, string>,

@@ -22,7 +22,9 @@ export function subjectOf(
   const suffix = suffixes.find((one) => host.toLowerCase().endsWith(one));
   if (suffix === undefined && !/\.service\.global$/i.test(host)) return { name: asked };
   const inside = host.slice(0, host.length - (suffix?.length ?? 0));
-  const { service, node, place } = DNS_NAME.exec(inside)?.groups ?? {};
+  // The form of RFC 2782, `_SERVICE._TAG`, has the two names in the other order.
+  const usual = inside.replace(/^_([^.]+)\._[^.]+(?:\.service)?(?=\.|$)/i, '$1.service');
+  const { service, node, place } = DNS_NAME.exec(usual)?.groups ?? {};
   const name = service ?? node ?? asked;
   const datacenter = place?.toLowerCase() ?? 'global';
   return datacenter === 'global' ? { name } : { name, datacenter };

@@ -109,7 +109,9 @@ function tryWrite(write: RequestedWrite, state: State): readonly WriteOperation[
   if (operations === undefined) return `only keys below "${GLOBAL_PREFIX}" change in waves`;
   if (operations === 'conflict') return 'the key was changed after the index that was given';
   if (isFailure(operations)) return operations.message;
-  return missingItem(read.endpoint, read.request, { operations, state }) ?? operations;
+  // A write that changes nothing yields only a check, which a rollout does not need.
+  const changes = operations.filter(({ type }) => type !== 'check');
+  return missingItem(read.endpoint, read.request, { operations: changes, state }) ?? changes;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { ByteString } from '../../store/byte-string.js';
 import { type State, treeOf } from '../../store/state.js';
 import { StateTransaction } from '../../store/state-transaction.js';
 import { NAMED_MAX } from '../federation/reduce.js';
-import { isFederated } from '../federation/table.js';
+import { isFederated, stagedTable } from '../federation/table.js';
 import { expectationOf } from '../kv/global-write.js';
 import { kvTable } from '../kv/table.js';
 import { writesOf } from './locking-txn.js';
@@ -69,12 +69,16 @@ export function globalTxnOf(
   return [...checks, ...writes];
 }
 
-/** The keys that begin with a prefix. Undefined if there are more than `countMax`. */
+/**
+ * The keys that begin with a prefix. Undefined if there are more than `countMax`, or if a rollout
+ * has staged one of them here: the primary then holds other keys than this datacenter shows.
+ */
 function keysBelow(
   state: State,
   prefix: ByteString,
   countMax: number,
 ): readonly ByteString[] | undefined {
+  if (treeOf(state, stagedTable).count(prefix) > 0) return undefined;
   const keys: ByteString[] = [];
   for (const { value } of treeOf(state, kvTable).entries(prefix)) {
     if (keys.push(value.key) > countMax) return undefined;
