@@ -34,12 +34,17 @@ export class PrunedMembers {
     }
   }
 
-  /** The pruned members, except those whose name is among the `present` members again. */
+  /**
+   * The pruned members, except those whose name is among the `present` members. Their records are
+   * kept, because `present` may have been listed before the prune.
+   */
   missingFrom(present: readonly PoolMember[]): readonly PoolMember[] {
     this.#dropOld();
     if (this.#pruned.size === 0) return [];
-    for (const { name } of present) this.#pruned.delete(name);
-    return [...this.#pruned.values()].map(({ member }) => member);
+    const names = new Set(present.map(({ name }) => name));
+    return [...this.#pruned.values()]
+      .map(({ member }) => member)
+      .filter(({ name }) => !names.has(name));
   }
 
   #dropOld(): void {

@@ -279,6 +279,20 @@ describe('a leader', () => {
     expect(consensus.removed).toEqual(['id-b']);
   });
 
+  test('removes a member that was pruned during a comparison', async () => {
+    members.push(clientMember('c'));
+    duties.begin();
+    await settled();
+    const listedBefore = [...members];
+    members.pop();
+    pruned.forgotten([clientMember('c', { status: 'left' })]);
+    // A comparison that has listed the members, and then paused, goes on with its old list.
+    expect(pruned.missingFrom(listedBefore)).toEqual([]);
+    duties.memberChanged();
+    await settled();
+    expect(nodesInCatalog()).toEqual([LEADER]);
+  });
+
   test.each(['b', 'renamed'])('keeps a pruned server that came back as %s', async (name) => {
     members.push(server('b', '10.0.0.2'));
     duties.begin();
