@@ -63,8 +63,13 @@ export function itemWritesOf(
   if (!isMet) return 'conflict';
   if (writes === undefined || isFailure(writes) || writes.length > 0) return writes;
   const state = withoutStaged(shown, globalKinds);
-  const head = new GlobalItems(globalKinds, stateReader(state)).head(key);
-  return [{ type: 'check', key, expected: head?.isDeleted === false ? head.version : 'absent' }];
+  return [checkOf(new GlobalItems(globalKinds, stateReader(state)), key)];
+}
+
+/** The condition that an item has the same version in the primary as in `items`, or is absent in both. */
+export function checkOf(items: Pick<GlobalItems, 'head'>, key: string): WriteOperation {
+  const head = items.head(key);
+  return { type: 'check', key, expected: head?.isDeleted === false ? head.version : 'absent' };
 }
 
 /**

@@ -4,6 +4,7 @@ import { isFailure } from '../../store/apply-entry.js';
 import type { ByteString } from '../../store/byte-string.js';
 import { type State, treeOf } from '../../store/state.js';
 import { GlobalItems, stateReader } from '../federation/global-items.js';
+import { checkOf } from '../federation/global-writes.js';
 import { globalKinds } from '../federation/kinds.js';
 import { objectionTo } from '../federation/replace-items.js';
 import { isFederated } from '../federation/table.js';
@@ -133,8 +134,7 @@ export class EntryHistory {
   #stillDeleted(): readonly WriteOperation[] {
     if (this.#present !== undefined) return [];
     const key = changeKey({ key: this.key, slot: nextSlot(this.#changes) });
-    const head = this.#items.head(key);
-    return [{ type: 'check', key, expected: head?.isDeleted === false ? head.version : 'absent' }];
+    return [checkOf(this.#items, key)];
   }
 
   get #isRecording(): boolean {

@@ -9,7 +9,6 @@ import { roleOf } from '../../federation/table.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { summaryServer } from '../../summary/server/summary-server.js';
 import type { Cause } from '../causes.js';
-import { statusCondition } from '../endpoints.js';
 import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';
@@ -17,15 +16,13 @@ import { explanationOf } from '../explanation.js';
 import type { ServerFinding } from '../findings.js';
 import type { Explanation, RelayRequest } from '../messages.js';
 import { leftServers, serverlessCauses } from './left-servers.js';
-import { linkFailure } from './link-cause.js';
 import { NodeInquiry } from './node-inquiry.js';
 import type { Door, Prober } from './prober.js';
 import { RelayInquiry } from './relay-inquiry.js';
+import { probeRelayed } from './relayed-probe.js';
 import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
-import { lastAnswerText, serviceElsewhere, withFailover } from './service-elsewhere.js';
-
-/** The timeout for calls to a datacenter that is reachable only through relaying datacenters. */
-const FAR_TIMEOUT_MS = 4000;
+import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
+import { withFailover } from './service-failover.js';
 
 /** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
 export class Explainer {
@@ -177,7 +174,8 @@ export class Explainer {
     const way = this.#server
       .use(reachServer)
       .reach.ways.find((one) => one.datacenter === datacenter);
-    if (way !== undefined && way.path.length > 1) return await this.#behind(datacenter, way.path);
+    if (way !== undefined && way.path.length > 1)
+      return await probeRelayed(this.#server, datacenter, way.path);
     const looked = await this.#prober.lookAt(datacenter, doors);
     const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
     const verdict = explainDatacenter(findings);
@@ -202,21 +200,6 @@ export class Explainer {
     return isFull && finding.condition === undefined
       ? { ...finding, hasToldFullDisk: true }
       : finding;
-  }
-
-  /** Requests the status of a datacenter that is reached only through relaying datacenters. */
-  async #behind(datacenter: string, path: readonly string[]): Promise<Verdict> {
-    const { gateway } = this.#server;
-    const server = { name: datacenter, address: path.join(' -> ') };
-    const signal = AbortSignal.timeout(FAR_TIMEOUT_MS);
-    const request = { backNode: '', backDatacenter: '' };
-    const finding = await gateway()
-      .serve(statusCondition, request, { datacenter, signal })
-      .then(
-        (condition): ServerFinding => ({ ...server, condition }),
-        (error: unknown): ServerFinding => ({ ...server, failure: linkFailure(error) }),
-      );
-    return explainDatacenter({ datacenter, servers: [finding], joins: [], isRelayed: true });
   }
 
   /**

@@ -5,7 +5,6 @@ import { summaryPlaces } from '../../summary/endpoints.js';
 import type { CoveredDatacenter } from '../../summary/lookup-messages.js';
 import type { Cause } from '../causes.js';
 import type { Verdict } from '../explain-datacenter.js';
-import type { ServiceVerdict } from '../explain-service.js';
 
 /** The most lost datacenters that are probed for one service. */
 const PROBED_COUNT_MAX = 3;
@@ -38,46 +37,8 @@ export async function serviceElsewhere(
   };
 }
 
-/**
- * Adds the effect of a service's `failover` block to the verdict on its local instances: the
- * datacenter that has taken over, and those that could not.
- */
-export async function withFailover(
-  server: ServerParts,
-  name: string,
-  asker: Asker,
-  { failover, isAllCritical, ...verdict }: ServiceVerdict,
-): Promise<Verdict> {
-  const { mayLearn } = server.use(reachServer);
-  const targets = failover
-    .map(({ datacenter }) => datacenter.toLowerCase())
-    .filter(
-      (target) => target !== server.context.config.datacenter && mayLearn(asker.neighbour, target),
-    );
-  if (targets.length === 0) return verdict;
-  const places = await placesOf(server, name, asker);
-  const usable = places.filter(
-    ({ way, passing, warning }) => way !== 'lost' && passing + warning > 0,
-  );
-  const isUsable = (target: string): boolean =>
-    usable.some(({ datacenter }) => datacenter === target);
-  const causes = targets
-    .filter((target) => !isUsable(target))
-    .map((target): Cause => {
-      const evidence = [`${target} reports no healthy instance that this token may read`];
-      return { cause: 'failover-unusable', subject: name, evidence };
-    });
-  const taker = isAllCritical ? targets.find(isUsable) : undefined;
-  if (taker !== undefined) {
-    causes.push({ cause: 'failed-over', subject: name, evidence: [`${taker} has taken over`] });
-  }
-  return {
-    isWorking: verdict.isWorking || taker !== undefined,
-    causes: [...verdict.causes, ...causes],
-  };
-}
-
-async function placesOf(
+/** The other datacenters with a service, as far as the caller may learn of them. */
+export async function placesOf(
   { use, gateway }: ServerParts,
   name: string,
   { token, neighbour }: Asker,
