@@ -15,8 +15,8 @@ export interface PartOptions {
 export interface Found {
   readonly value: unknown;
   /**
-   * Produces the value a second time. It must be given if the value may be an iterator, which can
-   * only be read once. Default: `value` itself.
+   * Produces the value a second time, since an iterator can only be read once. Without it, only
+   * the first part of an iterator is searched for hidden items.
    */
   readonly again?: () => unknown;
   readonly metadata: AnswerMetadata;
@@ -29,7 +29,7 @@ export interface Found {
  */
 export async function showAnswer(
   call: Call,
-  { value, again = () => value, metadata }: Found,
+  { value, again, metadata }: Found,
   { may, parts }: { readonly may: AclVerdict; readonly parts: PartOptions },
 ): Promise<Answer> {
   const { endpoint } = call;
@@ -49,12 +49,13 @@ export async function showAnswer(
   const shown = show(first);
   const isTrimmed = isTold(shown);
   if (rest.isDone) return Answer.ofValue(endpoint, shown.value, marked(isTrimmed));
-  const isMarked =
-    isTrimmed ||
-    (isNamed(may) &&
-      (await isAnyPart(new ListParts(again() as Iterable<unknown>, partWeightMax), turns, (part) =>
-        isTold(show(part)),
-      )));
+  const hidesAny = async (): Promise<boolean> => {
+    // Never search `value` itself unless it is an array: that would use up the answer.
+    const copy = Array.isArray(value) ? value : again?.();
+    if (!isList(copy)) return false;
+    return await isAnyPart(new ListParts(copy, partWeightMax), turns, (part) => isTold(show(part)));
+  };
+  const isMarked = isTrimmed || (isNamed(may) && (await hidesAny()));
   const list = ownLongList({
     codec: endpoint.response,
     first,

@@ -1,5 +1,6 @@
 import { isMalformed } from './codec.js';
 import { readNumbered } from './numbered.js';
+import { TRAILER_NUMBER } from './snapshot-frame.js';
 import type { StateSchema } from './state-schema.js';
 import type { Table } from './table.js';
 
@@ -25,6 +26,11 @@ function* recordsOf(snapshot: Uint8Array): Generator<SnapshotRecord> {
     at += 4 + recordBytes;
     yield { number, body, recordBytes };
   }
+}
+
+/** Whether a part that `encodeSnapshot` made is the last one: it has the snapshot's end mark. */
+export function hasTrailer(part: Uint8Array): boolean {
+  return [...recordsOf(part)].at(-1)?.number === TRAILER_NUMBER;
 }
 
 /** Yields the records of one table in a whole snapshot, each with its size. */

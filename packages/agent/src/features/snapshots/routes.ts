@@ -2,6 +2,7 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, done } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import type { Route } from '../../kit/http/route.js';
+import { hasTrailer } from '../../store/snapshot-contents.js';
 import { decidedDatacenter } from '../decided-datacenter.js';
 import type { RouteContext } from '../route-context.js';
 import { ArchiveError, type Image, openImage, packImage } from './archive.js';
@@ -35,9 +36,12 @@ export function snapshotRoutes(context: RouteContext): readonly Route[] {
 
 async function save({ gateway, clock }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const pieces = await gateway.serve(snapshotSave, {}, request.serveOptions);
-  const [first] = pieces;
-  if (first === undefined) throw new HttpError(500, 'the server gave an empty image');
-  const { datacenter, clusterId, index, term } = first;
+  const last = pieces.at(-1);
+  // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
+  if (last === undefined || !hasTrailer(last.bytes)) {
+    throw new HttpError(500, 'the server sent a state that is cut off; upgrade the servers');
+  }
+  const { datacenter, clusterId, index, term } = last;
   const madeAt = new Date(clock.wallMs()).toISOString();
   const state = pieces.map(({ bytes }) => bytes);
   return {

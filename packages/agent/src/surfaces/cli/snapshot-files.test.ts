@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { encodeCommand } from '../../../test/support/commands.js';
 import { consulSnapshot } from '../../../test/support/consul-snapshot.js';
-import { packImage } from '../../features/snapshots/archive.js';
+import { openImage, packImage } from '../../features/snapshots/archive.js';
 import { applyCommand, stateSchema } from '../../features/state-machine.js';
 import { concatenate, encodeSnapshot } from '../../store/snapshot.js';
 import { emptyState } from '../../store/state.js';
@@ -66,6 +66,44 @@ describe('snapshot save -append-filename', () => {
     );
     expect([code, requests]).toEqual([1, []]);
     expect(stderr).toContain('-append-filename takes version, dc, node, status, not "date"');
+  });
+});
+
+describe('an archive with the right hashes', () => {
+  const withState = async (change: (state: Uint8Array) => Uint8Array[]): Promise<FakeHost> => {
+    const { origin, state } = await openImage(archive);
+    const changed = await packImage({ origin, state: change(state) });
+    const host = new FakeHost({ 'GET /v1/snapshot': { status: 200, text: changed } });
+    host.files = { 'old.tgz': changed };
+    return host;
+  };
+  const recordEnd = (state: Uint8Array, start: number): number =>
+    start + 4 + Buffer.from(state).readUInt32LE(start);
+
+  test.each([
+    ['between two records', (state: Uint8Array) => recordEnd(state, recordEnd(state, 0))],
+    ['within a record', () => 3000],
+  ])('whose state is cut off %s is not saved, and fails inspection', async (_, end) => {
+    const host = await withState((state) => [state.subarray(0, end(state))]);
+    expect(await host.run('snapshot', 'save', 'new.tgz')).toMatchObject({ code: 1, stdout: '' });
+    expect(host.err).toContain('The snapshot is damaged: snapshot ends after');
+    expect(Object.keys(host.files)).toEqual(['old.tgz']);
+    expect(await host.run('snapshot', 'inspect', 'old.tgz')).toMatchObject({ code: 1, stdout: '' });
+    expect(host.err).toMatch(/old.tgz cannot be restored: snapshot ends .* It is cut off/);
+  });
+
+  test('from a later release is saved, but not called verified', async () => {
+    const unknownRecord = Uint8Array.of(3, 0, 0, 0, 0xc2, 0x3e, 0);
+    const host = await withState((state) => {
+      const at = recordEnd(state, 0);
+      return [state.subarray(0, at), unknownRecord, state.subarray(at)];
+    });
+    expect(await host.run('snapshot', 'save', 'new.tgz')).toMatchObject({
+      code: 0,
+      stdout:
+        'Saved snapshot to index 4, but could not verify it: records of kind 1000 are not known to this release\n',
+    });
+    expect(Object.keys(host.files)).toContain('new.tgz');
   });
 });
 

@@ -4,9 +4,7 @@ import { globalKinds } from '../../../../features/federation/kinds.js';
 import { withoutStaged } from '../../../../features/federation/staged-items.js';
 import { kvTable } from '../../../../features/kv/table.js';
 import type { Image } from '../../../../features/snapshots/archive.js';
-import { stateSchema } from '../../../../features/state-machine.js';
 import { fromByteString, toByteString } from '../../../../store/byte-string.js';
-import { SnapshotReader } from '../../../../store/snapshot-reader.js';
 import { treeOf } from '../../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
@@ -15,6 +13,7 @@ import { readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
 import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
+import { restorableState } from '../snapshot/read-image.js';
 
 /**
  * Restores the keys below a prefix from a backup, after the user has confirmed. Keys that the
@@ -24,11 +23,12 @@ import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
  */
 export async function restoreKeys(
   context: CommandContext,
-  { origin, state }: Image,
+  image: Image,
   prefix: string,
 ): Promise<number> {
   const { client, flags, say } = context;
-  const saved = savedKeys(state, prefix);
+  const { origin } = image;
+  const saved = savedKeys(image, prefix);
   if (saved.length === 0) {
     throw new AgentError('INVALID_USAGE', `The backup holds no key below "${prefix}"`);
   }
@@ -57,11 +57,8 @@ export async function restoreKeys(
 
 type SavedPair = Pick<ApiKvPair, 'key' | 'value' | 'flags'>;
 
-function savedKeys(state: Uint8Array, prefix: string): readonly SavedPair[] {
-  const reader = new SnapshotReader(stateSchema);
-  reader.push(state);
-  const read = reader.finish();
-  if ('message' in read) throw new AgentError('INVALID_USAGE', read.message);
+function savedKeys(image: Image, prefix: string): readonly SavedPair[] {
+  const read = restorableState(image, 'The backup');
   // Leave out staged values: a backup taken during a rollout may contain new values that were still
   // on trial and were rolled back later.
   const pairs = treeOf(withoutStaged(read, globalKinds), kvTable);

@@ -6,12 +6,12 @@ import { stateSchema } from '../../../../features/state-machine.js';
 import { countRecords } from '../../../../store/snapshot-contents.js';
 import type { CliCommand } from '../../command.js';
 import { keysOfConsuls, keysOfOurs, readUsageWish, usageOfKeys } from './key-usage.js';
-import { readArchive, readImage } from './read-image.js';
+import { readArchive, readImage, restorableState } from './read-image.js';
 
 /** `snapshot inspect`. Source: Consul's command of that name. */
 export const snapshotInspect: CliCommand = {
   usage: '[options] FILE',
-  help: 'Shows the origin, the time and the contents of a saved state.',
+  help: 'Shows the origin, the time and the contents of a saved state. Fails if the state cannot be read to its end, as a restore reads it.',
   flags: [
     ...valueFlags({
       format: 'pretty, or json for tools.',
@@ -28,7 +28,7 @@ export const snapshotInspect: CliCommand = {
     const wish = readUsageWish(flags);
     const archive = await readArchive(host, path);
     const { origin, contents, rows } = isOurs(archive)
-      ? describeOurs((await readImage(host, path)).image)
+      ? describeOurs(path, (await readImage(host, path)).image)
       : describeConsuls(path, archive);
     const sizeBytes = archive.state.length;
     const keysOf = isOurs(archive) ? keysOfOurs : keysOfConsuls;
@@ -73,7 +73,9 @@ interface Description {
   }[];
 }
 
-function describeOurs({ origin, state }: Image): Description {
+function describeOurs(path: string, image: Image): Description {
+  const { origin, state } = image;
+  restorableState(image, path);
   return {
     origin,
     contents: countRecords(stateSchema, state),

@@ -7,6 +7,9 @@ import {
   openConsulImage,
   openImage,
 } from '../../../../features/snapshots/archive.js';
+import { stateSchema } from '../../../../features/state-machine.js';
+import { type SnapshotFailure, SnapshotReader } from '../../../../store/snapshot-reader.js';
+import type { State } from '../../../../store/state.js';
 import type { CliHost } from '../../command.js';
 
 /**
@@ -19,6 +22,21 @@ export async function readImage(
 ): Promise<{ readonly bytes: Uint8Array; readonly image: Image }> {
   const bytes = await readBytes(host, path);
   return { bytes, image: await opened(path, openImage(bytes)) };
+}
+
+/** Reads the state of an image to its end mark, as a restore does. */
+export function readState({ state }: Pick<Image, 'state'>): State | SnapshotFailure {
+  const reader = new SnapshotReader(stateSchema);
+  reader.push(state);
+  return reader.finish();
+}
+
+/** Like {@link readState}. @throws AgentError if the state cannot be restored. */
+export function restorableState(image: Image, path: string): State {
+  const read = readState(image);
+  if (!('message' in read)) return read;
+  const advice = read.code === 'INCOMPLETE' ? '. It is cut off: save a new one' : '';
+  throw new AgentError('INVALID_USAGE', `${path} cannot be restored: ${read.message}${advice}`);
 }
 
 /** Reads a snapshot of Consul. @throws AgentError that names the error in the file. */

@@ -6,11 +6,12 @@ import { attempt, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { ApiClient } from '../../http-client.js';
+import { readState } from './read-image.js';
 
 /** `snapshot save`. Source: Consul's command of that name. */
 export const snapshotSave: CliCommand = {
   usage: '[options] FILE',
-  help: 'Saves the whole replicated state of one datacenter to a file, after checking that the archive is undamaged. Only the owner can read the file, because it contains secrets such as tokens.',
+  help: 'Saves the whole replicated state of one datacenter to a file, after reading it to its end as a restore does. Only the owner can read the file, because it contains secrets such as tokens.',
   flags: [
     ...serverFlags,
     ...valueFlags({
@@ -25,9 +26,15 @@ export const snapshotSave: CliCommand = {
     }
     const additions = readAdditions(flags.text('append-filename'));
     const { body } = await attempt('Error saving snapshot', client.send({ path: 'snapshot' }));
-    const { origin } = await openImage(body).catch((error: ArchiveError) => {
+    const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
       throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
     });
+    const read = readState({ state });
+    const failure = 'message' in read ? read : undefined;
+    // The state of a later release is saved, although this program cannot read all of it.
+    if (failure !== undefined && failure.code !== 'FORMAT') {
+      throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${failure.message}`);
+    }
     // Use the datacenter of the snapshot, which may differ from the agent's.
     const path =
       additions.length === 0
@@ -39,7 +46,11 @@ export const snapshotSave: CliCommand = {
       const reason = error instanceof Error ? error.message : String(error);
       throw new AgentError('INVALID_USAGE', `${path} cannot be written: ${reason}`);
     });
-    say(`Saved and verified snapshot to index ${origin.index}`);
+    say(
+      failure === undefined
+        ? `Saved and verified snapshot to index ${origin.index}`
+        : `Saved snapshot to index ${origin.index}, but could not verify it: ${failure.message}`,
+    );
     return 0;
   },
 };
