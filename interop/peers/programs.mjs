@@ -1,0 +1,61 @@
+// Installs other projects' programs from conda-forge, and keeps them for later runs.
+//   node interop/peers/programs.mjs [NAME...]   installs them ahead of the tests
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The package of each program. Versions are fixed, because the tests list known differences. */
+const PACKAGES = {
+  consul: 'consul=1.7.3',
+  vault: 'vault=2.0.1',
+  nomad: 'nomad=1.11.3',
+  tofu: 'opentofu=1.11.5',
+  'kube-apiserver': 'kubernetes-server=1.34.3',
+  'kube-controller-manager': 'kubernetes-server=1.34.3',
+};
+const INSTALLERS = ['micromamba', 'mamba', 'conda'];
+const INSTALL_MS_MAX = 600_000;
+
+const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'konsul/programs');
+
+/** @returns the reason why the package is missing, or undefined once it is installed. */
+function install(name, folder) {
+  const words = ['create', '-q', '-y', '-p', folder, '--override-channels', '-c', 'conda-forge'];
+  for (const installer of INSTALLERS) {
+    const options = { encoding: 'utf8', timeout: INSTALL_MS_MAX };
+    const { status, error, stderr } = spawnSync(installer, [...words, name], options);
+    if (error?.code === 'ENOENT') continue;
+    if (status === 0) return undefined;
+    rmSync(folder, { recursive: true, force: true });
+    return `${installer} failed: ${error?.message ?? stderr.trim().split('\n').at(-1)}`;
+  }
+  return `none of ${INSTALLERS.join(', ')} is installed`;
+}
+
+/**
+ * Finds programs, and installs those that are missing. Call it before entering a network namespace,
+ * where nothing can be downloaded.
+ *
+ * @returns their paths by name, or undefined after a line that begins with SKIPPED.
+ */
+export function findPrograms(...names) {
+  const paths = {};
+  for (const name of names) {
+    const wanted = PACKAGES[name];
+    if (wanted === undefined) throw new Error(`${name} is none of ${Object.keys(PACKAGES)}`);
+    const folder = join(cache, wanted.replace('=', '-'));
+    paths[name] = join(folder, 'bin', name);
+    const reason = existsSync(paths[name]) ? undefined : install(wanted, folder);
+    if (reason === undefined) continue;
+    console.log(`SKIPPED: ${wanted} cannot be had from conda-forge: ${reason}`);
+    return undefined;
+  }
+  return paths;
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PACKAGES);
+  for (const name of names) console.log(findPrograms(name)?.[name] ?? `${name} is missing`);
+}
