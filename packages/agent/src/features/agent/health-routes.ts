@@ -52,7 +52,7 @@ async function healthOfId(context: RouteContext, request: ApiRequest): Promise<A
       view: { AggregatedStatus: 'critical', Service: null, Checks: null },
     });
   }
-  const { status, view } = serviceHealth(context, service, checksOf(context, [service]));
+  const { status, view } = serviceHealth(context, service, checksByService(context));
   return answer(request, { code: statusCodes[status], word: status, reason: status, view });
 }
 
@@ -62,7 +62,7 @@ async function healthOfName(context: RouteContext, request: ApiRequest): Promise
   const services = [...context.local.services.services().values()].filter(
     ({ service }) => service === name,
   );
-  const checks = checksOf(context, services);
+  const checks = checksByService(context);
   const found = services.map((service) => serviceHealth(context, service, checks));
   if (found.length === 0) {
     const reason = `ServiceName ${name} Not Found`;
@@ -74,23 +74,25 @@ async function healthOfName(context: RouteContext, request: ApiRequest): Promise
 }
 
 /**
- * The checks of these services and of the node. Collects them in one pass, since a machine may have
- * thousands of checks.
+ * The checks of this machine by the id of their service, which is empty for those of the node. They
+ * are grouped in one pass, since a machine may have thousands of checks.
  */
-function checksOf(
-  { local }: RouteContext,
-  services: readonly ServiceDefinition[],
-): readonly LocalCheck[] {
-  const ids = new Set(['', ...services.map(({ id }) => id)]);
-  return [...local.services.checks().values()].filter(({ serviceId }) => ids.has(serviceId));
+function checksByService({ local }: RouteContext): ReadonlyMap<string, readonly LocalCheck[]> {
+  const groups = new Map<string, LocalCheck[]>();
+  for (const check of local.services.checks().values()) {
+    const group = groups.get(check.serviceId);
+    if (group === undefined) groups.set(check.serviceId, [check]);
+    else group.push(check);
+  }
+  return groups;
 }
 
 function serviceHealth(
   { config }: RouteContext,
   service: ServiceDefinition,
-  bearing: readonly LocalCheck[],
+  byService: ReadonlyMap<string, readonly LocalCheck[]>,
 ): { readonly status: AggregatedStatus; readonly view: object } {
-  const checks = bearing.filter(({ serviceId }) => serviceId === '' || serviceId === service.id);
+  const checks = [service.id, ''].flatMap((id) => byService.get(id) ?? []);
   const status = worst(checks.map(statusOfCheck));
   const view = {
     AggregatedStatus: status,

@@ -85,11 +85,8 @@ export function followService(
 }
 
 function checksOfInstance(transaction: StateTransaction, service: NodeService): HealthCheck[] {
-  const key = tableKey(service.service, service.node);
-  const checks = [...transaction.table(checkTable).entriesBy('service', key)].map(
-    ({ value }) => value,
-  );
-  return checks.filter((check) => tableKey(check.serviceId) === tableKey(service.id));
+  const key = tableKey(service.node, service.id);
+  return transaction.table(checkTable).entriesBy('instance', key).map(toValue);
 }
 
 /** All checks of a node. */
@@ -133,15 +130,11 @@ export function checksInStatus(
 
 /** The checks that decide the health of a service instance: first those of its node, then its own. */
 export function checksBearingOn(state: State, service: NodeService): readonly HealthCheck[] {
+  const byInstance = treeOf(state, checkTable, 'instance');
   const checks: HealthCheck[] = [];
-  for (const { value } of treeOf(state, checkTable, 'service').entries(
-    tableKey('', service.node),
-  )) {
-    checks.push(value);
+  for (const id of ['', service.id]) {
+    for (const { value } of byInstance.entries(tableKey(service.node, id))) checks.push(value);
   }
-  const id = tableKey(service.id);
-  const own = treeOf(state, checkTable, 'service').entries(tableKey(service.service, service.node));
-  for (const { value } of own) if (tableKey(value.serviceId) === id) checks.push(value);
   return checks;
 }
 

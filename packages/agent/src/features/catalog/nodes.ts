@@ -86,10 +86,7 @@ export function deleteNode(transaction: StateTransaction, name: string): void {
   endSessionsOfNode(transaction, name);
 }
 
-/**
- * Removes the checks and services of a node, one in each step. All checks are removed first, so
- * that removing a service need not search the node's checks for its own.
- */
+/** Removes the checks and services of a node, one in each step. */
 function* emptying(transaction: StateTransaction, node: ByteString): Generator<undefined> {
   const checks = transaction.table(checkTable);
   for (const { key } of firstOnes(checks, node)) {

@@ -68,20 +68,22 @@ export function serviceIndexOf(service: string, index: number): ServiceIndex {
 }
 
 /**
- * Checks by node and id, by service (empty for checks of nodes) and by status. Checks of sessions
- * are also indexed by node and the session's name.
+ * Checks by node and id, by service, by instance and by status. The service and the instance are
+ * empty for the checks of a node. Checks of sessions are also indexed by node and the session's name.
  */
-export const checkTable: Table<HealthCheck, 'service' | 'status' | 'session'> = defineTable({
-  name: 'checks',
-  number: 4,
-  record: checkCodec,
-  key: ({ node, checkId }) => tableKey(node, checkId),
-  keys: {
-    service: ({ serviceName, node, checkId }) => tableKey(serviceName, node, checkId),
-    status: ({ status, node, checkId }) => tableKey(status, node, checkId),
-    session(check) {
-      const name = sessionNameOf(check);
-      return name === undefined ? undefined : tableKey(check.node, name, check.checkId);
+export const checkTable: Table<HealthCheck, 'service' | 'instance' | 'status' | 'session'> =
+  defineTable({
+    name: 'checks',
+    number: 4,
+    record: checkCodec,
+    key: ({ node, checkId }) => tableKey(node, checkId),
+    keys: {
+      service: ({ serviceName, node, checkId }) => tableKey(serviceName, node, checkId),
+      instance: ({ node, serviceId, checkId }) => tableKey(node, serviceId, checkId),
+      status: ({ status, node, checkId }) => tableKey(status, node, checkId),
+      session(check) {
+        const name = sessionNameOf(check);
+        return name === undefined ? undefined : tableKey(check.node, name, check.checkId);
+      },
     },
-  },
-});
+  });

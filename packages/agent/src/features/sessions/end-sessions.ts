@@ -1,9 +1,9 @@
-import { tableKey } from '../../store/byte-string.js';
+import { type ByteString, tableKey } from '../../store/byte-string.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
 import { loseLocks } from '../kv/locks.js';
 import { endQueriesOfSession } from '../queries/end-queries.js';
 import { tellChecks } from './session-checks.js';
-import { checksOfSession, type Session, sessionTable } from './table.js';
+import { sessionTable } from './table.js';
 
 /**
  * Ends a session with everything that depends on it; a missing session is no error. Like all
@@ -17,7 +17,7 @@ export function endSession(transaction: StateTransaction, id: string): void {
 
 /** Ends the sessions of a node that is deregistered. */
 export function endSessionsOfNode(transaction: StateTransaction, node: string): void {
-  transaction.later(endingAll(transaction, node, () => true));
+  transaction.later(endingAll(transaction, 'node', tableKey(node)));
 }
 
 /**
@@ -28,19 +28,16 @@ export function endSessionsOfCheck(
   node: string,
   checkId: string,
 ): void {
-  const wanted = tableKey(checkId);
-  const isDependent = (session: Session): boolean =>
-    checksOfSession(session).some((id) => tableKey(id) === wanted);
-  transaction.later(endingAll(transaction, node, isDependent));
+  transaction.later(endingAll(transaction, 'check', tableKey(node, checkId)));
 }
 
 function* endingAll(
   transaction: StateTransaction,
-  node: string,
-  isMeant: (session: Session) => boolean,
+  by: 'node' | 'check',
+  prefix: ByteString,
 ): Generator<undefined> {
-  for (const { value } of transaction.table(sessionTable).entriesBy('node', tableKey(node))) {
-    if (isMeant(value)) yield* ending(transaction, value.id);
+  for (const { value } of transaction.table(sessionTable).entriesBy(by, prefix)) {
+    yield* ending(transaction, value.id);
   }
 }
 

@@ -71,8 +71,8 @@ const definitionFields: Fields<SessionDefinition> = {
 /** Codec of {@link SessionDefinition}. */
 export const sessionDefinitionCodec: Codec<SessionDefinition> = messageCodec(definitionFields);
 
-/** Sessions by id, and by node and id. */
-export const sessionTable: Table<Session, 'node'> = defineTable({
+/** Sessions by id, by node, and by each check that they depend on. */
+export const sessionTable: Table<Session, 'node' | 'check'> = defineTable({
   name: 'sessions',
   number: 22,
   record: messageCodec<Session>({
@@ -81,7 +81,11 @@ export const sessionTable: Table<Session, 'node'> = defineTable({
     modifyIndex: count(15),
   }),
   key: ({ id }) => tableKey(id),
-  keys: { node: ({ node, id }) => tableKey(node, id) },
+  keys: {
+    node: ({ node, id }) => tableKey(node, id),
+    check: (session) =>
+      checksOfSession(session).map((id) => tableKey(session.node, id, session.id)),
+  },
 });
 
 /** The ids of all checks that a session depends on. */

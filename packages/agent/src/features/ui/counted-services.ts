@@ -45,12 +45,15 @@ function unwellInstances(state: State): ReadonlyMap<string, Unwell> {
   const found = new Map<string, Unwell>();
   // Process critical checks last, so that they overwrite warnings.
   for (const status of ['warning', 'critical'] as const) {
+    const visitedNodes = new Set<string>();
     for (const { value } of treeOf(state, checkTable, 'status').entries(tableKey(status))) {
       const { node, serviceId, serviceName } = value;
       if (serviceId !== '') {
         found.set(tableKey(node, serviceId), { service: serviceName, status });
         continue;
       }
+      if (visitedNodes.has(node)) continue;
+      visitedNodes.add(node);
       for (const instance of treeOf(state, serviceTable).entries(tableKey(node))) {
         const { id, service } = instance.value;
         found.set(tableKey(node, id), { service, status });

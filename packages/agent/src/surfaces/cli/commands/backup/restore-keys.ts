@@ -38,7 +38,7 @@ export async function restoreKeys(
   const present = new Map(pairs.map(readPair).map((pair) => [pair.key, pair]));
   const changes = changesTo(present, saved);
   const missing = changes.filter(({ expectedIndex }) => expectedIndex === '0').length;
-  const newer = [...present.keys()].filter((key) => !saved.some((pair) => pair.key === key)).length;
+  const newer = present.size - (saved.length - missing);
   const plan = [
     `Keys below "${prefix}" become what they were in ${origin.datacenter} at ${origin.madeAt}.`,
     `Written anew: ${missing}. Changed back: ${changes.length - missing}. The same already: ${saved.length - changes.length}.`,

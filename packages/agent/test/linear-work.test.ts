@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { instancesOfService, withChecks } from '../src/features/catalog/services.js';
+import { explainService } from '../src/features/explain/explain-service.js';
+import { sessionTable } from '../src/features/sessions/table.js';
+import { countServices } from '../src/features/ui/counted-services.js';
+import { allOf } from '../src/store/sifted.js';
+import { treeOf } from '../src/store/state.js';
+import { ignoredWatches } from '../src/store/watch-set.js';
+import type { Command } from './support/commands.js';
+import { checkWith, serviceWith } from './support/definitions.js';
+import { StateLog } from './support/state-log.js';
+import { countVisitedRows } from './support/visited-rows.js';
+
+const COUNT = 200;
+/** Linear work visits each row a few times. Quadratic work visits it `COUNT / 2` times or more. */
+const VISITS_MAX = 10 * COUNT;
+const ids = Array.from({ length: COUNT }, (_, at) => `web-${at}`);
+const node = {
+  node: 'a',
+  id: '',
+  address: '10.0.0.1',
+  datacenter: '',
+  taggedAddresses: {},
+  meta: {},
+};
+const register = { type: 'register', node, skipNodeUpdate: false, checks: [] } as const;
+
+/** One node with many instances of one service. Each has a check, and a session on that check. */
+function crowdedNode(): StateLog {
+  const log = new StateLog();
+  for (const id of ids) {
+    const checks = [checkWith({ checkId: id, serviceId: id })];
+    log.apply({ ...register, service: serviceWith({ id, service: 'web' }), checks });
+    log.apply({
+      ...{ type: 'session-create', id, name: '', node: 'a', ttl: '', lockDelayNs: 0 },
+      ...{ nodeChecks: [id], serviceChecks: [{ id, namespace: '' }], olderChecks: [] },
+      isDeletingKeys: false,
+    });
+  }
+  expect(treeOf(log.state, sessionTable).size).toBe(COUNT);
+  return log;
+}
+
+test('the health of many instances on one node takes linear work', () => {
+  const { state } = crowdedNode();
+  const visits = countVisitedRows(() => {
+    const { value } = instancesOfService(state, { service: 'web' }, ignoredWatches);
+    const found = allOf(withChecks(state, value));
+    expect(found.map(({ checks }) => checks.map(({ checkId }) => checkId))).toEqual(
+      [...ids].sort().map((id) => [id]),
+    );
+    expect(explainService(state, 'web')?.isWorking).toBe(true);
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test('counting the instances on a node with many failing checks takes linear work', () => {
+  const log = crowdedNode();
+  const checks = ids.map((id) => checkWith({ checkId: `disk-${id}`, status: 'warning' }));
+  log.apply({ ...register, checks });
+  const visits = countVisitedRows(() => {
+    expect(countServices(log.state, ignoredWatches).value).toMatchObject([{ warning: COUNT }]);
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test.each<[string, number, (id: string) => Command]>([
+  [
+    'gets a tag',
+    COUNT,
+    (id) => ({ ...register, service: serviceWith({ id, service: 'web', tags: ['new'] }) }),
+  ],
+  [
+    'turns critical',
+    0,
+    (id) => ({
+      ...register,
+      checks: [checkWith({ checkId: id, serviceId: id, status: 'critical' })],
+    }),
+  ],
+  [
+    'is removed',
+    0,
+    (id) => ({ type: 'deregister', node: 'a', serviceId: id, checkId: '', datacenter: '' }),
+  ],
+])('the work is linear when each instance on a node %s', (_name, sessionCount, commandOf) => {
+  const log = crowdedNode();
+  const visits = countVisitedRows(() => {
+    for (const id of ids) log.apply(commandOf(id));
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+  expect(treeOf(log.state, sessionTable).size).toBe(sessionCount);
+});

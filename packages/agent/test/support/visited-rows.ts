@@ -1,0 +1,35 @@
+import { vi } from 'vitest';
+import type { RadixEntry } from '../../src/store/radix-node.js';
+import { RadixTransaction, RadixTree } from '../../src/store/radix-tree.js';
+
+type Scan = (this: unknown, prefix?: string) => Iterable<RadixEntry<unknown>>;
+
+/** Counts the rows that `work` takes from the state's trees: a measure of work that needs no clock. */
+export function countVisitedRows(work: () => void): number {
+  let count = 0;
+  function* counted(rows: Iterable<RadixEntry<unknown>>): Generator<RadixEntry<unknown>> {
+    for (const row of rows) {
+      count += 1;
+      yield row;
+    }
+  }
+  const spy = (trees: object, method: string, isCopy = false): { mockRestore(): void } => {
+    const methods = trees as Record<string, Scan>;
+    const scan = methods[method]!;
+    return vi.spyOn(methods, method).mockImplementation(function (this: unknown, prefix) {
+      const rows = counted(scan.call(this, prefix));
+      return isCopy ? [...rows] : rows;
+    });
+  };
+  const spies = [
+    spy(RadixTree.prototype, 'entries'),
+    spy(RadixTransaction.prototype, 'entries', true),
+    spy(RadixTransaction.prototype, 'scan'),
+  ];
+  try {
+    work();
+  } finally {
+    for (const one of spies) one.mockRestore();
+  }
+  return count;
+}
