@@ -45,7 +45,7 @@ test('an agent makes no archive of a state that its server has cut off', async (
     api.gateway.served.set(snapshotSave.name, () => [piece]);
     expect(await api.get('/v1/snapshot')).toMatchObject({
       status: 500,
-      text: expect.stringContaining('cut off'),
+      body: expect.stringContaining('cut off'),
     });
   } finally {
     await api.stop();
