@@ -65,6 +65,11 @@ async function build(directory) {
   const npm = process.platform === 'win32' ? 'npm.cmd' : 'npm';
   const quietly = ['--no-audit', '--no-fund', '--ignore-scripts'];
   await run('installing its packages', npm, ['install', ...quietly], directory);
+  const ownBuild = join(directory, 'tools/build-programs.mjs');
+  // Only this script builds the bundle of the command line, in releases that have one.
+  if (existsSync(join(directory, 'tools/bundle-command-line.mjs'))) {
+    return await run('building it', process.execPath, [ownBuild], directory);
+  }
   const tsup = join(directory, 'node_modules/tsup/dist/cli-default.js');
   for (const name of await readdir(join(directory, 'packages'))) {
     const folder = join(directory, 'packages', name);
