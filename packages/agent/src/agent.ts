@@ -216,6 +216,7 @@ class RunningAgent implements Agent {
    */
   async #leaveCluster(member: Server | Client): Promise<void> {
     for (const cancel of this.#cancellations) cancel();
+    this.#parts.local?.stopSyncing();
     await leaveInTime(() => member.leave(), this.#context);
     if (!(member instanceof Server) || this.#stopping !== undefined) return;
     const { clock, config, logger } = this.#context;

@@ -221,7 +221,9 @@ describe('a comparison with the catalogue', () => {
   test('of very many services takes several turns, and includes changes that are made meanwhile', async () => {
     const services = Array.from({ length: 600 }, (_, at) => ({ name: 'web', id: `web-${at}` }));
     const config = { ...localConfig, services };
-    await (await rig.start({ config })).stop();
+    const first = await rig.start({ config });
+    await first.synced();
+    await first.stop();
     rig.gateway.writes.length = 0;
     const turns = new InterruptedTurns();
     const local = rig.create({ config, turns });

@@ -67,10 +67,12 @@ export class AntiEntropy {
     this.#want('everything');
   }
 
+  /** Ends all requests to the catalogue, for good. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     this.#fullSync?.cancel();
     this.#cancelOutputTimer?.();
+    for (const tell of this.#waiters.splice(0)) tell();
     await this.#running;
   }
 
@@ -89,6 +91,7 @@ export class AntiEntropy {
    */
   async synced(): Promise<void> {
     const { clock, state } = this.#options;
+    if (this.#stopping.signal.aborted) return;
     // Start a full comparison if none has run yet: until then it is unknown which changes the
     // caller has to wait for.
     if (!state.isCompared) this.#want('everything');
@@ -197,8 +200,9 @@ export class AntiEntropy {
   }
 
   async #compare(): Promise<void> {
-    const { state } = this.#options;
+    const { state, clock } = this.#options;
     const remote = await this.#readCatalog();
+    if (!state.isCompared) state.resumeChecks(remote.checks, clock.nowMs());
     const local = state.snapshot();
     const steps = compareInSteps(local, remote);
     for (let count = 1; ; count += 1) {
@@ -234,6 +238,7 @@ export class AntiEntropy {
     const { state } = this.#options;
     let isLevel = true;
     for (const operation of planSync(state, state.outOfSync)) {
+      this.#stopping.signal.throwIfAborted();
       const outcome = await this.#sender.send(operation);
       // Count an operation that was denied for lack of rights as settled. Otherwise every agent
       // would retry it forever, with the same result.

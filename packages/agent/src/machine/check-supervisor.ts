@@ -14,7 +14,7 @@ interface Supervised {
  */
 export type CreateRunner = (
   record: CheckRecord,
-  remainingMs: number | undefined,
+  dueInMs: number | undefined,
 ) => CheckRunner | undefined;
 
 /** Starts and stops the runners of all checks that need one. */
@@ -27,10 +27,11 @@ export class CheckSupervisor {
   }
 
   /**
-   * Starts the runner of a check. @param remainingMs - for a TTL check, the time left until it
-   * fails; absent: the whole TTL.
+   * Starts the runner of a check.
+   * @param dueInMs - the time until its TTL expires, or within which its probe first runs; absent:
+   * the whole TTL or interval.
    */
-  begin(record: CheckRecord, remainingMs?: number): void {
+  begin(record: CheckRecord, dueInMs?: number): void {
     const { checkId } = record.check;
     const { registration } = record;
     const before = this.#supervised.get(checkId);
@@ -40,7 +41,7 @@ export class CheckSupervisor {
     // restarts its TTL.
     if (isUnchanged && !(before.runner instanceof TtlCheck)) return;
     this.end(checkId);
-    const runner = this.#createRunner(record, remainingMs);
+    const runner = this.#createRunner(record, dueInMs);
     if (runner === undefined) return;
     this.#supervised.set(checkId, { registration, runner });
     runner.start();

@@ -5,10 +5,22 @@ import type { LocalRegistry } from './local-registry.js';
 import type { PersistedCheck } from './persisted-files.js';
 import type { DefinitionStore, PersistedDefinitions } from './persistence.js';
 import type { RecordMaker, ServiceRecords } from './record-maker.js';
-import { type CheckRecord, isMaintenanceCheckId, maintenanceRecordOf } from './records.js';
+import {
+  type CheckRecord,
+  isMaintenanceCheckId,
+  isProbed,
+  maintenanceRecordOf,
+} from './records.js';
 
 const SET_ASIDE =
   'a registration cannot be put in place; its file and the catalogue are left alone';
+
+/**
+ * After a start, all probes run within this time, so that services are soon found healthy again.
+ * Many checks get more time, so that their probes do not all run at once.
+ */
+const FIRST_RUN_MS_MIN = 1000;
+const FIRST_RUN_MS_PER_CHECK = 10;
 
 export interface LoadOptions {
   readonly config: ConfiguredDefinitions;
@@ -35,11 +47,15 @@ export async function loadDefinitions(options: LoadOptions): Promise<void> {
   }
   await loadPersistedServices(options, persisted);
   const saved = new Map(persisted.checks.map((check) => [check.registration.id ?? '', check]));
-  for (const check of checksWithService(configured, options)) {
+  const checks = checksWithService(configured, options);
+  const checkCount = checks.length + persisted.checks.length;
+  const firstRunMs = Math.max(FIRST_RUN_MS_MIN, checkCount * FIRST_RUN_MS_PER_CHECK);
+  const restore = (check: CheckRecord): void => {
     const { record, remainingMs } = restoreTtl(check, saved.get(check.check.checkId), clock);
-    registry.putCheck(record, remainingMs);
-  }
-  await loadPersistedChecks(options, persisted);
+    registry.putCheck(record, isProbed(record) ? firstRunMs : remainingMs);
+  };
+  for (const check of checks) restore(check);
+  await loadPersistedChecks(options, persisted, restore);
 }
 
 /**
@@ -162,8 +178,9 @@ async function loadPersistedServices(
 async function loadPersistedChecks(
   options: LoadOptions,
   persisted: PersistedDefinitions,
+  restore: (check: CheckRecord) => void,
 ): Promise<void> {
-  const { registry, store, logger, clock } = options;
+  const { registry, store, logger } = options;
   for (const found of persisted.checks) {
     const id = found.registration.id ?? '';
     const serviceId = found.registration.serviceId ?? '';
@@ -182,8 +199,7 @@ async function loadPersistedChecks(
       logger.warn(SET_ASIDE, { check: id, reason: record });
       continue;
     }
-    const restored = restoreTtl(record, found, clock);
-    registry.putCheck(restored.record, restored.remainingMs);
+    restore(record);
   }
 }
 

@@ -69,11 +69,12 @@ export class LocalRegistry {
   }
 
   /**
-   * Adds or replaces a check. @param remainingMs - for a TTL check, the time left until it fails;
-   * absent: the whole TTL.
+   * Adds or replaces a check.
+   * @param dueInMs - the time until its TTL expires, or within which its probe first runs; absent:
+   * the whole TTL or interval.
    */
-  putCheck(record: CheckRecord, remainingMs?: number): void {
-    this.#put(record, remainingMs);
+  putCheck(record: CheckRecord, dueInMs?: number): void {
+    this.#put(record, dueInMs);
     this.#events.emit('change');
   }
 
@@ -140,10 +141,10 @@ export class LocalRegistry {
     this.#options.supervisor.endAll();
   }
 
-  #put(record: CheckRecord, remainingMs?: number): void {
+  #put(record: CheckRecord, dueInMs?: number): void {
     const { state, supervisor, clock } = this.#options;
     state.putCheck(record, clock.nowMs());
-    supervisor.begin(record, remainingMs);
+    supervisor.begin(record, dueInMs);
   }
 
   #remove(id: string): void {

@@ -74,6 +74,11 @@ export interface LocalServicesRuntime extends LocalServices {
    * catalogue. Resolves once no file is being written.
    */
   stop(): Promise<void>;
+  /**
+   * Stops the updates of the catalogue alone. An agent calls this before it leaves: the servers
+   * remove its node, and any later write would put the node back, with nobody to keep it current.
+   */
+  stopSyncing(): void;
   /** Updates the catalogue soon, because a new server can be reached. */
   serverAppeared(): void;
   /** Compares everything with the catalogue again, because the agent's own tokens have changed. */

@@ -22,7 +22,6 @@ import { checksWaitingFor, loadDefinitions, reloadDefinitions } from './load-def
 import { LocalRegistry } from './local-registry.js';
 import type { LocalServicesOptions, LocalServicesRuntime } from './local-services-options.js';
 import { LocalState } from './local-state.js';
-import type { PersistedTtlState } from './persisted-files.js';
 import {
   createDiskStore,
   type DefinitionKind,
@@ -125,6 +124,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     await this.#store.settled();
   }
 
+  stopSyncing(): void {
+    void this.#antiEntropy.stop();
+  }
+
   serverAppeared(): void {
     this.#antiEntropy.serverAppeared();
   }
@@ -172,7 +175,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     for (const check of waiting) this.#registry.refreshCheck(check);
     return [
       this.#store.saveService(service),
-      ...checks.map((check) => this.#saveCheck(check)),
+      ...checks.map(({ check }) => this.#saveCheck(check.checkId)),
       ...gone.map((checkId) => this.#store.removeCheck(checkId)),
     ];
   }
@@ -202,8 +205,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     if (serviceId !== '' && !this.#state.services.has(serviceId)) {
       throw new RequestError('NOT_FOUND', `ServiceID "${serviceId}" does not exist`);
     }
-    this.#registry.putCheck(record);
-    await this.#kept([this.#saveCheck(record)]);
+    this.#registry.refreshCheck(record);
+    await this.#kept([this.#saveCheck(record.check.checkId)]);
   }
 
   async deregisterCheck(id: string): Promise<void> {
@@ -217,19 +220,15 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   async updateTtl(id: string, { status, output, isNews }: TtlReport): Promise<void> {
-    const { config, clock } = this.#options;
+    const { config } = this.#options;
     const { registration } = this.#demandCheck(id);
     if (!isStatus(status)) throw new RequestError('INVALID', `Invalid check status: '${status}'`);
-    const ttlMs = this.#registry.renewTtl(id);
-    if (ttlMs === undefined) {
+    if (this.#registry.renewTtl(id) === undefined) {
       throw new RequestError('INVALID', `CheckID "${id}" does not have associated TTL`);
     }
     const bytesMax = registration.outputBytesMax ?? config.checkOutputBytesMax;
     this.#registry.report(id, { status, output: headOf(output, bytesMax), isNews });
-    const record = this.#demandCheck(id);
-    const expiresAtWallMs = clock.wallMs() + ttlMs;
-    const ttlState = { status, output: record.check.output, expiresAtWallMs };
-    await this.#kept([this.#saveCheck(record, ttlState)]);
+    await this.#kept([this.#saveCheck(id)]);
   }
 
   async #setMaintenance(
@@ -246,7 +245,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const context = this.#maker.context(token, 'api');
     const record = maintenanceRecordOf({ serviceId, reason }, context);
     this.#registry.putCheck(record);
-    await this.#kept([this.#saveCheck(record)]);
+    await this.#kept([this.#saveCheck(checkId)]);
   }
 
   async #removeService(id: string): Promise<void> {
@@ -295,10 +294,14 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     }
   }
 
-  #saveCheck(record: CheckRecord, ttlState?: PersistedTtlState): Promise<void> {
-    const { registration, token, origin } = record;
-    const state = ttlState === undefined ? {} : { ttlState };
-    return this.#store.saveCheck({ registration, token, origin, ...state });
+  /** Saves a check that was just registered or reported. Both restart the TTL, if it has one. */
+  #saveCheck(id: string): Promise<void> {
+    const { registration, token, origin, check } = this.#demandCheck(id);
+    const saved = { registration, token, origin };
+    if (registration.ttlMs === undefined) return this.#store.saveCheck(saved);
+    const expiresAtWallMs = this.#options.clock.wallMs() + registration.ttlMs;
+    const ttlState = { status: check.status, output: check.output, expiresAtWallMs };
+    return this.#store.saveCheck({ ...saved, ttlState });
   }
 
   #demandService(id: string): void {
@@ -318,9 +321,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     const source: AliasSource = {
       hasService: (id) => state.services.has(id),
       checks: () => Array.from(state.checks.values(), ({ check }) => check),
+      isStatusUnknown: (id) => state.isStatusUnknown(id),
       onChange: (listener) => this.#registry.onChange(listener),
     };
-    return new CheckSupervisor(({ check, registration, token }, remainingMs) =>
+    return new CheckSupervisor(({ check, registration, token }, dueInMs) =>
       createRunner(registration, {
         clock,
         rng,
@@ -332,7 +336,7 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
         outputBytesMax: registration.outputBytesMax ?? config.checkOutputBytesMax,
         report: (result) => this.#registry.report(check.checkId, result),
         lastOutput: () => state.checks.get(check.checkId)?.check.output ?? '',
-        ...(remainingMs === undefined ? {} : { remainingMs }),
+        ...(dueInMs === undefined ? {} : { dueInMs }),
       }),
     );
   }

@@ -1,8 +1,18 @@
 import type { LocalCheck, TtlReport } from '../features/agent/local-agent.js';
-import type { NodeDefinition, ServiceDefinition } from '../features/catalog/model.js';
+import type {
+  CheckDefinition,
+  NodeDefinition,
+  ServiceDefinition,
+} from '../features/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
-import type { CheckRecord, ServiceRecord } from './records.js';
-import type { Comparison, LocalCatalog, OutOfSync, SyncOperation } from './sync-plan.js';
+import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
+import type {
+  Comparison,
+  IndexedCatalog,
+  LocalCatalog,
+  OutOfSync,
+  SyncOperation,
+} from './sync-plan.js';
 
 export interface LocalStateOptions {
   readonly node: NodeDefinition;
@@ -19,7 +29,7 @@ export interface LocalStateOptions {
  *
  * The class has no clock and no timers: callers pass the time.
  */
-export class LocalState implements LocalCatalog {
+export class LocalState implements IndexedCatalog {
   #node: NodeDefinition;
   readonly unread: LocalCatalog['unread'];
   readonly #outputDelayMs: () => number;
@@ -29,6 +39,8 @@ export class LocalState implements LocalCatalog {
   /** When the held-back output of a check must be sent, by check id. */
   readonly #heldOutputs = new Map<string, number>();
   readonly #criticalSinceMs = new Map<string, number>();
+  /** Ids of the checks that have had no result since they were defined, or since the start. */
+  readonly #untested = new Set<string>();
   #isNodeStale = true;
   #isCompared = false;
   readonly #staleServices = new Set<string>();
@@ -124,6 +136,7 @@ export class LocalState implements LocalCatalog {
     this.#checkIdsByService.set(serviceId, siblings.add(checkId));
     this.#setCheck(record, nowMs);
     this.#goneChecks.delete(checkId);
+    if (!isSame(before?.registration, record.registration)) this.#untested.add(checkId);
     if (!isSame(before?.check, record.check)) this.#staleChecks.add(checkId);
   }
 
@@ -159,23 +172,55 @@ export class LocalState implements LocalCatalog {
     this.#checkViews.delete(id);
     this.#heldOutputs.delete(id);
     this.#criticalSinceMs.delete(id);
+    this.#untested.delete(id);
     this.#staleChecks.delete(id);
     this.#goneChecks.set(id, record.token);
   }
 
-  /** Records the result of a check. @returns whether anything has changed. */
+  /**
+   * Records the result of a check. A first result is never held back, since it gives the reason for
+   * the status.
+   * @returns whether anything has changed.
+   */
   updateCheck(id: string, { status, output, isNews }: TtlReport, nowMs: number): boolean {
     const record = this.#checks.get(id);
     if (record === undefined) return false;
     const { check } = record;
-    if (check.status === status && check.output === output) return false;
+    const isFirst = this.#untested.delete(id);
+    if (check.status === status && check.output === output) return isFirst;
     this.#setCheck({ ...record, check: { ...check, status, output } }, nowMs);
-    const delayMs = check.status === status && isNews !== true ? this.#outputDelayMs() : 0;
+    const isUrgent = isFirst || isNews === true || check.status !== status;
+    const delayMs = isUrgent ? 0 : this.#outputDelayMs();
     if (delayMs === 0) this.#staleChecks.add(id);
     else if (!this.#staleChecks.has(id) && !this.#heldOutputs.has(id)) {
       this.#heldOutputs.set(id, nowMs + delayMs);
     }
     return true;
+  }
+
+  /**
+   * Whether the status of a check is a placeholder: after a start, its probe has not run yet, and
+   * the catalogue was not asked for the last result.
+   */
+  isStatusUnknown(id: string): boolean {
+    const record = this.#checks.get(id);
+    return !this.#isCompared && this.#untested.has(id) && record !== undefined && isProbed(record);
+  }
+
+  /**
+   * Gives the checks that have not run since the start their last results from the catalogue, so
+   * that a restart does not mark healthy services as critical. TTL checks are left alone: their
+   * results expire, so they are restored from the data directory.
+   */
+  resumeChecks(remote: readonly CheckDefinition[], nowMs: number): void {
+    for (const { checkId, serviceId, type, status, output } of remote) {
+      const record = this.#checks.get(checkId);
+      if (record === undefined || !this.#untested.has(checkId)) continue;
+      const { check } = record;
+      if (check.serviceId !== serviceId || check.type !== type) continue;
+      if (!isProbed(record) && type !== 'alias') continue;
+      this.#setCheck({ ...record, check: { ...check, status, output } }, nowMs);
+    }
   }
 
   /** When the next held-back output must be sent; undefined: there is none. */

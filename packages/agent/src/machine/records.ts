@@ -96,6 +96,11 @@ export function checkRecordOf(
   };
 }
 
+/** Whether the agent finds the status of a check by running a probe at intervals. */
+export function isProbed({ check }: CheckRecord): boolean {
+  return !['ttl', 'alias', 'maintenance', 'unread'].includes(check.type);
+}
+
 /** The record of a maintenance check. */
 export function maintenanceRecordOf(
   subject: { readonly serviceId: string; readonly reason: string },

@@ -11,7 +11,7 @@ import type {
 } from '../features/catalog/model.js';
 import { RequestError } from '../request/request-error.js';
 import { type CheckRecord, checkRecordOf, type ServiceRecord } from './records.js';
-import { compareCatalogs, type LocalCatalog, planSync, type RemoteCatalog } from './sync-plan.js';
+import { compareCatalogs, type IndexedCatalog, planSync, type RemoteCatalog } from './sync-plan.js';
 
 const node: NodeDefinition = {
   node: 'n1',
@@ -71,7 +71,7 @@ interface Sketch {
 const sketch: fc.Arbitrary<Sketch> = fc.record({ services, checks });
 
 /** A machine with these services, and checks that belong to one of them or to the node. */
-function localOf({ services: drawn, checks: drawnChecks }: Sketch): LocalCatalog {
+function localOf({ services: drawn, checks: drawnChecks }: Sketch): IndexedCatalog {
   const records = new Map<string, ServiceRecord>();
   for (const { id, tags: own, override, token: secret } of drawn) {
     records.set(id, { service: serviceOf(id, own, override), token: secret, origin: 'api' });
@@ -92,13 +92,15 @@ function localOf({ services: drawn, checks: drawnChecks }: Sketch): LocalCatalog
     node,
     services: records,
     checks: checkRecords,
+    checkIdsOf: (id) =>
+      [...checkRecords].flatMap(([checkId, { check }]) => (check.serviceId === id ? checkId : [])),
     heldOutputs: new Map(),
     unread: { has: () => false },
   };
 }
 
 /** Executes a plan as anti-entropy does. */
-function carryOut(gateway: CatalogGateway, local: LocalCatalog): void {
+function carryOut(gateway: CatalogGateway, local: IndexedCatalog): void {
   const comparison = compareCatalogs(local, remoteOf(gateway));
   for (const operation of planSync(local, comparison)) {
     switch (operation.type) {
@@ -139,7 +141,7 @@ function remoteOf(gateway: CatalogGateway): RemoteCatalog {
 /**
  * The local catalogue after it has adopted the tags that were changed in the servers' catalogue.
  */
-function adopted(local: LocalCatalog, gateway: CatalogGateway): LocalCatalog {
+function adopted(local: IndexedCatalog, gateway: CatalogGateway): IndexedCatalog {
   const { adoptedTags } = compareCatalogs(local, remoteOf(gateway));
   const taken = new Map(local.services);
   for (const [id, own] of adoptedTags) {
@@ -185,21 +187,28 @@ describe("the plan that makes the catalogue equal to the machine's state", () =>
     expect(planSync(local, compareCatalogs(local, remoteOf(gateway)))).toEqual([]);
   });
 
-  test.prop([sketch])('registers each service and check once, with its own token', (drawn) => {
-    const local = localOf(drawn);
-    const empty: RemoteCatalog = { node: undefined, services: [], checks: [] };
-    const operations = planSync(local, compareCatalogs(local, empty));
-    const sent = operations.flatMap((operation) =>
-      operation.type === 'register'
-        ? operation.checks.map(({ check }) => [check.checkId, operation.token])
-        : [],
-    );
-    expect(new Map(sent as [string, string][])).toEqual(
-      new Map([...local.checks].map(([id, record]) => [id, record.token])),
-    );
-    expect(sent).toHaveLength(local.checks.size);
-    expect(operations[0]).toEqual({ type: 'register-node', node });
-  });
+  test.prop([sketch])(
+    'sends each check with its own token, and no service without all its checks',
+    (drawn) => {
+      const local = localOf(drawn);
+      const empty: RemoteCatalog = { node: undefined, services: [], checks: [] };
+      const operations = planSync(local, compareCatalogs(local, empty));
+      const registrations = operations.filter((operation) => operation.type === 'register');
+      for (const record of local.checks.values()) {
+        const own = registrations.filter(
+          ({ checks, token }) => token === record.token && checks.includes(record),
+        );
+        expect(own).toHaveLength(1);
+      }
+      for (const { service, checks } of registrations) {
+        if (service === undefined) continue;
+        expect(checks.map(({ check }) => check.checkId)).toEqual(
+          local.checkIdsOf(service.service.id),
+        );
+      }
+      expect(operations[0]).toEqual({ type: 'register-node', node });
+    },
+  );
 });
 
 test('does not remove the data of another node that has the same name', () => {

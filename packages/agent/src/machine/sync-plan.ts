@@ -23,6 +23,11 @@ export interface LocalCatalog {
   readonly unread: Pick<UnreadDefinitions, 'has'>;
 }
 
+/** A local catalogue that can also list the checks of a service. */
+export interface IndexedCatalog extends LocalCatalog {
+  checkIdsOf(serviceId: string): readonly string[];
+}
+
 /** The catalogue's entries for this machine. */
 export interface RemoteCatalog {
   /** The node's entry; undefined: the catalogue does not know the node. */
@@ -105,57 +110,73 @@ function* idsByKey(ids: Iterable<string>): Generator<void, ReadonlyMap<string, s
 
 /**
  * Plans the requests that bring the catalogue in sync, in the order in which to send them. The node
- * comes first, because nothing else may be sent if its name belongs to another machine. Removals
- * come before registrations, since a registration may reuse a removed name.
+ * comes first, because nothing else may be sent if its name belongs to another machine.
+ *
+ * A service without checks counts as healthy, so no step shows a service without them: the node's
+ * checks precede the services, and old checks are removed after the new ones are written.
  */
-export function planSync(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
-  const operations: SyncOperation[] = [];
-  if (outOfSync.isNodeStale) operations.push({ type: 'register-node', node: local.node });
+export function planSync(local: IndexedCatalog, outOfSync: OutOfSync): SyncOperation[] {
+  const before: SyncOperation[] = [];
+  const after: SyncOperation[] = [];
+  if (outOfSync.isNodeStale) before.push({ type: 'register-node', node: local.node });
   for (const [id, token] of outOfSync.goneServices) {
-    operations.push({ type: 'deregister-service', id, token });
+    before.push({ type: 'deregister-service', id, token });
   }
+  // The catalogue ignores letter case, so a late removal of `C1` would remove a new `c1`.
+  const writtenKeys = new Set(Array.from(outOfSync.checks, (id) => tableKey(id)));
   for (const [id, token] of outOfSync.goneChecks) {
-    operations.push({ type: 'deregister-check', id, token });
+    (writtenKeys.has(tableKey(id)) ? before : after).push({ type: 'deregister-check', id, token });
   }
-  operations.push(...registrations(local, outOfSync));
-  return operations;
+  return [
+    ...before,
+    ...nodeCheckRegistrations(local, outOfSync),
+    ...serviceRegistrations(local, outOfSync),
+    ...after,
+  ];
+}
+
+/** One request for each token among the node's own changed checks. */
+function nodeCheckRegistrations(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
+  const byToken = new Map<string, CheckRecord[]>();
+  for (const id of outOfSync.checks) {
+    const record = local.checks.get(id);
+    if (record?.check.serviceId !== '') continue;
+    byToken.set(record.token, [...(byToken.get(record.token) ?? []), record]);
+  }
+  return Array.from(byToken, ([token, checks]) => ({ type: 'register', checks, token }));
 }
 
 /**
- * Groups the registrations into one request for each service and token. Checks that have their own
- * token get a separate request. That request includes their service too, because the catalogue
- * would otherwise demand rights on the whole node.
+ * One request for each service and each token among its changed parts. A request for a check names
+ * the service too, because the catalogue would otherwise demand rights on the whole node. Every
+ * request carries all checks of its service, since it creates the service if the catalogue has lost
+ * it.
  */
-function registrations(local: LocalCatalog, outOfSync: OutOfSync): SyncOperation[] {
-  const groups = new Map<string, Map<string, CheckRecord[]>>();
-  const groupOf = (serviceId: string, token: string): CheckRecord[] => {
-    const byToken = groups.get(serviceId) ?? new Map<string, CheckRecord[]>();
-    groups.set(serviceId, byToken);
-    const checks = byToken.get(token) ?? [];
-    byToken.set(token, checks);
-    return checks;
+function serviceRegistrations(local: IndexedCatalog, outOfSync: OutOfSync): SyncOperation[] {
+  const tokensByService = new Map<string, Set<string>>();
+  const add = (serviceId: string, token: string): void => {
+    tokensByService.set(
+      serviceId,
+      (tokensByService.get(serviceId) ?? new Set<string>()).add(token),
+    );
   };
   for (const id of outOfSync.services) {
     const record = local.services.get(id);
-    if (record !== undefined) groupOf(id, record.token);
+    if (record !== undefined) add(id, record.token);
   }
   for (const id of outOfSync.checks) {
     const record = local.checks.get(id);
-    if (record !== undefined) groupOf(record.check.serviceId, record.token).push(record);
-  }
-  const operations: SyncOperation[] = [];
-  for (const [serviceId, byToken] of groups) {
-    const service = local.services.get(serviceId);
-    for (const [token, checks] of byToken) {
-      operations.push({
-        type: 'register',
-        checks,
-        token,
-        ...(service === undefined ? {} : { service }),
-      });
+    if (record !== undefined && record.check.serviceId !== '') {
+      add(record.check.serviceId, record.token);
     }
   }
-  return operations;
+  return [...tokensByService].flatMap(([id, tokens]) => {
+    const service = local.services.get(id);
+    const checks = local.checkIdsOf(id).flatMap((checkId) => local.checks.get(checkId) ?? []);
+    // The service is absent if its file is unreadable; the catalogue still has it.
+    const named = service === undefined ? {} : { service };
+    return Array.from(tokens, (token) => ({ type: 'register' as const, checks, token, ...named }));
+  });
 }
 
 function isNodeStale(local: NodeDefinition, remote: CatalogNode | undefined): boolean {

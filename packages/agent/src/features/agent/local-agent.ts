@@ -87,8 +87,8 @@ export interface LocalServices {
   setNodeMaintenance(request: MaintenanceRequest): Promise<void>;
 
   /**
-   * Adds or replaces a check. Rejects `INVALID` with `Missing check name` or `Invalid check: ...`,
-   * and `NOT_FOUND` with `ServiceID "x" does not exist`.
+   * Adds or replaces a check. An existing check keeps its status. Rejects `INVALID` with
+   * `Missing check name` or `Invalid check: ...`, and `NOT_FOUND` with `ServiceID "x" does not exist`.
    */
   registerCheck(check: CheckRegistration, token: string): Promise<void>;
   /**

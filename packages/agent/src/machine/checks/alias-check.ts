@@ -4,7 +4,7 @@ import type { CheckDefinition } from '../../features/catalog/model.js';
 import { healthNodeChecks } from '../../features/health/endpoints.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import { tableKey } from '../../store/byte-string.js';
-import { aliasResult } from './alias-rule.js';
+import { aliasResult, isAliased } from './alias-rule.js';
 import type { CheckRunner, ReportResult } from './probe.js';
 
 /**
@@ -23,6 +23,8 @@ const WAIT_MS = 60_000;
 export interface AliasSource {
   hasService(id: string): boolean;
   checks(): Iterable<CheckDefinition>;
+  /** Whether the status of a check is only a placeholder, shortly after the agent's start. */
+  isStatusUnknown(checkId: string): boolean;
   onChange(listener: () => void): () => void;
 }
 
@@ -72,8 +74,11 @@ export class LocalAliasCheck implements CheckRunner {
   #look(): void {
     const { checkId, serviceId, node, source, report } = this.#options;
     const others = [...source.checks()].filter((check) => check.checkId !== checkId);
+    // Wait for the first results, which count as changes, instead of copying a placeholder.
+    const watched = others.filter((check) => isAliased(check, serviceId));
+    if (watched.some((check) => source.isStatusUnknown(check.checkId))) return;
     const isServiceKnown = source.hasService(serviceId);
-    report(aliasResult({ serviceId, isServiceKnown, node }, others));
+    report(aliasResult({ serviceId, isServiceKnown, node }, watched));
   }
 }
 

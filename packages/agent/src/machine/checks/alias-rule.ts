@@ -24,8 +24,7 @@ export function aliasResult(subject: AliasSubject, checks: Iterable<CheckDefinit
   }
   let result: ProbeResult = { status: 'passing', output: 'No checks found.' };
   for (const check of checks) {
-    const isOwn = check.serviceId !== '' && tableKey(check.serviceId) === tableKey(serviceId);
-    if (check.serviceId !== '' && !isOwn) continue;
+    if (!isAliased(check, serviceId)) continue;
     const output = `Aliased check "${check.name}" failing: ${check.output}`;
     if (check.status === 'critical') return { status: 'critical', output };
     if (check.status === 'warning') result = { status: 'warning', output };
@@ -34,4 +33,9 @@ export function aliasResult(subject: AliasSubject, checks: Iterable<CheckDefinit
     }
   }
   return result;
+}
+
+/** Whether a check counts for an alias of a service: it belongs to that service or to the node. */
+export function isAliased(check: CheckDefinition, serviceId: string): boolean {
+  return check.serviceId === '' || tableKey(check.serviceId) === tableKey(serviceId);
 }

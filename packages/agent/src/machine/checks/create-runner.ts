@@ -29,8 +29,11 @@ export interface RunnerContext {
   readonly report: ReportResult;
   /** Returns the check's present output. */
   readonly lastOutput: () => string;
-  /** For a TTL check, the time left until it fails; absent: the whole TTL. */
-  readonly remainingMs?: number;
+  /**
+   * The time until a TTL expires, or within which a probe first runs; absent: the whole TTL or
+   * interval.
+   */
+  readonly dueInMs?: number;
 }
 
 /**
@@ -42,7 +45,9 @@ export function createRunner(
   context: RunnerContext,
 ): CheckRunner | undefined {
   const { ttlMs, aliasNode, aliasService } = registration;
-  if (ttlMs !== undefined) return new TtlCheck({ ...context, ttlMs });
+  if (ttlMs !== undefined) {
+    return new TtlCheck({ ...context, ttlMs, remainingMs: context.dueInMs ?? ttlMs });
+  }
   if (aliasNode !== undefined || aliasService !== undefined) {
     return createAliasCheck(registration, context);
   }
@@ -61,6 +66,7 @@ function createPeriodicCheck(
   return new PeriodicCheck({
     probe,
     intervalMs: registration.intervalMs ?? 0,
+    firstRunMsMax: context.dueInMs ?? Number.POSITIVE_INFINITY,
     isEager: registration.name === SIDECAR_LISTENING,
     timeoutMs:
       positive(registration.timeoutMs) ??

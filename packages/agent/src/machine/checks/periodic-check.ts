@@ -11,6 +11,8 @@ export interface PeriodicCheckOptions {
   readonly probe: Probe;
   /** Time between the end of one probe and the start of the next; at least 1 s. */
   readonly intervalMs: number;
+  /** Brings the first run forward to a random moment within this time. */
+  readonly firstRunMsMax?: number;
   /** Repeats the probe every second until it has passed once, so that a program is found soon after its start. */
   readonly isEager?: boolean;
   readonly timeoutMs: number;
@@ -34,7 +36,8 @@ export class PeriodicCheck implements CheckRunner {
   }
 
   start(): void {
-    this.#schedule(randomRatio(this.#options.rng) * this.#intervalMs);
+    const { rng, firstRunMsMax = this.#intervalMs } = this.#options;
+    this.#schedule(randomRatio(rng) * Math.min(this.#intervalMs, firstRunMsMax));
   }
 
   stop(): void {
