@@ -28,6 +28,7 @@ import { createLiveConfig } from './control/live-config.js';
 import { leaveInTime, stopInSteps } from './control/stop-steps.js';
 import { AgentError, isAgentError } from './errors.js';
 import { ServedLeaves } from './features/authority/leaves/served-leaves.js';
+import { RESTORED_EVENT } from './features/catalog/reserved-names.js';
 import { Prober } from './features/explain/server/prober.js';
 import { FarServers } from './features/operator/server/far-servers.js';
 import { pingServer } from './features/operator/server/ping.js';
@@ -178,6 +179,9 @@ class RunningAgent implements Agent {
     );
     member.lan.on('member-join', (members) => {
       if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
+    });
+    member.lan.on('user-event', ({ name }) => {
+      if (name === RESTORED_EVENT) local.catalogRestored();
     });
     if (member instanceof Server) await member.group.replayed();
     await http.start();

@@ -1,5 +1,5 @@
 import { createReplicator, MemoryPeers, type Replicator } from '@konsul/replicator';
-import { seededRng, systemClock } from '@konsul/runtime';
+import { seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { FederationStore } from '../src/features/federation/server/federation-store.js';
@@ -129,6 +129,7 @@ describe('no turn of the event loop handles more than a few large values', () =>
     const target = new Site('dc1');
     let sentBytes = 0;
     const images = new StateImages({
+      logger: silentLogger,
       datacenter: 'dc1',
       clusterId: () => undefined,
       objectionToFormat: () => undefined,
@@ -145,7 +146,9 @@ describe('no turn of the event loop handles more than a few large values', () =>
       drawId: () => '00000000000000ff',
     });
     const sizeBytes = image.length;
-    await expectSmallTurns(() => images.take({ id: 'a', offset: 0, sizeBytes, bytes: image }));
+    await expectSmallTurns(() =>
+      images.take({ id: 'a', offset: 0, index: 0, sizeBytes, bytes: image }),
+    );
     expect(sentBytes).toBeGreaterThan(COUNT * VALUE_BYTES);
   });
 

@@ -10,6 +10,7 @@ import type { Turns } from '../request/turns.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
 import { type AppliedCommand, applyEntry, applyInSteps } from '../store/apply-entry.js';
 import type { CommandResult } from '../store/command-result.js';
+import { stateIndex } from '../store/index-offset.js';
 import { encodeSnapshot } from '../store/snapshot.js';
 import { SnapshotReader } from '../store/snapshot-reader.js';
 import type { State } from '../store/state.js';
@@ -50,6 +51,8 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
   readonly holder: StateHolder;
   replayMs = 0;
   snapshotMs = 0;
+  /** The number of backups that have replaced the state in this process. */
+  backupCount = 0;
   /**
    * The share of a snapshot that has been restored, from 0 to 1. Undefined while no snapshot is
    * being read.
@@ -110,10 +113,10 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
       this.restoredShare = undefined;
     });
     this.snapshotMs = this.#nowMs() - startedAtMs;
-    const state = isBackupId(id)
-      ? await this.#stepThrough(this.#withDelays(restored, index))
-      : restored;
+    const isBackup = isBackupId(id);
+    const state = isBackup ? await this.#stepThrough(this.#withDelays(restored, index)) : restored;
     this.replayMs = 0;
+    if (isBackup) this.backupCount += 1;
     this.holder.abandon(state, index);
   }
 
@@ -140,7 +143,7 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
    * had the same state before the restore.
    */
   *#withDelays(restored: State, index: number): Generator<undefined, State> {
-    const transaction = new StateTransaction(restored, index);
+    const transaction = new StateTransaction(restored, stateIndex(restored, index));
     yield* this.#rules.afterBackup(transaction, this.holder.state);
     return transaction.commit().state;
   }

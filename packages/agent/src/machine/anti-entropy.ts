@@ -49,6 +49,7 @@ export class AntiEntropy {
   #running: Promise<void> | undefined;
   #isKickPending = false;
   #isReachable = true;
+  #uncomparedRestoreCount = 0;
   /**
    * Callers that wait for the next pass. Callers that wait for the running pass are in `#served`.
    */
@@ -128,6 +129,14 @@ export class AntiEntropy {
     this.#scheduleFullSync(clock.nowMs() + timing.serverAppearedDelayMs());
   }
 
+  /** Compares everything soon, because a backup has replaced the catalogue. */
+  catalogRestored(): void {
+    const { clock, timing, logger } = this.#options;
+    logger.info('the catalogue was restored from a backup; registering services and checks again');
+    this.#uncomparedRestoreCount += 1;
+    this.#scheduleFullSync(clock.nowMs() + timing.restoredDelayMs());
+  }
+
   #want(what: 'changes' | 'everything'): void {
     if (this.#wanted !== 'everything') this.#wanted = what;
     if (this.#isKickPending || this.#stopping.signal.aborted) return;
@@ -178,7 +187,9 @@ export class AntiEntropy {
     } else if (isFull) {
       this.#fullSync?.cancel();
       this.#fullSync = undefined;
-      this.#scheduleFullSync(clock.nowMs() + timing.fullSyncDelayMs());
+      const isOutdated = this.#uncomparedRestoreCount > 0;
+      const delayMs = isOutdated ? timing.restoredDelayMs() : timing.fullSyncDelayMs();
+      this.#scheduleFullSync(clock.nowMs() + delayMs);
     }
   }
 
@@ -215,8 +226,10 @@ export class AntiEntropy {
   async #readCatalog(): Promise<RemoteCatalog> {
     const { state, gateway, agentToken } = this.#options;
     const request = { name: state.node.node };
+    const restoreCount = this.#uncomparedRestoreCount;
     const options: ReadOptions = {
-      consistency: 'stale',
+      // Ask the leader after a restore: a follower may still have the former catalogue.
+      consistency: restoreCount > 0 ? 'default' : 'stale',
       maxStaleMs: READ_STALENESS_MS_MAX,
       token: agentToken(),
       signal: this.#stopping.signal,
@@ -225,6 +238,7 @@ export class AntiEntropy {
       gateway.read(catalogNodeServices, request, options),
       gateway.read(healthNodeChecks, request, options),
     ]);
+    this.#uncomparedRestoreCount -= restoreCount;
     const { node, services = [] } = joinNode(found.value) ?? {};
     return { node, services, checks: checks.value };
   }

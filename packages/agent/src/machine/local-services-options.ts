@@ -81,6 +81,8 @@ export interface LocalServicesRuntime extends LocalServices {
   stopSyncing(): void;
   /** Updates the catalogue soon, because a new server can be reached. */
   serverAppeared(): void;
+  /** Compares everything with the catalogue again, because a backup has replaced it. */
+  catalogRestored(): void;
   /** Compares everything with the catalogue again, because the agent's own tokens have changed. */
   tokensChanged(): void;
   /** Resolves once the catalogue has the changes made so far, or after a moment if it cannot be reached. */

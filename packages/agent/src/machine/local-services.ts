@@ -132,6 +132,10 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
     this.#antiEntropy.serverAppeared();
   }
 
+  catalogRestored(): void {
+    this.#antiEntropy.catalogRestored();
+  }
+
   tokensChanged(): void {
     this.#antiEntropy.tokensChanged();
   }

@@ -19,6 +19,8 @@ export interface SyncTiming {
   retryDelayMs(): number;
   /** Time from the appearance of a server to a comparison. */
   serverAppearedDelayMs(): number;
+  /** Time from a restore to a comparison; 0 up to 128 nodes, since services may be missing. */
+  restoredDelayMs(): number;
   /** How long a new output is held back if the check's status stays the same. */
   outputDelayMs(): number;
 }
@@ -39,6 +41,8 @@ export function createSyncTiming(options: {
     fullSyncDelayMs: () => FULL_SYNC_INTERVAL_MS + staggerMs(FULL_SYNC_INTERVAL_MS),
     retryDelayMs: () => RETRY_INTERVAL_MS + staggerMs(RETRY_INTERVAL_MS),
     serverAppearedDelayMs: () => staggerMs(SERVER_APPEARED_STAGGER_MS),
+    restoredDelayMs: () =>
+      clusterSize() <= UNSCALED_NODE_COUNT ? 0 : staggerMs(SERVER_APPEARED_STAGGER_MS),
     outputDelayMs: () => outputIntervalMs / 2 + randomRatio(rng) * outputIntervalMs,
   };
 }

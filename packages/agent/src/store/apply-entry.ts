@@ -1,6 +1,7 @@
 import { isMalformed } from './codec.js';
 import { type CommandFailure, commandFailure } from './command-failure.js';
 import type { CommandResult } from './command-result.js';
+import { stateIndex } from './index-offset.js';
 import { noteFormat } from './log-format.js';
 import type { State } from './state.js';
 import type { StateSchema } from './state-schema.js';
@@ -55,7 +56,7 @@ export function* applyInSteps(
     if (!found.isIgnorable) throw new UnknownCommandError(found.version, raftIndex);
     return { state, result: { type: 'ignored' }, touched: [] };
   }
-  const transaction = new StateTransaction(state, raftIndex);
+  const transaction = new StateTransaction(state, stateIndex(state, raftIndex));
   const value = found.command.reduce(transaction, found.input);
   if (isFailure(value)) return { state, result: value, touched: [] };
   yield* transaction.rest();

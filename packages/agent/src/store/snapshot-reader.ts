@@ -1,5 +1,5 @@
 import type { Codec } from './codec.js';
-import { lowerIndexes } from './lower-indexes.js';
+import { highestIndexOf, lowerIndexes } from './lower-indexes.js';
 import { demand, type NestableCodec } from './message-fields.js';
 import { type Numbered, readNumbered } from './numbered.js';
 import { SharingReader } from './sharing-reader.js';
@@ -36,8 +36,8 @@ export interface SnapshotReaderOptions {
   /** Maximum length of a record. Default 16 MiB. */
   readonly recordBytesMax?: number;
   /**
-   * The current index of the Raft log that the restored state will belong to. Higher indexes in the
-   * snapshot come from another log, and are lowered to this value. Default: no limit.
+   * The highest index above which the restored state can continue. Higher indexes in the snapshot
+   * are lowered to this value. Default: no limit.
    */
   readonly indexMax?: number;
 }
@@ -55,6 +55,7 @@ export class SnapshotReader {
   /** How many bytes are needed before the next record can be read, as far as that is known. */
   #wantedBytes = 4;
   #recordCount = 0;
+  #highestIndex = 0;
   #tableIndexes: State['tableIndexes'] | undefined;
   #isComplete = false;
   #failure: SnapshotFailure | undefined;
@@ -63,6 +64,11 @@ export class SnapshotReader {
     this.#schema = schema;
     this.#recordBytesMax = options.recordBytesMax ?? 16 * 1024 * 1024;
     this.#indexMax = options.indexMax ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** The highest index that was read so far, before any was lowered. */
+  get highestIndex(): number {
+    return this.#highestIndex;
   }
 
   /**
@@ -163,6 +169,7 @@ export class SnapshotReader {
       return;
     }
     const record = this.#decode(table.record, body);
+    this.#highestIndex = Math.max(this.#highestIndex, highestIndexOf(table, record));
     this.#transaction.table(table).put(lowerIndexes(table, record, this.#indexMax));
   }
 
@@ -177,7 +184,8 @@ export class SnapshotReader {
       return;
     }
     const indexes = Object.entries(tableIndexes);
-    for (const [name] of indexes) {
+    for (const [name, index] of indexes) {
+      this.#highestIndex = Math.max(this.#highestIndex, index);
       if (this.#schema.tables.some((table) => table.isIndexed && table.name === name)) continue;
       this.#fail('FORMAT', `table "${name}" is not known to this release`);
     }

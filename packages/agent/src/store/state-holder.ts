@@ -1,5 +1,6 @@
 import type { AppliedCommand } from './apply-entry.js';
 import type { CommandResult } from './command-result.js';
+import { stateIndex } from './index-offset.js';
 import { emptyState, type State } from './state.js';
 import { WatchRegistry, type WatchRegistryOptions } from './watch-registry.js';
 import type { TouchedKeys, WaitableWatchSet } from './watch-set.js';
@@ -35,7 +36,10 @@ export class StateHolder {
     return this.#state;
   }
 
-  /** The index of the last log entry that was applied; 0 before the first. */
+  /**
+   * The index of the last log entry that was applied; 0 before the first. Like every index in the
+   * state, it may be ahead of Raft's own: see {@link stateIndex}.
+   */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
@@ -78,7 +82,7 @@ export class StateHolder {
    */
   advance({ state, result, touched }: AppliedCommand, raftIndex: number): CommandResult {
     this.#state = state;
-    this.#appliedIndex = raftIndex;
+    this.#appliedIndex = stateIndex(state, raftIndex);
     this.#registry.fire(touched);
     this.#tell(touched);
     return result;
@@ -87,8 +91,8 @@ export class StateHolder {
   /** Replaces the state by one from a snapshot, and wakes all requests that wait. */
   abandon(state: State, raftIndex: number): void {
     this.#state = state;
-    this.#appliedIndex = raftIndex;
-    this.#restoredIndex = raftIndex;
+    this.#appliedIndex = stateIndex(state, raftIndex);
+    this.#restoredIndex = this.#appliedIndex;
     this.#registry.fireAll();
     this.#tell(undefined);
   }

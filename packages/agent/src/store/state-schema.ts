@@ -1,5 +1,6 @@
 import type { AnyCommand } from './command.js';
 import { CommandSet } from './command-set.js';
+import { indexOffsetTable } from './index-offset.js';
 import { formatTable } from './log-format.js';
 import type { AnyTable } from './table.js';
 import { uniqueMap } from './unique-map.js';
@@ -23,7 +24,7 @@ export class StateSchema {
     readonly logFormat: number;
   }) {
     this.logFormat = parts.logFormat;
-    this.tables = [...parts.tables, formatTable as AnyTable].sort(
+    this.tables = [...parts.tables, formatTable as AnyTable, indexOffsetTable as AnyTable].sort(
       (left, right) => left.place - right.place,
     );
     uniqueMap(this.tables, ({ name }) => name);

@@ -15,7 +15,7 @@ export interface StateCommit {
  * has changed.
  */
 export class StateTransaction implements OpenTrees {
-  /** The Raft index of the command that is being applied. */
+  /** The index of the command that is being applied, as clients see it. */
   readonly index: number;
   /** The state before the command. */
   readonly base: State;

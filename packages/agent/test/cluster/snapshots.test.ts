@@ -83,6 +83,52 @@ describe('a snapshot', () => {
     });
   });
 
+  test('is followed by the services that agents have registered since', async () => {
+    const logLengths = new Map<unknown, number>();
+    for (const agent of [server, client]) {
+      await agent.put('/v1/agent/service/register', { Name: agent.name });
+      logLengths.set(agent, (await agent.log()).length);
+    }
+    expect(await client.command('snapshot', 'restore', file)).toMatchObject({ exitCode: 0 });
+    for (const agent of [server, client]) {
+      // The log tells this comparison from the regular one, which follows a minute later.
+      await eventually(async () => {
+        expect((await agent.log()).slice(logLengths.get(agent))).toMatch(/catalogue was restored/);
+        const found = await client.get(`/v1/catalog/service/${agent.name}`);
+        expect(found).toMatchObject([{ Node: agent.name }]);
+      });
+    }
+  });
+
+  test('keeps its indexes on a rebuilt server, which also keeps its own services', async () => {
+    const spec = { name: 'rebuilt', flags: ['-dev'] };
+    const lost = cluster.agent({ ...spec, host: '127.0.6.16' });
+    const rebuilt = cluster.agent({ ...spec, host: '127.0.6.17' });
+    const path = join(cluster.directory, 'lost.tgz');
+    const indexAt = async (agent: typeof lost): Promise<number> =>
+      Number((await agent.http('/v1/kv/fence')).headers.get('X-Consul-Index'));
+    for (const agent of [lost, rebuilt]) {
+      await agent.start();
+      await leaderKnownBy(agent);
+      await agent.put('/v1/agent/service/register', { Name: 'own' });
+    }
+    for (let count = 0; count < 200; count += 1) await lost.put('/v1/kv/fence', String(count));
+    const saved = await indexAt(lost);
+    await lost.command('snapshot', 'save', path);
+    expect(await rebuilt.command('snapshot', 'restore', path)).toMatchObject({ exitCode: 0 });
+    expect(await indexAt(rebuilt)).toBe(saved);
+    const watcher = rebuilt.http(`/v1/kv/fence?raw&index=${saved}`);
+    await rebuilt.put('/v1/kv/fence', 'next');
+    expect((await watcher).text).toBe('next');
+    expect(await indexAt(rebuilt)).toBeGreaterThan(saved);
+    await eventually(async () => expect(await rebuilt.log()).toMatch(/catalogue was restored/));
+    await eventually(async () => {
+      expect(await rebuilt.get('/v1/catalog/service/own')).toMatchObject([
+        { Address: rebuilt.host },
+      ]);
+    });
+  });
+
   test('that is damaged or of another program changes nothing', async () => {
     await client.put('/v1/kv/untouched', 'yes');
     const { status, text } = await server.http('/v1/snapshot', { method: 'PUT', body: 'junk' });

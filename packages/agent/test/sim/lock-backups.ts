@@ -40,7 +40,7 @@ export class LockBackups {
   async #restore(bytes: Uint8Array, cause: string): Promise<void> {
     const clients = this.#clients;
     const calledAtMs = clients.nowMs();
-    const piece = { id: cause, offset: 0, sizeBytes: bytes.length, bytes };
+    const piece = { id: cause, offset: 0, index: 0, sizeBytes: bytes.length, bytes };
     const answer = await clients.call(({ images }) => images.take(piece), RESTORE_TIMEOUT_MS);
     const output = answer === undefined ? undefined : { isDone: true };
     if (output !== undefined) this.restoreCount += 1;

@@ -140,6 +140,7 @@ export class LockCluster {
       metrics: silentMetrics,
     });
     const images = new StateImages({
+      logger: silentLogger,
       datacenter: 'dc1',
       clusterId: () => undefined,
       objectionToFormat: () => undefined,

@@ -3,3 +3,9 @@ export const SERVER_SERVICE = 'consul';
 
 /** The check that shows a node's status in the gossip pool. */
 export const SERF_CHECK_ID = 'serfHealth';
+
+/**
+ * The gossip event with which the leader tells all agents that a backup has replaced the catalogue.
+ * It lacks the prefix of users' events, so users can neither send nor see it.
+ */
+export const RESTORED_EVENT = 'konsul:restored';

@@ -39,6 +39,8 @@ export interface RestorePiece {
   readonly offset: number;
   /** Size of the whole image. Once this many bytes have arrived, the image replaces the state. */
   readonly sizeBytes: number;
+  /** The index at which the image was saved; 0 from an agent that does not send it. */
+  readonly index: number;
   readonly bytes: Uint8Array;
 }
 
@@ -48,6 +50,7 @@ export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
   offset: count(2),
   sizeBytes: count(3),
   bytes: nested(4, ownBytesCodec),
+  index: count(5),
 });
 
 /**

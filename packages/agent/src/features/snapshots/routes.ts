@@ -63,11 +63,12 @@ async function restore(context: RouteContext, request: ApiRequest): Promise<ApiR
     bytesMax: ARCHIVE_BYTES_MAX,
     advice: 'Larger states are restored from the files of a server.',
   });
-  const { state } = await openOrRefuse(archive);
+  const { origin, state } = await openOrRefuse(archive);
+  const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
   const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
   for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
     const bytes = state.subarray(offset, offset + PIECE_BYTES);
-    const piece = { id, offset, sizeBytes: state.length, bytes };
+    const piece = { id, offset, sizeBytes: state.length, index, bytes };
     await gateway.serve(snapshotRestore, piece, request.options);
   }
   return done();

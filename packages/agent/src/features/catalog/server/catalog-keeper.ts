@@ -32,6 +32,10 @@ export type CatalogKeeperParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'is
   > & { readonly config: Pick<ServerParts['context']['config'], 'datacenter' | 'nodeName'> };
   readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
   readonly holder: Pick<ServerParts['holder'], 'state' | 'onChanged'>;
+  /** The number of backups that this server has restored. */
+  readonly backupCount: () => number;
+  /** Tells all agents to compare their services with the catalogue. */
+  readonly announceRestore: () => Promise<void>;
 };
 
 /**
@@ -43,6 +47,7 @@ export class CatalogKeeper {
   readonly #work: LeaderWork;
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
+  #announcedBackupCount = 0;
 
   constructor(parts: CatalogKeeperParts) {
     this.#parts = parts;
@@ -85,6 +90,7 @@ export class CatalogKeeper {
     const { clock, turns, logger, metrics, config } = context;
     const { nodeName, datacenter } = config;
     const startedAtMs = clock.nowMs();
+    const backupCount = this.#parts.backupCount();
     const present = lanMembers();
     const members = withoutFormerNames(present);
     const commands: CatalogCommand[] = [];
@@ -114,6 +120,11 @@ export class CatalogKeeper {
     }
     await this.#proposeAll(commands);
     metrics.sample('leader.reconcile', clock.nowMs() - startedAtMs);
+    // Announce a restore only after the nodes are right. The node of a rebuilt machine has just been
+    // replaced, which removed the services that its agent would have found in the backup.
+    if (backupCount === this.#announcedBackupCount) return;
+    await this.#parts.announceRestore();
+    this.#announcedBackupCount = backupCount;
   }
 
   async #proposeAll(commands: readonly CatalogCommand[]): Promise<void> {

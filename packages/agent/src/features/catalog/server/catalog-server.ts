@@ -1,6 +1,8 @@
+import { allDone } from '../../../cluster/all-done.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { catalogDatacenters } from '../endpoints.js';
+import { RESTORED_EVENT } from '../reserved-names.js';
 import { CatalogKeeper } from './catalog-keeper.js';
 
 /**
@@ -9,7 +11,14 @@ import { CatalogKeeper } from './catalog-keeper.js';
  */
 export function catalogServer(server: ServerParts): ServerHalf {
   const { datacenters, mayLearn } = server.use(reachServer);
-  const keeper = new CatalogKeeper(server);
+  const keeper = new CatalogKeeper({
+    ...server,
+    backupCount: () => server.group.replicated.backupCount,
+    async announceRestore() {
+      const pools = [server.lan, ...server.segments.values()];
+      await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));
+    },
+  });
   return {
     answers: [
       bind(catalogDatacenters, (_, { neighbour }) =>

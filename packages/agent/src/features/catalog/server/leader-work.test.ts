@@ -95,7 +95,11 @@ beforeEach(() => {
     isBelieved: ({ name }: PoolMember) => name !== 'impostor',
   };
   const raft = consensus.raft as unknown as RaftMembersOptions['raft'];
-  const keeper = new CatalogKeeper(parts);
+  const keeper = new CatalogKeeper({
+    ...parts,
+    backupCount: () => 0,
+    announceRestore: async () => undefined,
+  });
   const servers = new RaftMembers({ ...parts, raft, isProbationWanted: () => false });
   const reaper = new TombstoneReaper({ ...parts, onExpired: () => undefined });
   duties = {

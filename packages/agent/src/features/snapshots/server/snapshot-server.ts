@@ -15,6 +15,7 @@ export function snapshotServer(server: ServerParts): ServerHalf {
     holder,
     turns: context.turns,
     clock: context.clock,
+    logger: context.logger,
     drawId: () => drawId(context.rng),
   });
   return {

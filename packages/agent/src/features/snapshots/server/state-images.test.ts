@@ -1,8 +1,9 @@
-import { systemClock } from '@konsul/runtime';
+import { silentLogger, systemClock } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../../../test/support/commands.js';
 import { Turns } from '../../../request/turns.js';
+import { indexOffset } from '../../../store/index-offset.js';
 import { writtenFormat } from '../../../store/log-format.js';
 import { encodeSnapshot } from '../../../store/snapshot.js';
 import { SnapshotReader } from '../../../store/snapshot-reader.js';
@@ -34,6 +35,17 @@ function holderOf(commands: readonly Command[], firstIndex = 1): StateHolder {
   return holder;
 }
 
+function nextRaftIndex(holder: StateHolder): number {
+  return holder.appliedIndex - indexOffset(holder.state) + 1;
+}
+
+/** Writes a key. @returns the index that a reader of the key sees. */
+function write(holder: StateHolder, key: string): number {
+  const value = Buffer.from(String(holder.appliedIndex));
+  holder.apply(encodeCommand({ type: 'kv-set', key, value, flags: 0n }), nextRaftIndex(holder));
+  return listKv(holder.state, key, ignoredWatches).index;
+}
+
 function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): StateImages {
   const raft = {
     status: () => ({ term: 1 }),
@@ -42,7 +54,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
       for await (const chunk of data) reader.push(chunk);
       const state = reader.finish();
       if ('message' in state) throw new Error(state.message);
-      into.abandon(state, into.appliedIndex + 1);
+      into.abandon(state, nextRaftIndex(into));
     },
   };
   return new StateImages({
@@ -54,6 +66,7 @@ function imagesOf(into: StateHolder, parts: Partial<StateImagesOptions> = {}): S
     holder: into,
     turns: new Turns(),
     clock: systemClock,
+    logger: silentLogger,
     drawId: () => '00000000000000ff',
     ...parts,
   });
@@ -67,14 +80,46 @@ async function restore(
 ): Promise<State> {
   const image = Buffer.concat([...encodeSnapshot(stateSchema, from.state)]);
   const images = imagesOf(into, parts);
-  await images.take({ id: 'image', offset: 0, sizeBytes: image.length, bytes: image });
+  await images.take({ id: 'image', offset: 0, sizeBytes: image.length, index: 0, bytes: image });
   return into.state;
 }
 
 describe('restoring a backup', () => {
-  it('with higher indexes does not hide the changes that follow', async () => {
+  it.each([206, 2 ** 40])('keeps the index %d, and continues above it', async (saved) => {
     const into = holderOf([set('x')]);
-    await restore(holderOf([set('a/1'), set('a/2')], 100_000), into);
+    await restore(holderOf([set('a')], saved), into);
+    expect(listKv(into.state, 'a', ignoredWatches).index).toBe(saved);
+    expect(write(into, 'a')).toBe(saved + 2);
+    expect(writtenFormat(into.state)).toBe(4);
+  });
+
+  it('with lower indexes continues above those of the cluster', async () => {
+    const into = holderOf([set('x')]);
+    await restore(holderOf([set('a')], 5000), into);
+    const before = write(into, 'a');
+    await restore(holderOf([set('a')], 20), into);
+    expect(write(into, 'a')).toBe(before + 2);
+  });
+
+  it('of a restored cluster does not add its offset again', async () => {
+    const [first, second] = [holderOf([set('x')]), holderOf([set('y')], 300)];
+    await restore(holderOf([set('a')], 5000), first);
+    const saved = write(first, 'a');
+    await restore(first, second);
+    expect(write(second, 'a')).toBe(saved + 2);
+  });
+
+  it('into a longer log stays readable for older releases', async () => {
+    const state = await restore(holderOf([set('a')], 20), holderOf([set('x')], 50));
+    expect([writtenFormat(state), indexOffset(state)]).toEqual([1, 0]);
+  });
+
+  it('among older servers lowers its indexes, so that it hides no later change', async () => {
+    const into = holderOf([set('x')]);
+    await restore(holderOf([set('a/1'), set('a/2')], 100_000), into, {
+      objectionToFormat: (format) => (format > 3 ? 'upgrade beta first' : undefined),
+    });
+    expect(writtenFormat(into.state)).toBe(1);
     const index = (): number => listKv(into.state, 'a/', ignoredWatches).index;
     expect(index()).toBeLessThanOrEqual(into.appliedIndex);
     into.apply(encodeCommand(set('a/1/new')), 10);
@@ -88,6 +133,7 @@ describe('restoring a backup', () => {
       id: 'image',
       offset,
       sizeBytes: 3,
+      index: 0,
       bytes: new Uint8Array(1),
     });
     await images.take(piece(0));

@@ -1,8 +1,9 @@
 import type { Raft } from '@konsul/raft';
-import { type Cancel, type Clock, crc32 } from '@konsul/runtime';
+import { type Cancel, type Clock, crc32, type Logger } from '@konsul/runtime';
 import { RequestError } from '../../../request/request-error.js';
 import type { Turns } from '../../../request/turns.js';
 import type { CommandResult } from '../../../store/command-result.js';
+import { INDEX_OFFSET_FORMAT, indexOffset, setIndexOffset } from '../../../store/index-offset.js';
 import { noteFormat, writtenFormat } from '../../../store/log-format.js';
 import { encodeSnapshot } from '../../../store/snapshot.js';
 import { SnapshotReader } from '../../../store/snapshot-reader.js';
@@ -18,6 +19,8 @@ import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoint
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
 const CHUNK_BYTES = 65_536;
+/** The highest index that a restore keeps. It leaves 2^52 exact integers for later changes. */
+const INDEX_MAX = 2 ** 52;
 
 export interface StateImagesOptions {
   readonly datacenter: string;
@@ -31,6 +34,7 @@ export interface StateImagesOptions {
   readonly holder: StateHolder;
   readonly turns: Turns;
   readonly clock: Clock;
+  readonly logger: Logger;
   /** Returns 64 random bits as 16 hexadecimal digits. */
   readonly drawId: () => string;
 }
@@ -72,7 +76,13 @@ export class StateImages {
   }
 
   /** Receives a part of an image. The last part replaces the state of every server. */
-  async take({ id, offset, sizeBytes, bytes }: RestorePiece): Promise<Record<string, never>> {
+  async take({
+    id,
+    offset,
+    sizeBytes,
+    index,
+    bytes,
+  }: RestorePiece): Promise<Record<string, never>> {
     const { clock } = this.#options;
     if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
     if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
@@ -90,13 +100,19 @@ export class StateImages {
       return {};
     }
     this.#incoming = undefined;
-    await this.#restore(incoming.pieces);
+    await this.#restore(incoming.pieces, index);
     return {};
   }
 
-  async #restore(pieces: readonly Uint8Array[]): Promise<void> {
-    const { raft, holder, objectionToFormat, turns } = this.#options;
-    const state = this.#continued(await this.#read(pieces));
+  async #restore(pieces: readonly Uint8Array[], savedAtIndex: number): Promise<void> {
+    const { raft, holder, objectionToFormat, turns, logger } = this.#options;
+    // Lower the indexes while an older server cannot continue above them. A refusal would leave the
+    // operator without the data.
+    const reason = objectionToFormat(INDEX_OFFSET_FORMAT);
+    const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
+    const restored = await this.#read(pieces, indexMax);
+    const highestIndex = Math.max(restored.highestIndex, savedAtIndex);
+    const state = this.#continued(restored.state, Math.min(highestIndex, indexMax));
     const objection = objectionToFormat(writtenFormat(state));
     if (objection !== undefined) throw new RequestError('INVALID', objection);
     const chunks: Uint8Array[] = [];
@@ -117,11 +133,17 @@ export class StateImages {
         cause: error,
       });
     }
+    if (highestIndex > indexMax) {
+      logger.warn('the restore has lowered indexes', { from: highestIndex, to: indexMax, reason });
+    }
   }
 
-  async #read(pieces: readonly Uint8Array[]): Promise<State> {
-    const { holder, turns } = this.#options;
-    const reader = new SnapshotReader(this.#options.schema, { indexMax: holder.appliedIndex });
+  async #read(
+    pieces: readonly Uint8Array[],
+    indexMax: number,
+  ): Promise<{ readonly state: State; readonly highestIndex: number }> {
+    const { turns } = this.#options;
+    const reader = new SnapshotReader(this.#options.schema, { indexMax });
     for (const piece of pieces) {
       for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
         const failure = reader.push(piece.subarray(at, at + CHUNK_BYTES));
@@ -131,18 +153,21 @@ export class StateImages {
     }
     const state = reader.finish();
     if ('message' in state) throw new RequestError('INVALID', state.message);
-    return state;
+    return { state, highestIndex: reader.highestIndex };
   }
 
   /**
    * Adapts a restored state to the running cluster. The state keeps the cluster's current log
    * format, because the log continues in that format. It also keeps the datacenter's current role
-   * in its federation: a backup must not decide which datacenter is the primary.
+   * in its federation: a backup must not decide which datacenter is the primary. Later changes
+   * get indexes above both `highestIndex` and those of the running cluster.
    */
-  #continued(restored: State): State {
+  #continued(restored: State, highestIndex: number): State {
     const { datacenter, holder, drawId } = this.#options;
     const { record, revision } = roleOf(holder.state);
-    const transaction = new StateTransaction(restored, holder.appliedIndex);
+    const gap = Math.max(0, highestIndex - holder.appliedIndex);
+    const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
+    setIndexOffset(transaction, indexOffset(holder.state) + gap);
     noteFormat(transaction, writtenFormat(holder.state));
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;

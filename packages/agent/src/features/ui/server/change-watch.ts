@@ -1,5 +1,6 @@
 import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { ServerParts } from '../../../cluster/server-half.js';
+import { stateIndex } from '../../../store/index-offset.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { changeOf, changesOfEntry, changesOfWays, type Untimed } from '../recent-changes.js';
 
@@ -21,7 +22,7 @@ export function watchChanges(server: ServerParts, note: Note): () => void {
   const stopEntries = holder.onChanged((touched) => {
     const before = state;
     state = holder.state;
-    if (touched === undefined || holder.appliedIndex <= oldIndex) return;
+    if (touched === undefined || holder.appliedIndex <= stateIndex(state, oldIndex)) return;
     note(changesOfEntry(before, state, touched));
   });
   for (const pool of [lan, ...segments.values()]) {
