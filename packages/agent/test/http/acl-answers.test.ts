@@ -280,3 +280,30 @@ test('a cached answer is no longer shown once the caller loses the right to see 
   await until(() => api.gateway.waiterCount === 0);
   expect(await ask()).toMatchObject({ status: 403, body: 'ACL not found' });
 });
+
+test.each(['token', 'policy', 'role', 'binding-rule'])(
+  'a %s is missing only if its id is well-formed',
+  async (word) => {
+    const path = `/v1/acl/${word}/`;
+    for (const method of ['GET', 'DELETE']) {
+      expect(await call(method, `${path}unknown`, 'root')).toMatchObject({
+        status: 500,
+        body: `failed acl ${word.replace('-', ' ')} lookup: index error: UUID must be 36 characters, got 7`,
+      });
+      const wellFormed = `${path}11111111-2222-3333-4444-555555555555`;
+      expect(await call(method, wellFormed, 'root')).toMatchObject({ status: 404 });
+    }
+    expect(await call('DELETE', `${path}unknown`, '')).toMatchObject({ status: 403 });
+  },
+);
+
+test('an intention may have the empty fields that older clients send, and no others', async () => {
+  const intention = { SourceName: 'web', DestinationName: 'db', Action: 'allow' };
+  const create = (fields: object): Promise<HttpAnswer> =>
+    call('POST', '/v1/connect/intentions', 'root', { ...intention, ...fields });
+  expect(await create({ DefaultAddr: '', DefaultPort: 0 })).toMatchObject({ status: 200 });
+  expect(await create({ DefaultPort: 80 })).toMatchObject({
+    status: 400,
+    body: 'Request decode failed: DefaultPort is not supported',
+  });
+});

@@ -24,7 +24,7 @@ describe('the agent in the cluster', () => {
       Config: { Datacenter: 'dc1', NodeName: 'node-1', Server: true, KonsulVersion: '1.2.3' },
       DebugConfig: { Datacenter: 'dc1' },
       Coord: { Vec: [0, 0, 0, 0, 0, 0, 0, 0], Error: 1.5, Adjustment: 0, Height: 0.1 },
-      Member: { Name: 'node-1', Addr: '10.0.0.1', Tags: { role: 'consul' } },
+      Member: { Name: 'node-1', Addr: '10.0.0.1', Tags: { role: 'consul', build: '1.21.0:' } },
       Stats: { consul: { server: 'true' } },
       Meta: { rack: 'a' },
     });
@@ -446,7 +446,8 @@ describe("the health of the agent's services", () => {
     });
     expect(answer.headers['X-Consul-Reason']).toBe('ServiceId nope not found');
     const byName = await api.get('/v1/agent/health/service/name/n%0aope');
-    expect(byName.status).toBe(400);
+    expect(byName.status).toBe(404);
+    expect(byName.headers['X-Consul-Reason']).toMatch(/^ServiceName n[ -~]+ope not found$/);
     expect(await api.get('/v1/agent/health/service/name/%c3%a9')).toMatchObject({
       status: 404,
       body: '[]',

@@ -68,13 +68,37 @@ describe('paths and methods', () => {
     });
   });
 
-  test('a path with unprintable characters is refused', async () => {
-    for (const path of ['/v1/kv/a%00b', '/v1/kv/%07', '/v1/kv/%e2%80%8b', '/v1/kv/%zz']) {
-      expect(await api.get(path), path).toMatchObject({
-        status: 400,
-        body: 'Invalid URL path: must be percent-encoded and hold printable characters only',
-      });
+  test.each([
+    ['GET', '/v1/kv/%zz', 'a percent sign must be followed by two hexadecimal digits'],
+    ['GET', '/v1/catalog/node/a%00b', 'a name cannot contain U+0000'],
+    ['GET', '/v1/config/service-defaults/a%00b', 'a name cannot contain U+0000'],
+  ])('%s %s is refused with the reason', async (method, path, reason) => {
+    const body = `Invalid URL path: ${reason}`;
+    expect(await api.send(method, path)).toMatchObject({ status: 400, body });
+  });
+
+  test.each(['a\u00a0b', 'a\0b', 'a\r\n', '\u200b', 'a//b', '/a', 'a?b#c', '100%'])(
+    'the stored key %j can be read, written again and deleted by its name',
+    async (Key) => {
+      await api.put('/v1/txn', [{ KV: { Verb: 'set', Key, Value: btoa('old') } }]);
+      const path = `/v1/kv/${encodeURIComponent(Key)}`;
+      expect(await api.get(`${path}?raw`)).toMatchObject({ status: 200, body: 'old' });
+      expect(await api.send('PUT', path, { body: 'new' })).toMatchObject({ body: 'true' });
+      expect(await api.send('DELETE', path)).toMatchObject({ body: 'true' });
+      expect(await api.get(path)).toMatchObject({ status: 404 });
+    },
+  );
+
+  test('nodes, services and entries with unprintable names are found by name', async () => {
+    const [name, inPath] = ['a\u00a0b', 'a%C2%A0b'];
+    const node = { Node: name, Address: '10.0.0.1', Service: { Service: name } };
+    await api.put('/v1/catalog/register', node);
+    await api.put('/v1/config', { Kind: 'service-defaults', Name: name });
+    for (const path of ['catalog/node', 'health/service', 'config/service-defaults']) {
+      expect((await api.get(`/v1/${path}/${inPath}`)).body, path).toContain(name);
     }
+    await api.send('DELETE', `/v1/config/service-defaults/${inPath}`);
+    expect(await api.get('/v1/config/service-defaults')).toMatchObject({ body: '[]' });
   });
 
   test('a wrong method leads to an error with the allowed methods', async () => {

@@ -78,9 +78,35 @@ describe('a session', () => {
 
   test('of an older client shows its checks in the field that this client reads', async () => {
     expect(await info(await create({ Checks: ['disk'] }))).toMatchObject([
-      { Checks: ['disk'], NodeChecks: [] },
+      { Checks: ['disk'], NodeChecks: ['serfHealth'] },
     ]);
-    expect(await info(await create({ Checks: [] }))).toMatchObject([{ NodeChecks: [] }]);
+  });
+
+  test.each([
+    [{ Checks: ['disk'] }, 'ends'],
+    [{ Checks: null }, 'ends'],
+    [{ ServiceChecks: [{ ID: 'disk' }] }, 'ends'],
+    [{ Checks: [] }, 'stays'],
+    [{ NodeChecks: [] }, 'stays'],
+    [{ NodeChecks: ['disk'] }, 'stays'],
+  ])('with %j %s when its machine fails', async (body, fate) => {
+    const id = await create(body);
+    const Check = { CheckID: 'serfHealth', Name: 'Serf', Status: 'critical' };
+    await api.put('/v1/catalog/register', { Node: 'node-1', Address: '10.0.0.1', Check });
+    expect(await info(id)).toHaveLength(fate === 'ends' ? 0 : 1);
+  });
+
+  test('is created in spite of unknown fields, which a header names', async () => {
+    const answer = await api.put('/v1/session/create', { Name: 'a', dc: 'dc1', 'é\n': 1 });
+    expect(answer.headers['X-Konsul-No-Effect']).toBe('unknown fields: dc, %C3%A9%0A');
+    expect(await info((parse(answer) as { ID: string }).ID)).toMatchObject([{ Name: 'a' }]);
+  });
+
+  test('can depend on a check with the status "unknown", which is stored as a warning', async () => {
+    const Check = { CheckID: 'disk', Name: 'Disk', Status: 'unknown' };
+    await api.put('/v1/catalog/register', { Node: 'node-1', Address: '10.0.0.1', Check });
+    expect(parse(await api.get('/v1/health/state/warning'))).toMatchObject([{ CheckID: 'disk' }]);
+    expect(await info(await create({ NodeChecks: ['disk'] }))).toHaveLength(1);
   });
 
   test.each([
@@ -89,7 +115,7 @@ describe('a session', () => {
     [{ Behavior: 'nope' }, 500, "Invalid Behavior setting 'nope'"],
     [{ TTL: 'soon' }, 500, `Session TTL 'soon' invalid: time: invalid duration "soon"`],
     [{ TTL: '25h' }, 500, "Invalid Session TTL '90000000000000', must be between [0s=24h0m0s]"],
-    [{ Bogus: 1 }, 400, 'Request decode failed: json: unknown field "Bogus"'],
+    [{ LockDelay: 'soon' }, 400, 'Request decode failed: time: invalid duration "soon"'],
   ])('is refused with the reason: %j', async (body, status, text) => {
     expect(said(await api.put('/v1/session/create', body))).toEqual([status, text]);
   });

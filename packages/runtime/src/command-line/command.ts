@@ -25,6 +25,8 @@ export interface Command<Context> {
   readonly dataAt?: number;
   /** Position (from 0) of the first argument that belongs to a program that this command runs. */
   readonly programAt?: number;
+  /** The exit code after an error, for a command whose answer "no" has the code 1. Default 1. */
+  readonly errorCode?: number;
   /** Runs the command. @returns the exit code. */
   run(context: Context): Promise<number>;
 }

@@ -26,7 +26,7 @@ export interface Program<Context> {
   /** Throws the program's own error for wrong flags, with the given text. */
   readonly fail: (problem: string) => never;
   /**
-   * Returns the text to print for an error before the program exits with code 1. Returns undefined
+   * Returns the text to print for an error before the program exits. Returns undefined
    * for a bug, whose error is then rethrown.
    *
    * @param command - the full name of the command, for example `konsul kv put`.
@@ -151,6 +151,6 @@ async function runCommand<Context>(
     const text = program.explain(error, name);
     if (text === undefined) throw error;
     stderr(text);
-    return 1;
+    return command.errorCode ?? 1;
   }
 }

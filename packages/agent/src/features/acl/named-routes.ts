@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
-import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
+import { type ApiResponse, json } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import type { JsonReader } from '../../kit/http/json-decode.js';
 import type { Route } from '../../kit/http/route.js';
@@ -10,6 +10,7 @@ import type { RouteContext } from '../route-context.js';
 import { policyBody, roleBody } from './acl-body.js';
 import { type AclQuery, policyGet, policyList, roleGet, roleList } from './endpoints.js';
 import type { AclLink, AclPolicy, AclRole, PolicyDefinition, RoleDefinition } from './model.js';
+import { notFound, nothingDeleted } from './not-found.js';
 import type { IdInput } from './policy-commands.js';
 import { policyInListView, policyView, roleView } from './views.js';
 import {
@@ -85,9 +86,7 @@ function routesOf<Definition extends Named, Value extends Definition>(
       endpoint: kind.get,
       query,
       answer: ([found]) =>
-        found === undefined
-          ? text(404, `Requested ${word} does not exist: ACL not found`)
-          : json(kind.view(found)),
+        found === undefined ? notFound(word, query.id) : json(kind.view(found)),
     });
   return [
     {
@@ -152,7 +151,7 @@ function routesOf<Definition extends Named, Value extends Definition>(
         DELETE: async (request) => {
           const id = request.requiredTail(missing);
           const isFound = await context.gateway.write(kind.remove, { id }, request.options);
-          return isFound ? json(true) : text(404, `Cannot find ${word} to delete: ACL not found`);
+          return isFound ? json(true) : nothingDeleted(word, id);
         },
       },
     },

@@ -14,11 +14,11 @@ import { expandedTokenView } from './expanded-view.js';
 import { tokenExpansion } from './expansion.js';
 import { type AclToken, isExpired, type TokenDefinition } from './model.js';
 import { bodyOf, isLinked } from './named-routes.js';
+import { notFound, nothingDeleted } from './not-found.js';
 import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
 
 const MISSING = 'Missing token AccessorID';
-const NO_TOKEN = 'Requested token does not exist: ACL not found';
 const bootstrapBody = record({ BootstrapSecret: textField });
 const cloneBody = record({ Description: textField });
 
@@ -87,7 +87,7 @@ export function tokenRoutes(context: RouteContext): readonly Route[] {
         DELETE: async (request) => {
           const accessorId = request.requiredTail(MISSING);
           const isFound = await gateway.write(tokenDelete, { accessorId }, request.options);
-          return isFound ? json(true) : text(404, 'Cannot find token to delete: ACL not found');
+          return isFound ? json(true) : nothingDeleted('token', accessorId);
         },
       },
     },
@@ -123,7 +123,7 @@ async function readToken<Query>(
     ...read,
     answer: ([found]) =>
       found === undefined || isExpired(found, context.clock.wallMs())
-        ? text(404, NO_TOKEN)
+        ? notFound('token', request.tail)
         : json(tokenView(found)),
   });
 }
@@ -138,7 +138,8 @@ async function readExpanded<Query>(
 ): Promise<ApiResponse> {
   const { value } = await gateway.read(endpoint, query, request.options);
   const [token] = value;
-  if (token === undefined || isExpired(token, clock.wallMs())) return text(404, NO_TOKEN);
+  if (token === undefined || isExpired(token, clock.wallMs()))
+    return notFound('token', request.tail);
   const { accessorId } = token;
   const expansion = await gateway.read(tokenExpansion, { accessorId }, request.options);
   return json(expandedTokenView(token, expansion.value, config));
@@ -207,7 +208,7 @@ async function cloneToken(context: RouteContext, request: ApiRequest): Promise<A
   const [original] = value;
   const nowMs = context.clock.wallMs();
   if (original === undefined || isExpired(original, nowMs)) {
-    return text(404, NO_TOKEN);
+    return notFound('token', accessorId);
   }
   if (original.authMethod !== '') {
     return text(500, 'Cannot clone a token created from an auth method');

@@ -129,7 +129,11 @@ export function agentSelfView(self: AgentSelf): Readonly<Record<string, unknown>
     },
     DebugConfig: self.debugConfig,
     Coord: self.coordinate === undefined ? null : positionView(self.coordinate),
-    Member: memberView(self.member),
+    // Nomad reads the version of the API from the tag `build`, and warns if it is low.
+    Member: memberView({
+      ...self.member,
+      tags: { ...self.member.tags, build: `${CONSUL_VERSION}:` },
+    }),
     Stats: self.stats,
     Meta: self.meta,
   };

@@ -8,6 +8,7 @@ import type { Route } from '../../kit/http/route.js';
 import { plainView } from '../../kit/plain-views.js';
 import { importRoute } from '../acl/import-routes.js';
 import { bodyOf } from '../acl/named-routes.js';
+import { notFound, nothingDeleted } from '../acl/not-found.js';
 import type { RouteContext } from '../route-context.js';
 import { authMethodBody, bindingRuleBody } from './auth-method-body.js';
 import {
@@ -74,7 +75,7 @@ function methodRoutes(context: RouteContext): readonly Route[] {
         DELETE: async (request) => {
           const name = request.requiredTail(NO_METHOD);
           const isFound = await context.gateway.write(authMethodDelete, { name }, request.options);
-          return deletion(isFound, 'auth method');
+          return isFound ? json(true) : nothingDeleted('auth method', '');
         },
       },
     },
@@ -143,7 +144,7 @@ function ruleRoutes(context: RouteContext): readonly Route[] {
             query: { id: request.requiredTail(NO_RULE), name: '' },
             answer: ([found]) =>
               found === undefined
-                ? text(404, 'Requested binding rule does not exist: ACL not found')
+                ? notFound('binding rule', request.tail)
                 : json(bindingRuleView(found)),
           }),
         PUT: async (request) => {
@@ -158,7 +159,7 @@ function ruleRoutes(context: RouteContext): readonly Route[] {
         DELETE: async (request) => {
           const id = request.requiredTail(NO_RULE);
           const isFound = await gateway.write(bindingRuleDelete, { id }, request.options);
-          return deletion(isFound, 'binding rule');
+          return isFound ? json(true) : nothingDeleted('binding rule', id);
         },
       },
     },
@@ -177,10 +178,6 @@ function ruleRoutes(context: RouteContext): readonly Route[] {
       view: bindingRuleView,
     }),
   ];
-}
-
-function deletion(isFound: boolean, what: string): ApiResponse {
-  return isFound ? json(true) : text(404, `Cannot find ${what} to delete: ACL not found`);
 }
 
 type View = Readonly<Record<string, unknown>>;

@@ -85,10 +85,19 @@ function catalogCheckOf(body: (typeof catalogCheck)['zero']): CheckDefinition {
     node: body.Node,
     checkId: body.CheckID || body.Name,
     name: body.Name,
-    status: statusOf(body.Status, `Invalid check status: '${body.Status}'`) ?? 'critical',
+    status: catalogStatusOf(body.Status),
     type: plain.type || typeOf(probe, given),
     probe: { ...probe, ...settingsOf(given) },
   };
+}
+
+/**
+ * Consul's catalogue also takes `unknown`, and treats it like a warning: DNS names the instance,
+ * `?passing` hides it, and sessions stay.
+ */
+function catalogStatusOf(given: string): CheckDefinition['status'] {
+  if (given === 'unknown') return 'warning';
+  return statusOf(given, `Invalid check status: '${given}'`) ?? 'critical';
 }
 
 /** Derives a missing type from the check's definition, in the same order as Consul's servers. */

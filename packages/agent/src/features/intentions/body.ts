@@ -10,6 +10,7 @@ import {
   onlyDefault,
   record,
   text as textField,
+  unsupported,
 } from '../../kit/http/json-decode.js';
 import { plainOf, plainReaders } from '../../kit/http/plain-body.js';
 import { intentionPermission } from '../config-entries/fields/services.js';
@@ -33,6 +34,9 @@ const body = record({
   DestinationNS: onlyDefault,
   DestinationPartition: onlyDefault,
   DestinationAddr: ignored,
+  // Older clients always send these two, empty.
+  DefaultAddr: unsupported,
+  DefaultPort: unsupported,
   Precedence: ignored,
   CreatedAt: ignored,
   UpdatedAt: ignored,

@@ -4,6 +4,7 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import type { Route } from '../../kit/http/route.js';
+import { unknownFieldsNotice } from '../../kit/http/unknown-fields.js';
 import { uuidObjection } from '../../kit/http/uuid.js';
 import { plainView } from '../../kit/plain-views.js';
 import type { RouteContext } from '../route-context.js';
@@ -83,10 +84,12 @@ async function createSession(
   { gateway, config }: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse> {
-  const definition = await request.optionalJson(sessionReader(config.nodeName));
+  const { unknownFields, ...definition } = await request.optionalJson(
+    sessionReader(config.nodeName),
+  );
   const id = randomUUID();
   await gateway.write(sessionApply, { type: 'session-create', id, ...definition }, request.options);
-  return json({ ID: id });
+  return json({ ID: id }, unknownFieldsNotice(unknownFields));
 }
 
 function listSessions(

@@ -5,6 +5,7 @@ import {
   type JsonReader,
   list,
   onlyDefault,
+  openRecord,
   optional,
   record,
   text,
@@ -29,7 +30,7 @@ const lockDelayNs: JsonReader<number> = {
   },
 };
 
-const sessionBody = record({
+const sessionBody = openRecord({
   Node: text,
   LockDelay: lockDelayNs,
   Behavior: text,
@@ -44,17 +45,24 @@ const sessionBody = record({
   Partition: onlyDefault,
 });
 
+/** The body that creates a session. */
+export interface SessionBody extends Omit<SessionDefinition, 'id'> {
+  /** The names of fields that were ignored. */
+  readonly unknownFields: readonly string[];
+}
+
 /**
  * Reads the body that creates a session. By default, the session depends on the gossip check of
  * this agent's node.
  */
-export function sessionReader(nodeName: string): JsonReader<Omit<SessionDefinition, 'id'>> {
-  const definitionOf = (body: (typeof sessionBody)['zero']): Omit<SessionDefinition, 'id'> => ({
+export function sessionReader(nodeName: string): JsonReader<SessionBody> {
+  const definitionOf = (body: (typeof sessionBody)['zero']): SessionBody => ({
+    unknownFields: body.unknownFields,
     ...plainOf(sessionFields, body),
     node: body.Node || nodeName,
-    // Apply the default for `NodeChecks` only if the body has no `Checks` either. A client that
-    // sends this older field, even an empty one, does not know `NodeChecks`.
-    nodeChecks: body.NodeChecks ?? (body.Checks === undefined ? [SERF_CHECK_ID] : []),
+    // Checks in the older field add to the gossip check, or a lock would outlive its machine. Only
+    // an empty list there asks for a session without checks.
+    nodeChecks: body.NodeChecks ?? (body.Checks?.length === 0 ? [] : [SERF_CHECK_ID]),
     serviceChecks: body.ServiceChecks.map(({ ID }) => ({ id: ID, namespace: '' })),
     olderChecks: body.Checks ?? [],
     lockDelayNs: body.LockDelay,

@@ -72,7 +72,7 @@ export class ApiRequest {
 
   /** The part of the path after the route's prefix. */
   get tail(): string {
-    return fromByteString(this.tailBytes);
+    return this.parameter('*');
   }
 
   /**
@@ -87,7 +87,10 @@ export class ApiRequest {
 
   /** A variable part of the path, by its name in the route. */
   parameter(name: string): string {
-    return fromByteString(percentDecode(this.#parts.parameters[name] ?? '') ?? '');
+    const value = fromByteString(percentDecode(this.#parts.parameters[name] ?? '') ?? '');
+    // NUL separates the names in a table's key, so one name could pass for two.
+    if (!value.includes('\0')) return value;
+    throw new HttpError(400, 'Invalid URL path: a name cannot contain U+0000');
   }
 
   /** The first value of a query parameter; empty if there is none. */

@@ -264,17 +264,20 @@ function foldName(name: string): string {
   return name.replaceAll('_', '').toLowerCase();
 }
 
+function namesByFolded(fields: Fields): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(fields).flatMap(([name, { aliases = [] }]) =>
+      [name, ...aliases].map((known) => [foldName(known), name] as const),
+    ),
+  );
+}
+
 /**
  * Reads an object with known fields, and refuses others. If a field occurs twice, the last one
  * counts.
  */
 export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F>> {
-  const nameByFolded = new Map<string, string>();
-  for (const [name, reader] of Object.entries(fields)) {
-    for (const known of [name, ...(reader.aliases ?? [])]) {
-      nameByFolded.set(foldName(known), name);
-    }
-  }
+  const nameByFolded = namesByFolded(fields);
   const zeros = Object.entries(fields).map(([name, reader]) => [name, reader.zero] as const);
   const zero = Object.fromEntries(zeros) as RecordOf<F>;
   return {
@@ -293,6 +296,26 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
         result[name] = readField(reader, element, name);
       }
       return result as RecordOf<F>;
+    },
+  };
+}
+
+/**
+ * Reads an object like {@link record}, but only lists its unknown fields. For bodies in which Consul
+ * ignores such fields, so that clients send some.
+ */
+export function openRecord<const F extends Fields>(
+  fields: F,
+): JsonReader<RecordOf<F> & { readonly unknownFields: readonly string[] }> {
+  const [closed, names] = [record(fields), namesByFolded(fields)];
+  const isKnown = (given: string): boolean => names.has(foldName(given));
+  return {
+    zero: { ...closed.zero, unknownFields: [] },
+    read(value, field) {
+      const given = mapOf({ zero: null, read: (inner) => inner }).read(value, field);
+      const known = Object.fromEntries(Object.entries(given).filter(([name]) => isKnown(name)));
+      const unknownFields = Object.keys(given).filter((name) => !isKnown(name));
+      return { ...closed.read(known, field), unknownFields };
     },
   };
 }

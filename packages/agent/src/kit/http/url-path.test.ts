@@ -1,7 +1,7 @@
 import { fc, test as propertyTest } from '@fast-check/vitest';
 import { describe, expect, test } from 'vitest';
-import { byteStringOf, toByteString } from '../../store/byte-string.js';
-import { isPrintable, percentDecode, splitTarget } from './url-path.js';
+import { byteStringOf } from '../../store/byte-string.js';
+import { percentDecode, splitTarget } from './url-path.js';
 
 describe('paths', () => {
   propertyTest.prop([fc.uint8Array({ maxLength: 50 })])(
@@ -17,16 +17,6 @@ describe('paths', () => {
       expect(percentDecode(path), path).toBeUndefined();
     }
     expect(percentDecode('%2541')).toBe('%41');
-  });
-
-  test('the same characters are printable as in Go', () => {
-    for (const path of ['/v1/kv/a b', '/v1/kv/\u00e9\u4e16', '/v1/kv/\u{1f600}']) {
-      expect(isPrintable(toByteString(path)), path).toBe(true);
-    }
-    for (const path of ['\0', '\n', '\u007f', '\u00a0', '\u200b', '\u2028']) {
-      expect(isPrintable(toByteString(path)), JSON.stringify(path)).toBe(false);
-    }
-    expect(isPrintable('\xff')).toBe(true);
   });
 
   test('a target is split at the first question mark, and its host is removed', () => {

@@ -1,10 +1,4 @@
-import { type ByteString, fromByteString } from '../../store/byte-string.js';
-
-/**
- * Characters that are not printable according to Go. Letters, marks, numbers, punctuation, symbols
- * and the plain space are printable.
- */
-const NOT_PRINTABLE = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u;
+import type { ByteString } from '../../store/byte-string.js';
 
 /**
  * Decodes percent-encoding, byte by byte. The result need not be UTF-8.
@@ -17,11 +11,6 @@ export function percentDecode(encoded: string): ByteString | undefined {
   return encoded.replace(/%(..)/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 16)),
   );
-}
-
-/** Whether a path consists of printable characters only. */
-export function isPrintable(path: ByteString): boolean {
-  return !NOT_PRINTABLE.test(fromByteString(path));
 }
 
 /** The target of an HTTP request, split at the question mark. */

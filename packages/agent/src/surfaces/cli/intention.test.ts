@@ -60,11 +60,19 @@ describe('intention', () => {
 
   it.each([
     [true, 0, 'Allowed\n'],
-    [false, 2, 'Denied\n'],
+    [false, 1, 'Denied\n'],
   ])('check answers %s by its exit code, too', async (Allowed, code, stdout) => {
     const path = 'GET /v1/connect/intentions/check?source=web&destination=db';
     const host = new FakeHost({ [path]: { Allowed } });
     expect(await host.run('intention', 'check', 'web', 'db')).toMatchObject({ code, stdout });
+  });
+
+  it('check ends with 2 if it has no answer, so that no script takes that for a denial', async () => {
+    const path = 'GET /v1/connect/intentions/check?source=web&destination=db';
+    const host = new FakeHost({ [path]: { status: 500, text: 'No cluster leader' } });
+    for (const words of [['web', 'db'], ['web'], ['-bogus', 'web', 'db']]) {
+      expect(await host.run('intention', 'check', ...words)).toMatchObject({ code: 2 });
+    }
   });
 });
 

@@ -7,7 +7,7 @@ import { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
 import { HttpError, toHttpError } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
-import { isPrintable, percentDecode } from '../../kit/http/url-path.js';
+import { percentDecode } from '../../kit/http/url-path.js';
 import { PROFILE_HINT } from '../profile-hint.js';
 import type { Auditor } from './auditor.js';
 import type { Incoming } from './incoming.js';
@@ -16,8 +16,7 @@ import type { SiteRule } from './site-rule.js';
 const NOT_AN_ENDPOINT = 'Invalid URL path: not a recognized HTTP API endpoint';
 const NOT_THE_API =
   "Invalid URL path: if attempting to use the HTTP API, ensure the path starts with '/v1/'";
-const NOT_PRINTABLE =
-  'Invalid URL path: must be percent-encoded and hold printable characters only';
+const NOT_ENCODED = 'Invalid URL path: a percent sign must be followed by two hexadecimal digits';
 const NO_UI =
   'Konsul Agent: UI disabled. To use the web interface, start the agent with -ui or set ui_config.enabled.';
 
@@ -105,7 +104,7 @@ export class Dispatcher {
     const objection = this.#siteRule?.objectionTo(message.method, message.headers);
     if (objection !== undefined) return text(403, objection);
     const decoded = percentDecode(path);
-    if (decoded === undefined || !isPrintable(decoded)) return text(400, NOT_PRINTABLE);
+    if (decoded === undefined) return text(400, NOT_ENCODED);
     if (path.startsWith('/debug/pprof')) return text(404, PROFILE_HINT);
     const found = this.#table.find(path);
     if (!path.startsWith('/v1/')) {

@@ -243,14 +243,15 @@ export const intentionMatch: CliCommand = {
 /** `intention check`. Source: Consul's command of that name. */
 export const intentionCheck: CliCommand = {
   usage: '[options] SRC DST',
-  help: 'Tells whether the intentions allow the service SRC to connect to the service DST. The exit code is 0 if they do, and 2 if they do not.',
+  help: 'Tells whether the intentions allow the service SRC to connect to the service DST. The exit code is 0 if they do, 1 if they do not, and 2 after an error.',
   flags: serverFlags,
+  errorCode: 2,
   async run({ client, positionals, say }) {
     const call = { path: 'connect/intentions/check', query: endsOf(positionals) };
     const isAllowed = (await view('Error checking the connection', client, call))
       .field('Allowed')
       .isTrue();
     say(isAllowed ? 'Allowed' : 'Denied');
-    return isAllowed ? 0 : 2;
+    return isAllowed ? 0 : 1;
   },
 };
