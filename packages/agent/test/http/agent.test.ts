@@ -447,7 +447,7 @@ describe("the health of the agent's services", () => {
     expect(answer.headers['X-Consul-Reason']).toBe('ServiceId nope not found');
     const byName = await api.get('/v1/agent/health/service/name/n%0aope');
     expect(byName.status).toBe(404);
-    expect(byName.headers['X-Consul-Reason']).toMatch(/^ServiceName n[ -~]+ope not found$/);
+    expect(byName.headers['X-Consul-Reason']).toBe('ServiceName n?ope Not Found');
     expect(await api.get('/v1/agent/health/service/name/%c3%a9')).toMatchObject({
       status: 404,
       body: '[]',
