@@ -33,7 +33,7 @@ async function codeOf(path: string): Promise<string> {
 
 // Programs that users wrote for an earlier release must keep working without a change.
 describe('the examples of earlier releases', () => {
-  const releases = ['release-0.0', 'release-0.1'];
+  const releases = ['release-0.0', 'release-0.1', 'release-0.1-format-3'];
   const place = mkdtempSync(join(tmpdir(), 'konsul-earlier-examples-'));
   const programs: { readonly path: string; readonly name: string }[] = [];
   for (const release of releases) {

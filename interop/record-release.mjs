@@ -5,6 +5,7 @@
 // federation, programs) all are recorded. The present recordings are
 //   fb859ea   release-0.0, which has no federations
 //   63a8915a  release-0.1
+//   5c0f5d65  release-0.1-format-3
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -88,11 +88,13 @@ export async function builtRelease(revision, log) {
   const directory = join(cache, commit);
   if (existsSync(directory)) return directory;
   log(`building ${revision}, which is done once and takes a minute or two`);
-  const unfinished = `${directory}.new`;
+  // Vite reads no tsconfig.json below a folder `node_modules`, so build elsewhere.
+  const unfinished = join(ownCheckout, 'tmp', commit);
   await rm(unfinished, { recursive: true, force: true });
   await mkdir(unfinished, { recursive: true });
   await unpack(commit, unfinished);
   await build(unfinished);
+  await mkdir(cache, { recursive: true });
   await rename(unfinished, directory);
   return directory;
 }

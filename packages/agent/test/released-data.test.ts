@@ -79,7 +79,7 @@ async function expectContents(
   expect(contents).toMatchObject(recorded);
 }
 
-test.each(['release-0.0', 'release-0.1'])(
+test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
   'the data directory of %s gives a server all keys, nodes, services, checks, areas and indexes',
   async (release) => {
     const recordings = new ReleaseRecordings('agent', release);
@@ -89,8 +89,13 @@ test.each(['release-0.0', 'release-0.1'])(
   },
 );
 
-describe.each(['dc1', 'dc2'])('in datacenter %s of a federation of release-0.1', (datacenter) => {
-  const recordings = new ReleaseRecordings('agent', 'release-0.1');
+describe.each([
+  ['dc1', 'release-0.1'],
+  ['dc2', 'release-0.1'],
+  ['dc1', 'release-0.1-format-3'],
+  ['dc2', 'release-0.1-format-3'],
+])('in datacenter %s of a federation of %s', (datacenter, release) => {
+  const recordings = new ReleaseRecordings('agent', release);
   const contents = (): Promise<Contents> =>
     recordings.readJson<Contents>(`federation/${datacenter}-contents.json.gz`);
   const backup = async (): Promise<Uint8Array> => {

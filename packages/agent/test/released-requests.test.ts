@@ -38,7 +38,7 @@ async function requestsIn(dialled: Uint8Array): Promise<Uint8Array[]> {
   return bodies;
 }
 
-test.each(['release-0.0', 'release-0.1'])(
+test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
   'requests of agents of %s are decoded, and encoded in the same way',
   async (release) => {
     const recordings = new ReleaseRecordings('rpc', release);

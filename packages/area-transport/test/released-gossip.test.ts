@@ -6,7 +6,7 @@ import { Servers, until } from './area.js';
 const servers = new Servers();
 afterEach(() => servers.close());
 
-test.each(['release-0.0', 'release-0.1'])(
+test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
   'a link that a server of %s opens carries its packets',
   async (release) => {
     const recordings = new ReleaseRecordings('rpc', release);

@@ -15,7 +15,7 @@ function framesOf(bytes: Uint8Array): Uint8Array[] {
   return frames;
 }
 
-describe.each(['release-0.0', 'release-0.1'])(
+describe.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
   'connections of agents of %s to the server port',
   (release) => {
     test.each(protocols)(
