@@ -1,7 +1,7 @@
 import { type AclDemand, demandAll } from '../../request/access-rule.js';
 import type { ServerEndpoint } from '../../request/endpoint.js';
 import type { Codec } from '../../store/codec.js';
-import { count, flag, listCodec, many, messageCodec, text } from '../../store/message.js';
+import { count, flag, listCodec, many, messageCodec, text, texts } from '../../store/message.js';
 
 /** An operation on the keys of a pool. */
 export type KeyringOperation = 'list' | 'install' | 'use' | 'remove';
@@ -12,8 +12,8 @@ export interface KeyringRequest {
   /** The key in base64; empty for `list`. */
   readonly key: string;
   /**
-   * Use the WAN pool, which joins the servers of all datacenters, instead of this datacenter's own
-   * pools.
+   * Use the WAN pool of this datacenter's servers instead of its LAN pools. Datacenters that are
+   * linked by areas alone each have a WAN pool of their own.
    */
   readonly isWan: boolean;
   /** How many other members also forward each answer, in case the direct one is lost. */
@@ -48,6 +48,8 @@ export interface KeyringResult {
   readonly datacenter: string;
   /** The name of the LAN segment; empty if the pool is not a segment. */
   readonly segment: string;
+  /** The datacenters that have members in the WAN pool. Earlier releases name none. */
+  readonly datacenters: readonly string[];
   readonly memberCount: number;
   readonly keys: readonly KeyCount[];
   readonly messages: readonly KeyringMessage[];
@@ -68,6 +70,7 @@ export const keyringResultsCodec: Codec<readonly KeyringResult[]> = listCodec(
     ),
     messages: many(6, messageCodec<KeyringMessage>({ member: text(1), text: text(2) })),
     error: text(7),
+    datacenters: texts(8),
   }),
 );
 

@@ -66,19 +66,31 @@ async function operate(
       if (datacenter === config.datacenter) throw error;
       // Record an unreachable datacenter as a failed pool, so that the final error can list it
       // together with the other failures.
-      return [unreached(datacenter, error)];
+      return [unreached(datacenter, isWan, error)];
     }
   };
   const { datacenter: own } = config;
   const isLocal = request.isOn('local-only');
   const datacenters = isLocal ? [own] : await gateway.serve(catalogDatacenters, {}, options);
+  const askWanPools = async (): Promise<readonly KeyringResult[]> => {
+    const first = await ask(own, true);
+    const covered = new Set([own, ...first.flatMap((result) => result.datacenters)]);
+    const rest = datacenters.filter((name) => !covered.has(name)).map((name) => ask(name, true));
+    return oncePerPool([...first, ...(await Promise.all(rest)).flat()]);
+  };
   const pools = datacenters.map((datacenter) => ask(datacenter, false));
-  const results = (await Promise.all(isLocal ? pools : [ask(own, true), ...pools])).flat();
-  const failures = results.flatMap(failureLines);
+  const results = (await Promise.all(isLocal ? pools : [askWanPools(), ...pools])).flat();
+  const failures = results.flatMap((result) => failureLines(result, own));
   if (failures.length === 0) return results;
   const count = failures.length === 1 ? '1 error' : `${failures.length} errors`;
   const list = failures.map((line) => `\t* ${line}\n`).join('');
   throw new HttpError(500, `${count} occurred:\n${list}\n`);
+}
+
+/** Keeps one of the equal results that the datacenters of one WAN pool give. */
+function oncePerPool(results: readonly KeyringResult[]): readonly KeyringResult[] {
+  const pools = results.map(({ datacenter, datacenters }) => String(datacenters) || datacenter);
+  return results.filter(({ error }, at) => error !== '' || pools.indexOf(pools[at] ?? '') === at);
 }
 
 function relayFactorOf(request: ApiRequest): number {
@@ -92,14 +104,27 @@ function relayFactorOf(request: ApiRequest): number {
   );
 }
 
-function unreached(datacenter: string, cause: unknown): KeyringResult {
+function unreached(datacenter: string, isWan: boolean, cause: unknown): KeyringResult {
   const error = cause instanceof Error ? cause.message : String(cause);
-  return { isWan: false, datacenter, segment: '', memberCount: 0, keys: [], messages: [], error };
+  return {
+    isWan,
+    datacenter,
+    segment: '',
+    datacenters: [],
+    memberCount: 0,
+    keys: [],
+    messages: [],
+    error,
+  };
 }
 
-function failureLines({ isWan, datacenter, segment, error, messages }: KeyringResult): string[] {
+function failureLines(
+  { isWan, datacenter, segment, error, messages }: KeyringResult,
+  own: string,
+): string[] {
   if (error === '') return [];
-  const pool = isWan ? 'WAN' : `${datacenter} (LAN)${segment === '' ? '' : ` [${segment}]`}`;
+  const wan = datacenter === own ? 'WAN' : `${datacenter} (WAN)`;
+  const pool = isWan ? wan : `${datacenter} (LAN)${segment === '' ? '' : ` [${segment}]`}`;
   return [`${pool} error: ${error}`, ...messages.map(({ member, text }) => `${member}: ${text}`)];
 }
 

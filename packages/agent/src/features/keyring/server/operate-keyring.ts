@@ -24,9 +24,16 @@ export async function operateKeyring(
   return await Promise.all(
     pools.map(async ([segment, pool]) => {
       const result = await operate(pool, request);
-      return { isWan: request.isWan, datacenter, segment, ...resultOf(result) };
+      const datacenters = request.isWan ? datacentersIn(pool) : [];
+      return { isWan: request.isWan, datacenter, segment, datacenters, ...resultOf(result) };
     }),
   );
+}
+
+/** The datacenters whose servers take part in a pool's operations. */
+function datacentersIn(pool: Serf): readonly string[] {
+  const living = pool.members().filter(({ status }) => status === 'alive');
+  return [...new Set(living.flatMap(({ tags }) => tags['dc'] ?? []))].sort();
 }
 
 async function operate(

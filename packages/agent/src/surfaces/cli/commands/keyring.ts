@@ -17,7 +17,7 @@ const CHANGES = [
 /** `keyring`. Source: Consul's command of that name. */
 export const keyring: CliCommand = {
   usage: '[options]',
-  help: 'Lists or changes the keys that encrypt gossip, in the WAN pool and in the LAN pools and segments of all known datacenters.',
+  help: 'Lists or changes the keys that encrypt gossip, in the WAN pools, the LAN pools and the segments of all known datacenters.',
   flags: [
     ...clientFlags,
     ...booleanFlags({
@@ -58,8 +58,9 @@ async function list(context: CommandContext, field: 'Keys' | 'PrimaryKeys'): Pro
   say('==> Gathering installed encryption keys...');
   const call = { path: 'operator/keyring', query: queryOf(context) };
   const pools = await view(WORDS, client, call);
+  const wanCount = pools.items().filter((pool) => pool.field('WAN').isTrue()).length;
   for (const pool of pools.items()) {
-    say(`\n${poolName(pool)}:`);
+    say(`\n${poolName(pool, wanCount)}:`);
     for (const [key, count] of pool.field(field).entries()) {
       say(`  ${key} [${count.text()}/${pool.field('NumNodes').text()}]`);
     }
@@ -74,8 +75,9 @@ function queryOf({ flags }: CommandContext): Readonly<Record<string, string | un
   };
 }
 
-function poolName(pool: JsonView): string {
-  if (pool.field('WAN').isTrue()) return 'WAN';
+function poolName(pool: JsonView, wanCount: number): string {
+  const datacenter = pool.field('Datacenter').text();
+  if (pool.field('WAN').isTrue()) return wanCount === 1 ? 'WAN' : `${datacenter} (WAN)`;
   const segment = pool.field('Segment').text();
-  return `${pool.field('Datacenter').text()} (LAN)${segment === '' ? '' : ` [${segment}]`}`;
+  return `${datacenter} (LAN)${segment === '' ? '' : ` [${segment}]`}`;
 }
