@@ -20,7 +20,7 @@ function blocksOf(heading: string): readonly Block[] {
     isRepeated: where.endsWith(', repeated until the exit code is 0'),
     commands: text
       .trimEnd()
-      .split('\n')
+      .split(/\n| && /)
       .map((line) => line.split(' ')),
   }));
 }

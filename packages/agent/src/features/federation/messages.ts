@@ -2,6 +2,7 @@ import type { Codec } from '../../store/codec.js';
 import {
   count,
   decimal,
+  flag,
   many,
   maybe,
   maybeDecimal,
@@ -29,6 +30,8 @@ export interface FederationWriteCall {
    * knows.
    */
   readonly seals: readonly Uint8Array[];
+  /** Whether an operator writes set-aside items back. */
+  readonly isWriteBack?: boolean | undefined;
 }
 
 /** Codec of {@link FederationWriteCall}. */
@@ -36,6 +39,7 @@ export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec
   from: text(1),
   command: nested(2, ownBytesCodec),
   seals: many(3, ownBytesCodec),
+  isWriteBack: maybe(flag(4)),
 });
 
 /** Codec of {@link FederationCall}. */

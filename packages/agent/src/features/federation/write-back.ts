@@ -55,11 +55,13 @@ export function planWriteBack(
   state: State,
   { names, isForced }: WriteBackRequest,
 ): readonly WriteBackStep[] {
-  const found = new Map<number, readonly SetAsideItem[]>();
+  const found = new Map<number, ReadonlyMap<string, SetAsideItem>>();
   return names.map(({ atIndex, key }) => {
-    const items = found.get(atIndex) ?? [...setAsideAt(state, atIndex)];
+    const items =
+      found.get(atIndex) ??
+      new Map(Array.from(setAsideAt(state, atIndex), (one) => [one.key, one]));
     found.set(atIndex, items);
-    const item = items.filter((one) => one.key === key).at(-1);
+    const item = items.get(key);
     return item === undefined ? { fate: 'unknown' } : stepOf(state, item, isForced);
   });
 }

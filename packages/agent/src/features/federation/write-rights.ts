@@ -19,10 +19,12 @@ const managing: AclDemand = { resource: 'acl', name: '', access: 'write' };
 /**
  * The rights that a global write needs in this datacenter, even if another datacenter forwarded it.
  * They depend only on the written items, because the forwarding datacenter could claim anything and
- * may have no access control.
+ * may have no access control. A write-back needs only `acl:write`, with which the caller could give
+ * itself every other right.
  */
 export const globalWriteRule: AccessRule<FederationWriteCall, never> = demandAll(
-  ({ command }, state, may) => {
+  ({ command, isWriteBack }, state, may) => {
+    if (isWriteBack === true) return [managing];
     const read = commandCodec.decode(command);
     // The endpoint itself refuses malformed commands.
     if (isMalformed(read) || read.action.type !== 'write') return [];

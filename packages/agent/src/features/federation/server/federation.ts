@@ -37,7 +37,7 @@ import { actionOf, leaderlessReport, type Reporter, reportOf } from './federatio
 import { FederationStore } from './federation-store.js';
 import { objectionToWish } from './federation-trial.js';
 import { FederationUpkeep } from './federation-upkeep.js';
-import { GlobalWriter } from './global-writer.js';
+import { type GlobalWriteOptions, GlobalWriter } from './global-writer.js';
 import { reasoned } from './join-refusal.js';
 import { objectionToOwnWrite } from './own-write.js';
 import { refusalText } from './refusal-texts.js';
@@ -286,13 +286,11 @@ export class Federation {
   writeBack(request: WriteBackRequest, token: string): Promise<readonly WriteBackFate[]> {
     return writeItemsBack(request, {
       state: () => this.#options.holder.state,
-      write: (operations) => this.write(operations, token),
+      write: (operations) => this.write(operations, token, { isWriteBack: true }),
     });
   }
 
-  /**
-   * Makes a secondary compare all data with the primary at once. A primary has nothing to compare.
-   */
+  /** Makes a secondary compare all data with the primary at once. */
   #compareAnew(): void {
     if (!isPrimary(this.#store.state, this.#options.context.config.datacenter)) this.#renew();
   }
@@ -325,18 +323,19 @@ export class Federation {
   async write(
     operations: readonly WriteOperation[],
     token: string = '',
+    options: GlobalWriteOptions = {},
   ): Promise<GlobalWriteReceipt> {
     for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
-    return await this.#writer.write(operations, token);
+    return await this.#writer.write(operations, token, options);
   }
 
   /** Writes global data on this server's own behalf; see {@link objectionToOwnWrite}. */
   async writeOwn(operations: readonly WriteOperation[]): Promise<GlobalWriteReceipt> {
     const { datacenter } = this.#options.context.config;
-    for (const gate of this.#gates) gate.beforeSend?.({ operations, token: '' });
-    return await this.#writer.write(operations, '', ({ primary }) =>
-      objectionToOwnWrite({ datacenter, primary, isLeading: this.#replicator !== undefined }),
-    );
+    return await this.write(operations, '', {
+      objectionTo: ({ primary }) =>
+        objectionToOwnWrite({ datacenter, primary, isLeading: this.#replicator !== undefined }),
+    });
   }
 
   /**

@@ -30,6 +30,12 @@ export interface GlobalWriteRequest {
   readonly operations: readonly WriteOperation[];
   /** The caller's token; empty: the caller has none, or is this datacenter itself. */
   readonly token: string;
+  readonly isWriteBack?: boolean | undefined;
+}
+
+export interface GlobalWriteOptions extends Pick<GlobalWriteRequest, 'isWriteBack'> {
+  /** Called before each attempt. An error that it returns ends the write. */
+  readonly objectionTo?: (claim: Claim) => RequestError | undefined;
 }
 
 export interface GlobalWriterOptions {
@@ -60,13 +66,11 @@ export class GlobalWriter {
 
   /**
    * Writes global data. Rejects with a RequestError that says whether the write may have happened.
-   *
-   * @param objectionTo called before each attempt. An error that it returns ends the write.
    */
   async write(
     operations: readonly WriteOperation[],
     token: string = '',
-    objectionTo?: (claim: Claim) => RequestError | undefined,
+    { objectionTo, isWriteBack }: GlobalWriteOptions = {},
   ): Promise<GlobalWriteReceipt> {
     const { clock, rng, holdTimeoutMs } = this.#options;
     const id = drawId(rng);
@@ -80,7 +84,7 @@ export class GlobalWriter {
       if (doubt !== undefined && !isSameClaim(doubt.claim, claim)) throw doubt.error;
       const objection = objectionTo?.(claim);
       if (objection !== undefined) throw doubt?.error ?? objection;
-      const verdict = await this.#attempt({ claim, id, operations, token });
+      const verdict = await this.#attempt({ claim, id, operations, token, isWriteBack });
       if (verdict.type === 'done') return await this.#whenHeld(verdict);
       if (verdict.isUncertain) doubt ??= { claim, error: verdict.error };
       if (verdict.isFinal || clock.nowMs() >= untilMs) throw doubt?.error ?? verdict.error;

@@ -47,7 +47,8 @@ export class WriteExchange {
    * Sends a write to the leader of the primary, which may be this server. If the primary is another
    * datacenter, the primary uses the token to check the caller's rights.
    */
-  async send({ claim, id, operations, token }: GlobalWriteRequest): Promise<GlobalWriteResult> {
+  async send(write: GlobalWriteRequest): Promise<GlobalWriteResult> {
+    const { claim, id, operations, token, isWriteBack } = write;
     const { datacenter, store, rng } = this.#options;
     const { primary } = claim;
     const action: RoleAction = { type: 'write', claim, id, operations };
@@ -57,7 +58,7 @@ export class WriteExchange {
     try {
       const route = { kind: 'write', from: datacenter, to: primary } as const;
       const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
-      const call = { from: route.from, command, seals };
+      const call = { from: route.from, command, seals, isWriteBack };
       return await this.#options
         .gateway()
         .serve(federationWrite, call, { datacenter: primary, token });

@@ -7,6 +7,7 @@ import { treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
+import { roleOf } from '../../federation/table.js';
 import { reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
 import { HopsGauge } from './hops-gauge.js';
@@ -67,9 +68,14 @@ export function reachServer({ context, router, connections, holder, use }: Serve
     datacenters,
     mayLearn,
     answers: [
-      bind(reachList, (_, { neighbour }) =>
-        list().filter(({ datacenter }) => mayLearn(neighbour, datacenter)),
-      ),
+      bind(reachList, (_, { neighbour }) => {
+        // The members of a federation know of each other, also where they may not call each other.
+        const { members = [] } = roleOf(holder.state).record ?? {};
+        const known = members.includes(neighbour ?? own) ? members : [];
+        return list().filter(
+          ({ datacenter }) => known.includes(datacenter) || mayLearn(neighbour, datacenter),
+        );
+      }),
     ],
     methods: [[REACH_METHOD, async ({ peer }, body) => reach.answer(peer, body)]],
     start() {

@@ -102,9 +102,18 @@ export function wordsOf(view: FederationView): readonly string[] {
           `${closed.name} takes no global writes: it waits for ${waiting.map(({ name }) => name).join(', ') || 'answers'}. With -force it goes on without them; what they alone hold is merged when they return, or set aside there.`,
         ]),
     ...foreignWordsOf(view),
-    ...silent.map(({ name, error }) => `${name} cannot be asked and stays as it is: ${error}`),
+    ...silent.map(
+      ({ name, state, error }) =>
+        `${name} ${SILENCES[state] ?? 'cannot be asked'} and stays as it is: ${error}`,
+    ),
   ];
 }
+
+/** Words for datacenters that do answer, but not with their state. */
+const SILENCES: Readonly<Record<string, string>> = {
+  refused: 'refuses this token',
+  unready: 'is not ready',
+};
 
 /** Describes the datacenters of other federations, and the steps to unite them with this one. */
 export function foreignWordsOf(view: FederationView): readonly string[] {

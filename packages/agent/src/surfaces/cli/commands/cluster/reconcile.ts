@@ -41,13 +41,9 @@ export const clusterReconcile: CliCommand = {
     const isForced = flags.isOn('force');
     if (!(await isConfirmed(context, wordsOf(before), isForced))) return 2;
     if (isForced) await goOn(client, before);
-    const asked = before.members.filter(({ name }) => name !== before.leading.primary);
-    await Promise.all(
-      asked.map(({ name }) => change(client, 'compare', { dc: name }).catch(ignoreRefusal)),
-    );
-    const after = await untilReconciled(context);
-    tell(context, after);
-    return isReconciled(after) && after.silent.length === 0 ? 0 : 1;
+    const { after, uncompared } = await untilReconciled(context, before);
+    tell(context, after, uncompared);
+    return isReconciled(after) && after.silent.length + uncompared.length === 0 ? 0 : 1;
   },
 };
 
@@ -109,23 +105,59 @@ async function goOn(client: ApiClient, before: FederationView): Promise<void> {
   });
 }
 
-async function untilReconciled({ client, host }: CommandContext): Promise<FederationView> {
+/**
+ * Asks each secondary once to compare its data, also one that begins to answer only later, and waits
+ * for the results.
+ *
+ * @returns the last view, and a sentence for each secondary that could not be made to compare.
+ */
+async function untilReconciled(
+  { client, host }: CommandContext,
+  before: FederationView,
+): Promise<{ readonly after: FederationView; readonly uncompared: readonly string[] }> {
   host.progress?.describe('Waiting until all datacenters hold the same global data');
-  for (let waitedMs = 0; ; waitedMs += LOOK_INTERVAL_MS) {
-    const now = await lookAround(client);
-    if (isLevel(now) || isDeserted(now) || waitedMs >= COMPARE_WAIT_MS) return now;
+  const comparing = new Set<string>();
+  const missing = ({ members, leading }: FederationView): readonly string[] =>
+    members
+      .map(({ name }) => name)
+      .filter((name) => name !== leading.primary && !comparing.has(name));
+  const errors = new Map<string, string>();
+  const compare = (name: string): Promise<unknown> =>
+    change(client, 'compare', { dc: name }).then(
+      () => comparing.add(name),
+      (error: unknown) => {
+        // A token that lacks the right would fail again and again.
+        if (error instanceof AgentError && silentState(error) === 'refused') throw error;
+        errors.set(name, ignoreRefusal(error));
+      },
+    );
+  for (let after = before, waitedMs = 0; ; waitedMs += LOOK_INTERVAL_MS) {
+    await Promise.all(missing(after).map(compare));
+    after = await lookAround(client);
+    const isDone = isLevel(after) && missing(after).length === 0;
+    if (isDone || isDeserted(after) || waitedMs >= COMPARE_WAIT_MS) {
+      const failed = missing(after).filter((name) => errors.has(name));
+      return {
+        after,
+        uncompared: failed.map((name) => `${name} has not compared its data: ${errors.get(name)}`),
+      };
+    }
     await host.pause(LOOK_INTERVAL_MS);
   }
 }
 
-function tell({ flags, say }: CommandContext, after: FederationView): void {
+function tell(
+  { flags, say }: CommandContext,
+  after: FederationView,
+  uncompared: readonly string[],
+): void {
   const all = [...after.members, ...after.foreign, ...after.silent];
-  const isDone = isReconciled(after);
+  const isDone = isReconciled(after) && uncompared.length === 0;
   if (flags.text('format') === 'json') {
     const outcome = {
       IsReconciled: isDone,
       Datacenters: all.map(objectOf),
-      Advice: adviceOf(after),
+      Advice: [...uncompared, ...adviceOf(after)],
     };
     say(JSON.stringify(outcome, undefined, 2));
     return;
@@ -144,7 +176,7 @@ function tell({ flags, say }: CommandContext, after: FederationView): void {
     [
       formatTable([COLUMNS, ...rows]),
       '',
-      outcomeOf(after),
+      ...(uncompared.length > 0 ? uncompared : [outcomeOf(after)]),
       ...foreignWordsOf(after),
       ...(isAside ? ['"datacenter set-aside", asked there, lists what was set aside.'] : []),
     ].join('\n'),

@@ -100,7 +100,7 @@ async function writeItemsBack(
   const newest = newestOf(items);
   const planned = await previewWriteBack(context, newest);
   const plan = [
-    `Written again as they were when they were set aside: ${countAndKeys(planned.written)}.`,
+    `To be written again as they were when they were set aside: ${countAndKeys(planned.written)}.`,
     ...(planned.same.length > 0 ? [`As they were already: ${planned.same.length}.`] : []),
     ...(planned.changed.length > 0
       ? [
@@ -136,7 +136,7 @@ async function forget(context: CommandContext, items: readonly JsonView[]): Prom
   if (!(await isConfirmed(context, plan))) return 2;
   // Print the items as JSON before deleting them: this output will be their only copy.
   if (isForTools) show(context, items);
-  const last = Math.max(...items.map(indexOf));
+  const last = items.reduce((most, item) => Math.max(most, indexOf(item)), 0);
   const query = { 'up-to': String(last) };
   const call = { method: 'DELETE', path: SET_ASIDE_PATH, query } as const;
   await attempt('Error forgetting what was set aside', client.json(call));

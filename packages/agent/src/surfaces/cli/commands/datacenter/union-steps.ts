@@ -2,9 +2,10 @@ import { AgentError } from '../../../../errors.js';
 import { view } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import type { JsonView } from '../../json-view.js';
+import { warnOfCutOff } from './cut-off.js';
 import { itemName } from './item-name.js';
 import { isOpen, planOfPromotion, promote } from './promote.js';
-import { change, checkChange, standingOf } from './standing.js';
+import { change, checkChange, membersOf, standingOf } from './standing.js';
 import { planOfSwitch, switchPrimary } from './switch.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
@@ -78,8 +79,11 @@ async function wordsOf(
       ];
     case 'promote':
       return await planOfPromotion(context, standing);
-    case 'switch':
-      return planOfSwitch(step.at, step.name);
+    case 'switch': {
+      const others = membersOf(standing).filter((name) => name !== step.name);
+      const warning = await warnOfCutOff(client, { primary: step.name, others });
+      return [...planOfSwitch(step.at, step.name), ...warning];
+    }
     case 'join':
       // Skip the comparison of data if an earlier step of this plan creates the primary: that
       // primary does not exist yet.

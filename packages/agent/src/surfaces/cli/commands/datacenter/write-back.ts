@@ -56,7 +56,9 @@ async function ask(
       query,
       body: JSON.stringify(names),
     } as const;
-    const answer = await view('Error writing back what was set aside', client, call);
+    const doneCount = more.plan ? 0 : (keys['written']?.length ?? 0);
+    const words = `Error writing back what was set aside${doneCount === 0 ? '' : `, after ${doneCount} items`}`;
+    const answer = await view(words, client, call);
     for (const [place, fate] of answer.items().entries()) {
       keys[fate.text()]?.push(names[place]?.Key ?? '');
     }
