@@ -169,8 +169,10 @@ export function createRequestPath(
 export function serverAuthorizer({ config, clock }: PoolContext, server: Server): Authorizer {
   const { acl, datacenter } = config;
   if (acl.isEnabled !== true) return openAuthorizer;
+  const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
   return aclAuthorizer({
     datacenter,
+    setupSecret: primary === datacenter ? undefined : acl.tokens.initialManagement,
     defaultPolicy: acl.defaultPolicy,
     isListingGuarded: acl.enableKeyListPolicy,
     state: () => server.role.state,

@@ -49,7 +49,7 @@ test('the health of many instances on one node takes linear work', () => {
     expect(found.map(({ checks }) => checks.map(({ checkId }) => checkId))).toEqual(
       [...ids].sort().map((id) => [id]),
     );
-    expect(explainService(state, 'web')?.isWorking).toBe(true);
+    expect(explainService(state, 'web', () => true)?.isWorking).toBe(true);
   });
   expect(visits).toBeLessThan(VISITS_MAX);
 });

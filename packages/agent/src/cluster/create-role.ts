@@ -41,10 +41,10 @@ export function createServerRole(parts: ServerParts, halves: readonly ServerHalf
     ...(write === undefined ? {} : { writeGlobally: write }),
     withinBounds,
     verifyLeadership: () => consensus.verifyLeadership(),
-    async serve(name, request, token, neighbour) {
+    async serve(name, request, token, neighbour, may = () => false) {
       const answer = answers.get(name);
       if (answer === undefined) throw new RequestError('INVALID', `rpc: can't find method ${name}`);
-      return await answer[1](request as never, { token, neighbour });
+      return await answer[1](request as never, { token, neighbour, may });
     },
   };
 }

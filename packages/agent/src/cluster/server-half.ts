@@ -3,6 +3,7 @@ import type { WriteOperation } from '@konsul/replicator/core';
 import type { ConnectionPool, PortListener, RpcHandler, RpcServer } from '@konsul/rpc';
 import type { Serf } from '@konsul/serf';
 import type { DataDirectory } from '../config/data-directory.js';
+import type { AclVerdict } from '../request/access-rule.js';
 import type { ServerEndpoint } from '../request/endpoint.js';
 import type { RequestGateway } from '../request/gateway.js';
 import type { RequestPath } from '../request/request-path.js';
@@ -119,6 +120,8 @@ export type CreateHalf<Half extends ServerHalf = ServerHalf> = (server: ServerPa
 /** The caller of an endpoint. */
 export interface Asker {
   readonly token: string;
+  /** The rights of the token, for answers from which the endpoint's rule cannot remove items. */
+  readonly may: AclVerdict;
   /** The caller's datacenter, if it is another one. */
   readonly neighbour: string | undefined;
 }

@@ -62,6 +62,11 @@ export interface AclVerdict {
    * global data. Returns undefined if the caller simply lacks the right.
    */
   reasonAgainst?(demand: AclDemand): string | undefined;
+  /**
+   * Present only while the caller's rights come from the server's configuration, because the
+   * datacenter has no tokens yet. @throws RequestError NOT_READY
+   */
+  requireTokens?(): never;
 }
 
 /** The caller's rights on data that all datacenters share. */

@@ -218,7 +218,7 @@ export class LocalService {
     const { consistency } = wanted ?? {};
     if (consistency === 'consistent') await this.#role.verifyLeadership();
     const { token, route } = call.options;
-    const value = await this.#role.serve(endpoint.name, call.request, token, route?.at(-1));
+    const value = await this.#role.serve(endpoint.name, call.request, token, route?.at(-1), may);
     const metadata = this.#metadata(0, 'default');
     return await showAnswer(call, { value, metadata }, { may, parts: this.#parts });
   }

@@ -3,6 +3,7 @@ import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import type { CommandResult } from '../store/command-result.js';
 import type { State } from '../store/state.js';
 import type { WaitableWatchSet } from '../store/watch-set.js';
+import type { AclVerdict } from './access-rule.js';
 import type { ServerFacts } from './endpoint.js';
 
 /** The result of a write to global data. */
@@ -71,7 +72,14 @@ export interface ServerRole {
   verifyLeadership(): Promise<void>;
   /**
    * Handles a request to an endpoint that is not answered from the replicated state. `token` is the
-   * caller's ACL token. `neighbour` is the other datacenter that the request comes from, if any.
+   * caller's ACL token, and `may` its rights. `neighbour` is the other datacenter that the request
+   * comes from, if any.
    */
-  serve(name: string, request: unknown, token: string, neighbour?: string): Promise<unknown>;
+  serve(
+    name: string,
+    request: unknown,
+    token: string,
+    neighbour?: string,
+    may?: AclVerdict,
+  ): Promise<unknown>;
 }

@@ -221,7 +221,7 @@ export class Site {
       serve: async (name, request, token, neighbour) => {
         const answer = this.#leading().answers.get(name);
         if (answer === undefined) throw new RequestError('INVALID', `can't find method ${name}`);
-        return await answer(request as never, { token, neighbour });
+        return await answer(request as never, { token, may: () => true, neighbour });
       },
     };
   }

@@ -24,8 +24,10 @@ export function whileOn<Request, Response>(
 ): AccessRule<Request, Response> {
   return {
     ...rule,
-    authorise: (request, state, may) =>
-      may.bearer === undefined ? ACL_DISABLED : rule.authorise(request, state, may),
+    authorise(request, state, may) {
+      may.requireTokens?.();
+      return may.bearer === undefined ? ACL_DISABLED : rule.authorise(request, state, may);
+    },
   };
 }
 

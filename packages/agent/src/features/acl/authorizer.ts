@@ -1,8 +1,9 @@
-import type { AclDemand, AclVerdict } from '../../request/access-rule.js';
+import { isSameSecret } from '../../kit/same-secret.js';
+import type { AclDemand, AclResource, AclVerdict } from '../../request/access-rule.js';
 import type { Authorizer } from '../../request/authorizer.js';
 import { RequestError } from '../../request/request-error.js';
 import { type State, treeOf } from '../../store/state.js';
-import { otherPrimary } from '../federation/table.js';
+import { otherPrimary, roleOf } from '../federation/table.js';
 import { bearerOf, verdictFrom } from './bearer-verdict.js';
 import { anonymousToken } from './built-in.js';
 import { rulesOfToken, watchRulesOf } from './caller-rules.js';
@@ -29,6 +30,11 @@ export interface AclAuthorizerOptions {
    * message, or undefined if no reason is known.
    */
   hindrance?(): string | undefined;
+  /**
+   * The secret of the token that may set up a secondary datacenter until the primary's tokens have
+   * arrived. They come over a link, and creating that link needs a token.
+   */
+  readonly setupSecret?: string | undefined;
 }
 
 /** Token values that had a built-in meaning in early Consul versions; they are refused. */
@@ -45,11 +51,15 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     watchRights(secretId, watch) {
       const state = options.state();
       const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);
-      if (token === undefined) return Infinity;
+      if (token === undefined) {
+        // The rights of the setup token end without a change to that token.
+        return isSetupToken(options, secretId) ? 0 : Infinity;
+      }
       watchRulesOf(state, token, watch);
       return token.expirationTimeMs || Infinity;
     },
     verdictOf(secretId) {
+      if (isSetupToken(options, secretId)) return setupVerdict(notReady(options));
       const state = options.state();
       const token = findToken(options, secretId);
       const { datacenter, defaultPolicy } = options;
@@ -89,13 +99,57 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   const token = tokensOf(state).bySecret(secret);
   if (token !== undefined && !isExpired(token, options.wallMs())) return token;
   if (secret === anonymousToken.secretId) return nobody;
-  if (treeOf(state, policyTable).size === 0) {
-    const hindrance = options.hindrance?.();
-    const reason = hindrance === undefined ? '' : `: ${hindrance}`;
-    throw new RequestError('NOT_READY', `the leader has yet to set up access control${reason}`);
-  }
+  if (token === undefined && isAwaitingTokens(state, options.datacenter)) throw notReady(options);
   const isBegun = treeOf(state, bootstrapTable).size > 0;
   const before =
     'ACL system must be bootstrapped before making any requests that require authorization: ';
   throw new RequestError('DENIED', `${isBegun ? '' : before}ACL not found`);
+}
+
+/**
+ * Whether a datacenter may still lack tokens that are valid: its leader has not created the first
+ * ones, or it has not finished its first copy of the primary's global data.
+ */
+export function isAwaitingTokens(state: State, datacenter: string): boolean {
+  if (treeOf(state, policyTable).size === 0) return true;
+  return otherPrimary(state, datacenter) !== undefined && roleOf(state).line.length === 0;
+}
+
+function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
+  const reason = hindrance?.();
+  const text = 'the leader has yet to set up access control';
+  return new RequestError('NOT_READY', reason === undefined ? text : `${text}: ${reason}`);
+}
+
+function isSetupToken(options: AclAuthorizerOptions, secretId: string): boolean {
+  const state = options.state();
+  return (
+    isAwaitingTokens(state, options.datacenter) &&
+    tokensOf(state).bySecret(secretId) === undefined &&
+    isSameSecret(secretId, options.setupSecret ?? '')
+  );
+}
+
+/** The most that the setup token may do. `acl:write` is the right to restore a backup. */
+const SETUP_ACCESS: Readonly<Partial<Record<AclResource, 'read' | 'write'>>> = {
+  acl: 'write',
+  agent: 'write',
+  keyring: 'write',
+  operator: 'write',
+  node: 'read',
+  service: 'read',
+};
+
+/**
+ * The rights of the setup token. All other requests fail with `error`, so that they are repeated
+ * later: a read would miss the global data, and a write of global data would keep the datacenter
+ * from joining its federation.
+ */
+function setupVerdict(error: RequestError): AclVerdict {
+  const requireTokens = (): never => {
+    throw error;
+  };
+  const may = ({ resource, access }: AclDemand): boolean =>
+    [access, 'write'].includes(SETUP_ACCESS[resource] ?? '') || requireTokens();
+  return Object.assign(may, { bearer: { accessorId: '', isAnonymous: false }, requireTokens });
 }

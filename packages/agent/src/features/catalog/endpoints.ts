@@ -51,13 +51,8 @@ import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
-import {
-  instancesOfService,
-  listServices,
-  type ServiceInstance,
-  type ServiceTags,
-  servicesOfNode,
-} from './services.js';
+import { listServices, type ServiceTags, visibleTags } from './service-tags.js';
+import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
 import { deregistrationDemands, registrationDemands } from './write-rights.js';
 
 const registerCodec: Codec<RegisterCommand> = entryCodec(registerCommand);
@@ -96,7 +91,15 @@ export const catalogListServices: ReadEndpoint<
 > = {
   name: 'Catalog.ListServices',
   kind: 'read',
-  rule: listOf(({ service }, may) => may(serviceRead(service))),
+  rule: {
+    authorise: () => undefined,
+    show(services, may) {
+      const readable = services.filter(({ service }) => may(serviceRead(service)));
+      const value = readable.map((one) => visibleTags(one, may));
+      const isWhole = services.every(({ tags }, at) => value[at]?.tags.length === tags.length);
+      return { value, isTrimmed: !isWhole };
+    },
+  },
   request: nodesRequestCodec,
   response: servicesCodec,
   read: (state, { nodeMeta }, watch) => listServices(state, watch, nodeMetaFilter(nodeMeta)),

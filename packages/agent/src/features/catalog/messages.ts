@@ -15,7 +15,8 @@ import type { CatalogNode, HealthCheck, NodeService, TextMap } from './model.js'
 import type { NodeDump } from './nodes.js';
 import { checkCodec, nodeCodec, serviceCodec } from './records.js';
 import type { ServiceHealth } from './service-health.js';
-import type { ServiceInstance, ServiceTags } from './services.js';
+import type { ServiceTags } from './service-tags.js';
+import type { ServiceInstance } from './services.js';
 
 /** The request for nodes, or for objects on them. */
 export interface NodesRequest {
@@ -99,7 +100,7 @@ export const nodesCodec: Codec<readonly CatalogNode[]> = listCodec(nodeCodec);
 
 /** Codec of services with their tags. */
 export const servicesCodec: Codec<readonly ServiceTags[]> = listCodec(
-  messageCodec<ServiceTags>({ service: text(1), tags: texts(2) }),
+  messageCodec({ service: text(1), tags: texts(2) }),
 );
 
 /** Codec of service instances without their checks. */

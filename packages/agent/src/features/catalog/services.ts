@@ -142,63 +142,6 @@ export function servicesOfNode(
   };
 }
 
-/** A service, with the sorted tags of all its instances. */
-export interface ServiceTags {
-  readonly service: string;
-  readonly tags: readonly string[];
-}
-
-/** Every service with its tags, by name. */
-export function listServices(
-  state: State,
-  watch: WatchSet,
-  nodeFilter?: (node: CatalogNode) => boolean,
-): QueryAnswer<Sifted<ServiceTags>> {
-  // Only a filter reads nodes. Without one, do not watch them.
-  if (nodeFilter !== undefined) watch.addPrefix(nodeTable.name, '');
-  const entries = treeOf(state, serviceTable, 'service').entriesWatched('', watch);
-  const instances = sift(entries, ({ value }) => {
-    if (nodeFilter === undefined) return value;
-    const node = treeOf(state, nodeTable).get(tableKey(value.node));
-    return node !== undefined && nodeFilter(node) ? value : passedOver;
-  });
-  const index =
-    nodeFilter === undefined
-      ? tablesIndex(state, serviceTable)
-      : tablesIndex(state, nodeTable, serviceTable);
-  return { index, value: tagsOfServices(instances) };
-}
-
-/**
- * Collects the tags of each service from instances that are sorted by service. Names that differ in
- * letter case count as separate services.
- */
-function* tagsOfServices(
-  instances: Sifted<NodeService>,
-): Generator<ServiceTags | typeof passedOver> {
-  let key = '';
-  let spellings = new Map<string, Set<string>>();
-  for (const instance of instances) {
-    if (instance !== passedOver) {
-      const { service, tags } = instance;
-      if (!spellings.has(service) && tableKey(service) !== key) {
-        yield* listed(spellings);
-        spellings = new Map();
-        key = tableKey(service);
-      }
-      const known = spellings.get(service) ?? new Set();
-      spellings.set(service, known);
-      for (const tag of tags) known.add(tag);
-    }
-    yield passedOver;
-  }
-  yield* listed(spellings);
-}
-
-function listed(tagsByService: ReadonlyMap<string, ReadonlySet<string>>): readonly ServiceTags[] {
-  return Array.from(tagsByService, ([service, tags]) => ({ service, tags: [...tags].sort() }));
-}
-
 /** Whether an instance has all of these tags, regardless of letter case. */
 export function hasTags(service: Pick<NodeService, 'tags'>, wanted: readonly string[]): boolean {
   return wanted.every((tag) => {

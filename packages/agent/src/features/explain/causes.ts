@@ -46,6 +46,7 @@ export type CauseName =
   | 'no-way'
   | 'route-lost'
   | 'no-leader'
+  | 'no-tokens'
   | 'primary-unreachable'
   | 'node-left'
   | 'node-failed'
@@ -57,6 +58,7 @@ export type CauseName =
   | 'not-registered'
   | 'service-cut-off'
   | 'service-elsewhere'
+  | 'instances-hidden'
   | 'not-joined'
   | 'unknown';
 
@@ -213,6 +215,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'has no leader, and accepts no writes',
     cure: 'Start servers until a majority of the voters runs. If they are lost for good: konsul cluster recover.',
   },
+  'no-tokens': {
+    text: 'has no tokens yet, and serves no request that needs one',
+    cure: 'Link it with the primary datacenter, by konsul operator area create and area join or by konsul join -wan, or restore its backup. The management token of its security file may do that.',
+  },
   'primary-unreachable': {
     text: 'is the primary of the federation and is not reached or has no leader, so global data cannot be written here',
     cure: 'Repair the primary or the link to it; local data and reads of global data work meanwhile. If it is lost for good, make another datacenter the primary: konsul datacenter promote.',
@@ -256,6 +262,10 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   'service-elsewhere': {
     text: 'is registered only in other datacenters',
     cure: 'Examine it there: konsul explain -datacenter=DATACENTER SERVICE. Callers here find it as SERVICE.service.global.consul, or by naming its datacenter.',
+  },
+  'instances-hidden': {
+    text: 'has instances or proxies that this token may not read, and that were not examined',
+    cure: 'Give a token with node:read on their nodes and service:read on the proxies, by -token or CONSUL_HTTP_TOKEN.',
   },
   'not-joined': {
     text: 'was never joined, or its servers have been forgotten',

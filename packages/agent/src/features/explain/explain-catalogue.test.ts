@@ -36,15 +36,15 @@ test('a service works while one instance does, and each unhealthy one has its re
     status: 'critical',
     notes: 'new disk',
   } as const;
-  expect(explainService(log.state, 'web')).toBeUndefined();
+  expect(explainService(log.state, 'web', () => true)).toBeUndefined();
   register('a', ill);
-  expect(shown(explainService(log.state, 'Web') as Verdict)).toEqual([
+  expect(shown(explainService(log.state, 'Web', () => true) as Verdict)).toEqual([
     false,
     'checks-failing: web-1 on a: db is critical: timeout',
   ]);
   register('b', resting);
   register('c');
-  expect(shown(explainService(log.state, 'web') as Verdict)).toEqual([
+  expect(shown(explainService(log.state, 'web', () => true) as Verdict)).toEqual([
     true,
     'checks-failing: web-1 on a: db is critical: timeout',
     'maintenance: web-1 on b: reason: new disk',
@@ -78,7 +78,8 @@ test("a service's failing proxy is named, unless it only repeats the service's f
       checks: checks.map((check) => checkWith({ node, serviceId: 'side', ...check })),
     });
   };
-  const web = (): readonly unknown[] => shown(explainService(log.state, 'web') as Verdict);
+  const web = (): readonly unknown[] =>
+    shown(explainService(log.state, 'web', () => true) as Verdict);
   const stopped = 'proxy-failing: side on a: port is critical';
   proxyOn('a', { checkId: 'port', status: 'critical' });
   expect(web()).toEqual([false, stopped]);

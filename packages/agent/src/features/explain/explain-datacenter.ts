@@ -35,13 +35,19 @@ export function explainDatacenter(findings: DatacenterFindings): Verdict {
   const answering = servers.filter(({ condition }) => condition !== undefined);
   const hasLeader = answering.some(({ condition }) => condition?.leader !== '');
   const isLeaderless = answering.length > 0 && !hasLeader;
-  const causes = [
+  // Report it only if no server has tokens: a new server lacks them until it has caught up.
+  const problems = answering.map(({ condition }) => condition?.tokensProblem);
+  const tokensProblem = hasLeader && !problems.includes(undefined) ? problems.at(-1) : undefined;
+  const causes: readonly Cause[] = [
     ...gateways.causes,
     ...servers.flatMap(causesOfServer),
     ...joins.map(({ cause, detail, address }) => ({ cause, subject: address, evidence: [detail] })),
     ...(isLeaderless ? [leaderless(gateways.findings, answering)] : []),
+    ...(tokensProblem === undefined
+      ? []
+      : [{ cause: 'no-tokens', subject: findings.datacenter, evidence: [tokensProblem] } as const]),
   ];
-  return { isWorking: hasLeader, causes: sortCauses(causes) };
+  return { isWorking: hasLeader && tokensProblem === undefined, causes: sortCauses(causes) };
 }
 
 function leaderless(

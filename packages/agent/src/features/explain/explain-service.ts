@@ -1,6 +1,8 @@
+import type { AclVerdict } from '../../request/access-rule.js';
 import { allOf } from '../../store/sifted.js';
 import type { State } from '../../store/state.js';
 import { ignoredWatches } from '../../store/watch-set.js';
+import { isVisibleInstance } from '../catalog/instance-query.js';
 import { CONNECT_PROXY } from '../catalog/mesh.js';
 import { meshInstancesOf } from '../catalog/mesh-instances.js';
 import type { FailoverTarget } from '../catalog/model.js';
@@ -24,24 +26,46 @@ export interface ServiceVerdict extends Verdict {
 /**
  * Tells whether a service works, and why its unhealthy instances and proxies fail. It works if one
  * instance is not critical; if it has proxies, the service mesh must reach one, too. Returns
- * undefined if the catalogue has neither an instance nor a proxy of the service.
+ * undefined if the catalogue has neither an instance nor a proxy of the service, or if the caller
+ * may not read the service. Instances that the caller may not read do not count.
  */
-export function explainService(state: State, service: string): ServiceVerdict | undefined {
-  const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] =>
-    allOf(withChecks(state, find(state, { service }, ignoredWatches).value));
+export function explainService(
+  state: State,
+  service: string,
+  may: AclVerdict,
+): ServiceVerdict | undefined {
+  if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
+  let isAnyHidden = false;
+  const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] => {
+    const all = allOf(withChecks(state, find(state, { service }, ignoredWatches).value));
+    const visible = all.filter((instance) => isVisibleInstance(instance, may));
+    isAnyHidden ||= visible.length < all.length;
+    return visible;
+  };
   const instances = healthOf(instancesOfService);
   const inMesh = healthOf(meshInstancesOf);
   const groups = [instances, inMesh].filter((group) => group.length > 0);
-  if (groups.length === 0) return undefined;
+  if (groups.length === 0 && !isAnyHidden) return undefined;
   const ill = instances.filter(isIll);
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
     isAllCritical: instances.every(({ checks }) => worstOf(checks) === 'critical'),
-    isWorking: groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
+    isWorking:
+      groups.length > 0 &&
+      groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
     causes: [
       ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
       ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
+      ...(isAnyHidden
+        ? [
+            {
+              cause: 'instances-hidden',
+              subject: service,
+              evidence: ['access control hides them'],
+            } as const,
+          ]
+        : []),
     ],
   };
 }

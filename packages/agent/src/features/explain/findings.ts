@@ -18,6 +18,8 @@ export interface ServerCondition {
   readonly leader: string;
   readonly voterCount: number;
   readonly isDiskFull: boolean;
+  /** Why the server has no tokens although access control is on. Absent if it has them. */
+  readonly tokensProblem?: string | undefined;
   /**
    * The reason why this server could not dial back to the server that asked. Empty if the dial-back
    * worked or was not requested.

@@ -1,5 +1,5 @@
 import type { Codec } from '../../store/codec.js';
-import { count, flag, many, messageCodec, text, texts } from '../../store/message.js';
+import { count, flag, many, maybe, messageCodec, text, texts } from '../../store/message.js';
 import type { ServerCondition } from './findings.js';
 
 /** Asks a server for its condition. */
@@ -29,6 +29,7 @@ export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerC
   isDiskFull: flag(7),
   backCause: text(8),
   backDetail: text(9),
+  tokensProblem: maybe(text(10)),
 });
 
 /** Asks why something does not work. */

@@ -38,8 +38,16 @@ async function explain(context: RouteContext, request: ApiRequest): Promise<Expl
   const { config } = context;
   const { name, datacenter = request.datacenter } = subjectOf(request.tail, config);
   const isFar = datacenter !== '' && datacenter !== config.datacenter;
-  if (!isFar) return withOwnService(context, name, await askOrLook(context, request, name));
+  if (!isFar) {
+    const explanation = await askOrLook(context, request, name);
+    const own = withOwnService(context, name, explanation);
+    if (own === explanation) return own;
+    const may = await request.verdict();
+    return may({ resource: 'service', name, access: 'read' }) ? own : explanation;
+  }
   const way = askOrLook(context, request, datacenter);
+  // Its result is not needed if the other datacenter answers.
+  way.catch(() => undefined);
   try {
     const { options } = request;
     return await answerWithin(SERVERS_TIMEOUT_MS, context.clock, (signal) =>
@@ -47,7 +55,7 @@ async function explain(context: RouteContext, request: ApiRequest): Promise<Expl
     );
   } catch (error) {
     if (isRefusal(error)) throw error;
-    return await way;
+    return reasonFor(error, await way);
   }
 }
 
@@ -79,10 +87,19 @@ async function askOrLook(
     );
   } catch (error) {
     if (isRefusal(error)) throw error;
-    return await lookAlone();
+    return reasonFor(error, await lookAlone());
   } finally {
     cancel();
   }
+}
+
+/**
+ * Returns the explanation of a datacenter whose servers gave `error` instead of an answer.
+ * @throws that error if the explanation has no cause for it, since it would say that all is well.
+ */
+function reasonFor(error: unknown, explanation: Explanation): Explanation {
+  if (explanation.isWorking && explanation.causes.length === 0) throw error;
+  return explanation;
 }
 
 function isRefusal(error: unknown): boolean {

@@ -3,7 +3,7 @@ import { type AclDemand, type AclVerdict, demandAll, listOf } from '../../reques
 import type { ServerEndpoint } from '../../request/endpoint.js';
 import { servicesCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import type { ServiceTags } from '../catalog/services.js';
+import type { ServiceTags } from '../catalog/service-tags.js';
 import {
   type CoveredDatacenter,
   type GlobalLookup,

@@ -8,7 +8,7 @@ import { cancelled } from '../../request/local-read.js';
 import type { ListFilter } from '../catalog/list-query.js';
 import type { AddressView } from '../catalog/reachable-address.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import type { ServiceTags } from '../catalog/services.js';
+import type { ServiceTags } from '../catalog/service-tags.js';
 import { summaryInstances, summaryServices } from './endpoints.js';
 import type { GlobalLookup, GlobalPiece } from './lookup-messages.js';
 

@@ -9,7 +9,8 @@ import type { CatalogNode, CheckStatus, NodeService } from '../catalog/model.js'
 import { nodeAddress, serviceAddress } from '../catalog/reachable-address.js';
 import { nodeCodec, serviceCodec } from '../catalog/records.js';
 import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
-import { instancesOfService, type ServiceTags, withChecks } from '../catalog/services.js';
+import type { ServiceTags } from '../catalog/service-tags.js';
+import { instancesOfService, withChecks } from '../catalog/services.js';
 
 /**
  * The maximum number of instances that a summary lists individually. Further instances appear only

@@ -1,6 +1,8 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../config/tls-material.js';
 import { VERSION } from '../../../version.js';
+import { isAwaitingTokens } from '../../acl/authorizer.js';
+import { federationServer } from '../../federation/server/federation-server.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { explainName, explainRelay, statusCondition } from '../endpoints.js';
 import type { ServerCondition } from '../findings.js';
@@ -25,14 +27,26 @@ export function explainServer(server: ServerParts): ServerHalf {
     },
     stop: () => stopWatching(),
     answers: [
-      bind(statusCondition, (request, { neighbour }) => {
+      bind(statusCondition, async (request, { neighbour }) => {
         const isVisible = server.use(reachServer).mayLearn(neighbour, request.backDatacenter);
-        return conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
+        const condition = await conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
+        return { ...condition, tokensProblem: tokensProblem(server, neighbour) };
       }),
       bind(explainName, ({ name }, asker) => explainer.explain(name, asker)),
       bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
     ],
   };
+}
+
+function tokensProblem(
+  { context, holder, use }: ServerParts,
+  neighbour: string | undefined,
+): string | undefined {
+  const { acl, datacenter } = context.config;
+  if (acl.isEnabled !== true || !isAwaitingTokens(holder.state, datacenter)) return undefined;
+  // The reason can name datacenters that are hidden from the caller's datacenter.
+  const reason = neighbour === undefined ? use(federationServer).federation.hindrance : undefined;
+  return reason ?? 'its servers have yet to receive or create the first tokens';
 }
 
 async function conditionOf(

@@ -35,7 +35,9 @@ export class Explainer {
     this.#server = server;
     this.#prober = prober;
     this.#nodes = new NodeInquiry(server, prober);
-    this.#relays = new RelayInquiry(server, (datacenter) => this.#knownDatacenter(datacenter));
+    this.#relays = new RelayInquiry(server, (datacenter, asker) =>
+      this.#knownDatacenter(datacenter, asker),
+    );
   }
 
   /**
@@ -49,14 +51,14 @@ export class Explainer {
     const { holder, context } = this.#server;
     const name = asked === '' ? context.config.datacenter : asked;
     const datacenter = name.toLowerCase();
-    const local = explainService(holder.state, name);
+    const local = explainService(holder.state, name, asker.may);
     const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
     const [service, node, place, ofPrimary, ofLeader] = await Promise.all([
       local && withFailover(this.#server, name, asker, local),
       this.#nodes.explain(name, asker),
       this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
       needsPrimary ? this.#primaryCauses(asker) : [],
-      local === undefined ? [] : this.#leaderCauses(),
+      local === undefined ? [] : this.#leaderCauses(asker),
     ]);
     const found = { datacenter: place, service, node };
     const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
@@ -120,10 +122,10 @@ export class Explainer {
    * Explains why this datacenter has no leader. DNS still finds its services then, but their health
    * is not updated, and reads without `?stale` fail.
    */
-  async #leaderCauses(): Promise<readonly Cause[]> {
+  async #leaderCauses(asker: Asker): Promise<readonly Cause[]> {
     const { consensus, context } = this.#server;
     if (consensus.isLeaderKnown) return [];
-    return (await this.#datacenter(context.config.datacenter, [])).causes;
+    return (await this.#datacenter(context.config.datacenter, [], asker)).causes;
   }
 
   async #anyDatacenter(datacenter: string, asker: Asker): Promise<Verdict> {
@@ -139,7 +141,7 @@ export class Explainer {
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
     const mayHaveMoved = !isListed && this.#leftOf(datacenter).length > 0;
     const [verdict, relays] = await Promise.all([
-      this.#knownDatacenter(datacenter),
+      this.#knownDatacenter(datacenter, asker),
       mayHaveMoved ? this.#relays.ask({ datacenter, asked: [datacenter] }, asker) : undefined,
     ]);
     if (verdict === undefined || relays?.isConfirmed !== true) return verdict;
@@ -150,11 +152,11 @@ export class Explainer {
    * Probes a datacenter. Returns undefined if there is neither a link nor a route to it, and none
    * of its servers is known to have left.
    */
-  async #knownDatacenter(datacenter: string): Promise<Verdict | undefined> {
+  async #knownDatacenter(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
     const doors = this.#doorsTo(datacenter);
     const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
     const isKnown = isListed || doors.length > 0 || this.#leftOf(datacenter).length > 0;
-    return isKnown ? await this.#datacenter(datacenter, doors) : undefined;
+    return isKnown ? await this.#datacenter(datacenter, doors, asker) : undefined;
   }
 
   #leftOf(datacenter: string): readonly PoolMember[] {
@@ -170,7 +172,7 @@ export class Explainer {
       .map(({ id, retryJoin }) => ({ pool: pools.byId.get(id), addresses: retryJoin }));
   }
 
-  async #datacenter(datacenter: string, doors: readonly Door[]): Promise<Verdict> {
+  async #datacenter(datacenter: string, doors: readonly Door[], { may }: Asker): Promise<Verdict> {
     const way = this.#server
       .use(reachServer)
       .reach.ways.find((one) => one.datacenter === datacenter);
@@ -181,7 +183,7 @@ export class Explainer {
     const verdict = explainDatacenter(findings);
     const { context, holder } = this.#server;
     if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
-      const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter)];
+      const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
       return { ...verdict, causes };
     }
     if (findings.servers.length > 0) return verdict;
@@ -213,7 +215,7 @@ export class Explainer {
     const datacenter = name.toLowerCase();
     if (!this.#mayLearn(asker, datacenter)) {
       // Probe nothing, so that a hidden datacenter looks like one that does not exist.
-      const evidence = [this.#reachedText(asker)];
+      const evidence = [this.#reachedText(asker), ...lackingRights(name, asker)];
       const causes = [{ cause: 'unknown', subject: name, evidence }] as const;
       return { isWorking: false, causes, isDatacenter: false };
     }
@@ -230,7 +232,11 @@ export class Explainer {
     const isDatacenter = isConfirmed || silenceMs !== undefined;
     const causes = [...verdict.causes, ...relays.causes];
     if (isConfirmed && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
-    const evidence = [this.#reachedText(asker), ...relays.notes];
+    const evidence = [
+      this.#reachedText(asker),
+      ...relays.notes,
+      ...(isDatacenter ? [] : lackingRights(name, asker)),
+    ];
     const cause: Cause =
       silenceMs === undefined
         ? { cause: isMember ? 'no-way' : 'unknown', subject: name, evidence }
@@ -249,4 +255,14 @@ export class Explainer {
     const shown = reached.filter((datacenter) => this.#mayLearn(asker, datacenter));
     return `datacenters with a way from here: ${[context.config.datacenter, ...shown].join(', ')}`;
   }
+}
+
+/** Says that a service or a node would be hidden from the caller, whether or not there is one. */
+function lackingRights(name: string, { may }: Asker): readonly string[] {
+  return (['service', 'node'] as const)
+    .filter((resource) => !may({ resource, name, access: 'read' }))
+    .map(
+      (resource) =>
+        `a ${resource} of this name is hidden from this token, which lacks ${resource}:read`,
+    );
 }

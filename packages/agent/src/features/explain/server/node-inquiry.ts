@@ -37,11 +37,12 @@ export class NodeInquiry {
       .flatMap(({ servers }) => servers)
       .find((server) => tableKey(server.name) === key);
     const known = treeOf(state, nodeTable).get(key);
-    if (member === undefined && known === undefined)
+    const ownName = member?.name ?? known?.node;
+    if (ownName === undefined || !asker.may({ resource: 'node', name: ownName, access: 'read' }))
       return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
     const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
     return explainNode({
-      name: member?.name ?? known?.node ?? name,
+      name: ownName,
       status: member?.status,
       isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,
       failure: member && (await this.#touch(member)),

@@ -33,7 +33,7 @@ async function causesBehind({ cause, isHeard, isVisible }: Hub): Promise<readonl
   const inquiry = new RelayInquiry(server, async () => ({ isWorking: true, causes: [] }));
   const found = await inquiry.ask(
     { datacenter: 'dc3', asked: [] },
-    { token: '', neighbour: 'far' },
+    { may: () => true, token: '', neighbour: 'far' },
   );
   return found.causes.map((one) => one.cause);
 }

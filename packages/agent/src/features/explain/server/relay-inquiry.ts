@@ -27,7 +27,7 @@ export interface RelayOutcome {
  * Probes a datacenter. Resolves to undefined if there is neither a link nor a route to it from
  * here.
  */
-type Probe = (datacenter: string) => Promise<Verdict | undefined>;
+type Probe = (datacenter: string, asker: Asker) => Promise<Verdict | undefined>;
 
 /**
  * Asks the neighbouring datacenters (the peers of the network areas) why they do not relay calls to
@@ -54,7 +54,7 @@ export class RelayInquiry {
     const findings = neighbours.map(async (neighbour): Promise<RelayFinding> => {
       const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
       if (!reached.includes(neighbour)) {
-        const verdict = isVisible ? await this.#probe(neighbour) : undefined;
+        const verdict = isVisible ? await this.#probe(neighbour, asker) : undefined;
         // A new link can carry calls before it is listed as reachable, which needs an answered
         // heartbeat. So the neighbour counts as down only if the probe fails, too.
         if (verdict?.isWorking !== true) {
@@ -89,7 +89,7 @@ export class RelayInquiry {
     if (!this.#server.use(reachServer).reach.mayRelay(neighbour, datacenter)) {
       return reply(this.#denial(neighbour, datacenter));
     }
-    const verdict = await this.#probe(datacenter);
+    const verdict = await this.#probe(datacenter, asker);
     if (verdict !== undefined) return reply(verdict.isWorking ? [] : verdict.causes);
     const { causes, isConfirmed } = await this.ask(request, asker);
     return reply(causes, isConfirmed);

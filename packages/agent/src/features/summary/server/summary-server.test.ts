@@ -203,7 +203,9 @@ test('when all other datacenters are lost, every global answer has the own servi
   const targets = [{ datacenter: 'dc2', instanceCount: 0 }];
   expect(await lookUp('failover', { service: 'only-dc2', targets })).toEqual([]);
   const list = answerOf(siteOf('dc1'), summaryServices.name);
-  const services = (await list({}, { neighbour: undefined })) as { service: string }[];
+  const services = (await list({}, { neighbour: undefined, may: () => true })) as {
+    service: string;
+  }[];
   expect(services.map(({ service }) => service)).toEqual(['only-dc1', 'web']);
 });
 
@@ -217,8 +219,14 @@ test('the services of all datacenters are listed with the tags of all', async ()
     { service: 'db', tags: ['v2'] },
     { service: 'web', tags: ['v3'] },
   ];
-  expect(await list({}, { neighbour: undefined })).toEqual(everywhere);
-  expect(await list({}, { neighbour: 'dc2' })).toEqual([{ service: 'web', tags: [] }]);
+  expect(await list({}, { neighbour: undefined, may: () => true })).toEqual(everywhere);
+  expect(await list({}, { neighbour: 'dc2', may: () => true })).toEqual([
+    { service: 'web', tags: [] },
+  ]);
+  const withNodes = (...names: string[]): unknown =>
+    list({}, { may: ({ name }: { name: string }) => names.includes(name) });
+  expect(await withNodes('dc3-a')).toEqual([{ service: 'db', tags: [] }, everywhere[1]]);
+  expect(await withNodes('dc1-a')).toEqual(everywhere.map((one) => ({ ...one, tags: [] })));
 });
 
 test('a datacenter that speaks in the name of another one is refused and counted', async () => {

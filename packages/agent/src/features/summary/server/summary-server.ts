@@ -42,10 +42,10 @@ export function summaryServer(server: ServerParts): SummaryHalf {
       bind(statusSummary, tell),
       bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
       bind(summaryPlaces, ({ service }, { neighbour }) => finder.placesOf(service, neighbour)),
-      bind(summaryServices, (_, { neighbour }) =>
+      bind(summaryServices, (_, { neighbour, may }) =>
         // If the caller is another datacenter, list only local services. That caller asks the other
         // datacenters directly.
-        listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known),
+        listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known, may),
       ),
     ],
     silenceMsOf: (other) => keeper.known.silenceMsOf(other, context.clock.nowMs()),
