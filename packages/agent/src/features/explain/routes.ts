@@ -42,7 +42,7 @@ async function explain(context: RouteContext, request: ApiRequest): Promise<Expl
     const explanation = await askOrLook(context, request, name);
     const own = withOwnService(context, name, explanation);
     if (own === explanation) return own;
-    const may = await request.verdict();
+    const may = await context.local.authorizer.verdictOf(request.token);
     return may({ resource: 'service', name, access: 'read' }) ? own : explanation;
   }
   const way = askOrLook(context, request, datacenter);

@@ -54,11 +54,7 @@ async function save({ gateway, clock }: RouteContext, request: ApiRequest): Prom
 
 async function restore(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { gateway, rng } = context;
-  // Check the caller's right here before reading the body, although the servers check it again.
-  // Otherwise an unauthorised caller could make this agent buffer a gigabyte.
-  const isElsewhere = (await decidedDatacenter(context, request)) !== context.config.datacenter;
-  if (isElsewhere) await gateway.serve(snapshotCheck, {}, request.options);
-  else await request.demand({ resource: 'acl', name: '', access: 'write' });
+  await requireRight(context, request);
   const archive = await request.bytes({
     bytesMax: ARCHIVE_BYTES_MAX,
     advice: 'Larger states are restored from the files of a server.',
@@ -72,6 +68,23 @@ async function restore(context: RouteContext, request: ApiRequest): Promise<ApiR
     await gateway.serve(snapshotRestore, piece, request.options);
   }
   return done();
+}
+
+/**
+ * Checks the caller's right before the body is read, although the servers check it again. Otherwise
+ * an unauthorised caller could make this agent buffer a gigabyte.
+ */
+async function requireRight(context: RouteContext, request: ApiRequest): Promise<void> {
+  const askServers = (): Promise<unknown> =>
+    context.gateway.serve(snapshotCheck, {}, request.options);
+  const isElsewhere = (await decidedDatacenter(context, request)) !== context.config.datacenter;
+  if (isElsewhere) return void (await askServers());
+  try {
+    await request.demand({ resource: 'acl', name: '', access: 'write' });
+  } catch (refusal) {
+    // Only the servers know the token that may restore a datacenter which has no tokens yet.
+    await askServers().catch(() => Promise.reject(refusal));
+  }
 }
 
 /**

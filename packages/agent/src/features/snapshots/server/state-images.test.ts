@@ -5,11 +5,14 @@ import { type Command, encodeCommand } from '../../../../test/support/commands.j
 import { Turns } from '../../../request/turns.js';
 import { indexOffset } from '../../../store/index-offset.js';
 import { writtenFormat } from '../../../store/log-format.js';
+import { readValues } from '../../../store/read-table.js';
 import { encodeSnapshot } from '../../../store/snapshot.js';
 import { SnapshotReader } from '../../../store/snapshot-reader.js';
 import type { State } from '../../../store/state.js';
 import { StateHolder } from '../../../store/state-holder.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
+import { areaTable } from '../../areas/table.js';
+import { nodeTable } from '../../catalog/table.js';
 import { listKv } from '../../kv/pairs.js';
 import { applyCommand, stateSchema } from '../../state-machine.js';
 import type { RestorePiece } from '../endpoints.js';
@@ -91,6 +94,47 @@ describe('restoring a backup', () => {
     expect(listKv(into.state, 'a', ignoredWatches).index).toBe(saved);
     expect(write(into, 'a')).toBe(saved + 2);
     expect(writtenFormat(into.state)).toBe(4);
+  });
+
+  it('of another datacenter moves its nodes here, and keeps the running areas', async () => {
+    const area = (id: string, peerDatacenter: string, more: object = {}): Command =>
+      ({
+        type: 'area-create',
+        datacenter: 'dc1',
+        id,
+        peerDatacenter,
+        retryJoin: [],
+        useTls: true,
+        ...more,
+      }) as Command;
+    const saved = holderOf([
+      {
+        type: 'register',
+        node: {
+          node: 'web-1',
+          id: '',
+          address: '10.0.0.1',
+          datacenter: 'dc1',
+          taggedAddresses: {},
+          meta: {},
+        },
+        skipNodeUpdate: false,
+        checks: [],
+      },
+      area('saved-2', 'dc2', { relayTo: ['dc3'], retryJoin: ['two.example'] }),
+      area('saved-3', 'dc3'),
+      area('saved-4', 'dc4'),
+    ]);
+    const running = holderOf([area('running-2', 'dc2'), area('running-5', 'dc5')]);
+    const state = await restore(saved, running, { datacenter: 'dc4' });
+    expect(readValues(state, nodeTable, ignoredWatches).value).toMatchObject([
+      { datacenter: 'dc4' },
+    ]);
+    expect(readValues(state, areaTable, ignoredWatches).value).toMatchObject([
+      { id: 'running-2', relayTo: ['dc3'], retryJoin: ['two.example'] },
+      { id: 'running-5' },
+      { id: 'saved-3' },
+    ]);
   });
 
   it('with lower indexes continues above those of the cluster', async () => {

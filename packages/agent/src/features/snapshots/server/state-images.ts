@@ -1,5 +1,5 @@
 import type { Raft } from '@konsul/raft';
-import { type Cancel, type Clock, crc32, type Logger } from '@konsul/runtime';
+import { type Cancel, type Clock, crc32, type Logger, paceOf } from '@konsul/runtime';
 import { RequestError } from '../../../request/request-error.js';
 import type { Turns } from '../../../request/turns.js';
 import type { CommandResult } from '../../../store/command-result.js';
@@ -15,6 +15,7 @@ import { globalKinds } from '../../federation/kinds.js';
 import { reduceFederation } from '../../federation/reduce.js';
 import { roleOf } from '../../federation/table.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
+import { keepAreas, moveNodes } from './adapt-backup.js';
 
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
@@ -112,7 +113,8 @@ export class StateImages {
     const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
     const restored = await this.#read(pieces, indexMax);
     const highestIndex = Math.max(restored.highestIndex, savedAtIndex);
-    const state = this.#continued(restored.state, Math.min(highestIndex, indexMax));
+    const index = Math.min(highestIndex, indexMax);
+    const state = this.#continued(await this.#moved(restored.state, index), index);
     const objection = objectionToFormat(writtenFormat(state));
     if (objection !== undefined) throw new RequestError('INVALID', objection);
     const chunks: Uint8Array[] = [];
@@ -156,6 +158,14 @@ export class StateImages {
     return { state, highestIndex: reader.highestIndex };
   }
 
+  async #moved(backup: State, index: number): Promise<State> {
+    const { datacenter, clock } = this.#options;
+    const transaction = new StateTransaction(backup, index);
+    const pace = paceOf(clock);
+    for (const _ of moveNodes(transaction, backup, datacenter)) await pace.spend();
+    return transaction.commit().state;
+  }
+
   /**
    * Adapts a restored state to the running cluster. The state keeps the cluster's current log
    * format, because the log continues in that format. It also keeps the datacenter's current role
@@ -169,6 +179,7 @@ export class StateImages {
     const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
     setIndexOffset(transaction, indexOffset(holder.state) + gap);
     noteFormat(transaction, writtenFormat(holder.state));
+    keepAreas(transaction, { backup: restored, running: holder.state }, datacenter);
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;
     }

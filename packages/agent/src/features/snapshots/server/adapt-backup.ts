@@ -1,0 +1,49 @@
+import { tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import type { StateTransaction } from '../../../store/state-transaction.js';
+import { type Area, areaTable } from '../../areas/table.js';
+import { nodeTable } from '../../catalog/table.js';
+
+/**
+ * Moves the nodes of a backup from another datacenter into this one. DNS builds the names of nodes
+ * from their datacenter. Yields after each node, so that the caller can pause.
+ */
+export function* moveNodes(
+  transaction: StateTransaction,
+  backup: State,
+  datacenter: string,
+): Generator<undefined> {
+  for (const { value: node } of treeOf(backup, nodeTable).entries()) {
+    if (node.datacenter !== '' && node.datacenter.toLowerCase() !== datacenter) {
+      transaction.table(nodeTable).put({ ...node, datacenter });
+    }
+    yield;
+  }
+}
+
+/**
+ * Keeps the running areas connected, since the restore and the global data may come over them. An
+ * area that the backup has, too, gets the backup's relay list. It keeps its id, under which its
+ * pool runs and its members are remembered.
+ */
+export function keepAreas(
+  transaction: StateTransaction,
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+): void {
+  const areas = transaction.table(areaTable);
+  const savedWith = (peer: string): Area | undefined =>
+    treeOf(backup, areaTable, 'peer').get(tableKey(peer));
+  const withItself = savedWith(datacenter);
+  if (withItself !== undefined) areas.delete(tableKey(withItself.id));
+  for (const { value: area } of treeOf(running, areaTable).entries()) {
+    const saved = savedWith(area.peerDatacenter);
+    if (saved?.id === area.id) continue;
+    if (saved !== undefined) areas.delete(tableKey(saved.id));
+    areas.put({
+      ...area,
+      retryJoin: area.retryJoin.length > 0 ? area.retryJoin : (saved?.retryJoin ?? []),
+      ...(saved?.relayTo === undefined ? {} : { relayTo: saved.relayTo }),
+    });
+  }
+}
