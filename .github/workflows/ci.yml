@@ -7,7 +7,7 @@ jobs:
     runs-on: ubuntu-latest
     strategy:
       fail-fast: false
-      matrix: { node: [20, 22, 24] }
+      matrix: { node: [20, 22, 24, 26] }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -53,9 +53,9 @@ async function exchange(
   trust: MachineTrust,
   signal: AbortSignal,
 ): Promise<{ status: number; text: string }> {
-  const trusted = (): ConnectionOptions => ({ secureContext: trust() });
+  const trusted = async (): Promise<ConnectionOptions> => ({ secureContext: await trust() });
   const ofHost = url.startsWith('https:')
-    ? { ...(!tls?.ca && !tls?.cert && trusted()), ...tls }
+    ? { ...(!tls?.ca && !tls?.cert && (await trusted())), ...tls }
     : {};
   const way = await findWay(new URL(url), { env, signal, tls: ofHost, proxyTls: trusted });
   const form = body instanceof URLSearchParams && {

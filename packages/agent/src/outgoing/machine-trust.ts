@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   createSecureContext,
   rootCertificates,
@@ -23,8 +24,14 @@ const BUNDLES = [
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
+/**
+ * OpenSSL needs about half a millisecond for each authority, and machines trust some hundreds. Adding
+ * them all in one turn of the event loop would delay a leader's heartbeats.
+ */
+const AUTHORITIES_A_TURN = 8;
+
 /** Returns the authorities that are trusted when the agent calls other programs' servers. */
-export type MachineTrust = () => SecureContext;
+export type MachineTrust = () => Promise<SecureContext>;
 
 /**
  * Trusts the same authorities as the other programs of this machine: those in `SSL_CERT_FILE` and
@@ -35,7 +42,7 @@ export function createMachineTrust(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
 ): MachineTrust {
-  let context: SecureContext | undefined;
+  let context: Promise<SecureContext> | undefined;
   return () => {
     context ??= machineContext(env, logger);
     return context;
@@ -46,58 +53,47 @@ export function createMachineTrust(
  * Creates a TLS context that trusts this machine's authorities, as {@link createMachineTrust}
  * describes. `identity` is an optional client certificate to send.
  */
-export function machineContext(
+export async function machineContext(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
   identity: Pick<SecureContextOptions, 'cert' | 'key'> = {},
-): SecureContext {
-  const known = new Set([...rootCertificates, ...machineCertificates(env, logger)]);
-  try {
-    return createSecureContext({ ...identity, ca: [...known].map(trustAnchors) });
-  } catch (error) {
-    logger.warn("only Node's own authorities are trusted: this machine's cannot be used", {
-      error,
-    });
-    return createSecureContext(identity);
+): Promise<SecureContext> {
+  const known = [...new Set([...rootCertificates, ...(await machineCertificates(env, logger))])];
+  // An empty list keeps Node from loading its own authorities, which it would do in one go.
+  const secure = createSecureContext({ ...identity, ca: [] });
+  for (const [at, certificate] of known.entries()) {
+    if (at % AUTHORITIES_A_TURN === 0) await nextTurn();
+    secure.context.addCACert(trustAnchors(certificate));
   }
+  return secure;
 }
 
-function machineCertificates(
+async function machineCertificates(
   env: Readonly<Record<string, string | undefined>>,
   logger: Logger,
-): readonly string[] {
+): Promise<readonly string[]> {
   const { SSL_CERT_FILE: file = '', SSL_CERT_DIR: directories = '' } = env;
   const found: string[] = [];
   for (const path of [file, env['NODE_EXTRA_CA_CERTS'] ?? '']) {
     if (path === '') continue;
-    const certificates = certificatesIn(path);
+    const certificates = await certificatesIn(path);
     if (certificates.length === 0) logger.warn('no certificate could be read', { path });
     found.push(...certificates);
   }
   for (const directory of directories.split(':')) {
-    if (directory !== '') found.push(...certificatesBelow(directory));
+    const names = directory === '' ? [] : await readdir(directory).catch(() => []);
+    for (const name of names) found.push(...(await certificatesIn(join(directory, name))));
   }
   if (file !== '' || directories !== '') return found;
   for (const path of BUNDLES) {
-    const certificates = certificatesIn(path);
+    const certificates = await certificatesIn(path);
     if (certificates.length > 0) return [...found, ...certificates];
   }
   return found;
 }
 
-function certificatesBelow(directory: string): string[] {
-  try {
-    return readdirSync(directory).flatMap((name) => certificatesIn(join(directory, name)));
-  } catch {
-    return [];
-  }
-}
-
 /** The certificates in a file; none if there is no such file. */
-function certificatesIn(path: string): string[] {
-  try {
-    return readFileSync(path, 'utf8').match(CERTIFICATE) ?? [];
-  } catch {
-    return [];
-  }
+async function certificatesIn(path: string): Promise<string[]> {
+  const text = await readFile(path, 'utf8').catch(() => '');
+  return text.match(CERTIFICATE) ?? [];
 }

@@ -13,7 +13,7 @@ test('a reload keeps those running watches that are still configured', () => {
   const watches = createWatches({
     clock: new VirtualClock(),
     logger: silentLogger,
-    trust: () => createSecureContext(),
+    trust: async () => createSecureContext(),
     ask: ({ path }, { signal }) => {
       asked.push(path);
       signal.addEventListener('abort', () => ended.push(path));

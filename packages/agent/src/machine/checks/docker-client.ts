@@ -56,7 +56,8 @@ export function callDocker(
         ...endpoint,
         ...{ method, signal, path: basePath + path, agent: false },
         headers: {
-          Host: 'docker',
+          // A Unix socket has no host name. Over TLS, this header is the name that Node verifies.
+          ...(endpoint.socketPath === undefined ? {} : { Host: 'docker' }),
           ...(text === undefined
             ? {}
             : { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }),

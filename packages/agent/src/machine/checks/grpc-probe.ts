@@ -31,7 +31,7 @@ export function createGrpcProbe({ endpoint, service, tls }: GrpcTarget): Probe {
   const name = service === '' ? formatEndpoint(endpoint) : `${formatEndpoint(endpoint)}/${service}`;
   return (signal) =>
     withHttp2Session({ target: endpoint, tls, signal }, async (session): Promise<ProbeResult> => {
-      const status = await askHealth(session, healthRequest(service));
+      const status = await askHealth(session, endpoint, healthRequest(service));
       if (status === SERVING) return { status: 'passing', output: `gRPC check ${name}: success` };
       const word = statusNames[status] ?? String(status);
       return { status: 'critical', output: `gRPC ${name} serving status: ${word}` };
@@ -39,10 +39,16 @@ export function createGrpcProbe({ endpoint, service, tls }: GrpcTarget): Probe {
 }
 
 /** Sends the request. @returns the number of the health status. */
-function askHealth(session: ClientHttp2Session, body: Uint8Array): Promise<number> {
+function askHealth(
+  session: ClientHttp2Session,
+  endpoint: Endpoint,
+  body: Uint8Array,
+): Promise<number> {
   return new Promise((resolve, reject) => {
     const stream = session.request({
       ':method': 'POST',
+      // Node's own value lacks the brackets of an IPv6 address.
+      ':authority': formatEndpoint(endpoint),
       ':path': METHOD_PATH,
       'content-type': 'application/grpc',
       te: 'trailers',

@@ -5,6 +5,7 @@ import {
   STATUS_CODES,
 } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import type { ConnectionOptions } from 'node:tls';
 import { systemReason } from '@konsul/runtime';
 import type { CheckStatus } from '../../features/catalog/model.js';
 import { OutputTail } from './check-output.js';
@@ -60,9 +61,16 @@ export function createHttpProbe(target: HttpTarget): Probe {
   };
 }
 
-function exchange(hop: Hop, { tls }: HttpTarget, signal: AbortSignal): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    const request = openRequest(hop, tls, signal);
+async function exchange(
+  hop: Hop,
+  { tls }: HttpTarget,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  // The options name the server, or Node would use the name in the header `Host`.
+  const secured =
+    hop.url.protocol === 'https:' ? await tlsOptionsOf(tls, hop.url.hostname) : undefined;
+  return await new Promise((resolve, reject) => {
+    const request = openRequest(hop, secured, signal);
     request.once('response', resolve);
     // Keep this listener even after the response has arrived. A later error is irrelevant, but
     // without a listener it would crash the process.
@@ -76,7 +84,11 @@ function exchange(hop: Hop, { tls }: HttpTarget, signal: AbortSignal): Promise<I
   });
 }
 
-function openRequest(hop: Hop, tls: ProbeTls, signal: AbortSignal): ClientRequest {
+function openRequest(
+  hop: Hop,
+  secured: ConnectionOptions | undefined,
+  signal: AbortSignal,
+): ClientRequest {
   const options = {
     method: hop.method,
     headers: headersOf(hop),
@@ -85,9 +97,8 @@ function openRequest(hop: Hop, tls: ProbeTls, signal: AbortSignal): ClientReques
     agent: false as const,
     signal,
   };
-  if (hop.url.protocol !== 'https:') return requestHttp(hop.url, options);
-  // Pass the server name, or Node would use the name in the header `Host`.
-  return requestHttps(hop.url, { ...options, ...tlsOptionsOf(tls, hop.url.hostname) });
+  if (secured === undefined) return requestHttp(hop.url, options);
+  return requestHttps(hop.url, { ...secured, ...options });
 }
 
 function headersOf({ header, body }: Hop): Record<string, string | string[]> {

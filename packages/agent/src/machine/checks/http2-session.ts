@@ -20,7 +20,11 @@ export async function withHttp2Session<Result>(
   look: (session: ClientHttp2Session) => Promise<Result>,
 ): Promise<Result> {
   const address = formatEndpoint(target);
-  const session = open(target, tls);
+  const secured = tls && (await tlsOptionsOf(tls, target.host));
+  // Disable server push: no code listens to pushed streams, so an error on one would crash the
+  // agent.
+  const options = { settings: { enablePush: false }, ...secured };
+  const session = connect(`${tls === undefined ? 'http' : 'https'}://${address}`, options);
   const failed = new Promise<never>((_, reject) => {
     session.on('error', (error: Error) => reject(new Error(`${address}: ${error.message}`)));
     session.once('close', () => reject(new Error(`${address}: connection closed`)));
@@ -37,13 +41,4 @@ export async function withHttp2Session<Result>(
     signal.removeEventListener('abort', abort);
     session.destroy();
   }
-}
-
-function open(target: Endpoint, tls: ProbeTls | undefined): ClientHttp2Session {
-  const address = formatEndpoint(target);
-  // Disable server push: no code listens to pushed streams, so an error on one would crash the
-  // agent.
-  const options = { settings: { enablePush: false } };
-  if (tls === undefined) return connect(`http://${address}`, options);
-  return connect(`https://${address}`, { ...options, ...tlsOptionsOf(tls, target.host) });
 }

@@ -1,6 +1,6 @@
-import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { MachineTrust } from '../../outgoing/machine-trust.js';
+import { serverNameOptions } from '../../outgoing/server-name.js';
 
 /** The TLS settings of a check's connections. */
 export interface ProbeTls {
@@ -11,18 +11,14 @@ export interface ProbeTls {
   readonly trust: MachineTrust;
 }
 
-/**
- * The TLS options of a connection to `host`. For an IP address no server name is sent; the
- * certificate must then contain the address.
- */
-export function tlsOptionsOf(
+/** The TLS options of a connection to `host`. */
+export async function tlsOptionsOf(
   { skipsVerification, serverName, trust }: ProbeTls,
   host: string,
-): Pick<ConnectionOptions, 'rejectUnauthorized' | 'secureContext' | 'servername'> {
-  const name = serverName === '' ? host.replace(/^\[|\]$/g, '') : serverName;
+): Promise<Pick<ConnectionOptions, 'rejectUnauthorized' | 'secureContext' | 'servername'>> {
   return {
     rejectUnauthorized: !skipsVerification,
-    secureContext: trust(),
-    servername: isIP(name) === 0 ? name : '',
+    secureContext: await trust(),
+    ...serverNameOptions(serverName === '' ? host : serverName),
   };
 }

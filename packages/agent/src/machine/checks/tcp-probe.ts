@@ -1,4 +1,4 @@
-import { connect as connectTcp, type Socket } from 'node:net';
+import { connect as connectTcp } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { dialReason, type Endpoint, formatEndpoint } from '@konsul/runtime';
 import type { Probe } from './probe.js';
@@ -7,9 +7,11 @@ import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';
 /** Opens a TCP connection: passing if that succeeds and, with TLS, also the handshake. */
 export function createTcpProbe(target: Endpoint, tls: ProbeTls | undefined): Probe {
   const address = formatEndpoint(target);
-  return (signal) =>
-    new Promise((resolve, reject) => {
-      const socket = open(target, tls);
+  return async (signal) => {
+    const { host, port } = target;
+    const secured = tls && (await tlsOptionsOf(tls, host));
+    return await new Promise((resolve, reject) => {
+      const socket = secured ? connectTls({ host, port, ...secured }) : connectTcp({ host, port });
       const abort = (): void => {
         socket.destroy(new Error('i/o timeout'));
       };
@@ -27,9 +29,5 @@ export function createTcpProbe(target: Endpoint, tls: ProbeTls | undefined): Pro
       });
       if (signal.aborted) abort();
     });
-}
-
-function open({ host, port }: Endpoint, tls: ProbeTls | undefined): Socket {
-  if (tls === undefined) return connectTcp({ host, port });
-  return connectTls({ host, port, ...tlsOptionsOf(tls, host) });
+  };
 }

@@ -123,6 +123,7 @@ function lengthOf(body: Uint8Array | string): string {
 
 async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<ConnectionOptions> {
   const { createSecureContext } = await import('node:tls');
+  const { serverNameOptions } = await import('../../outgoing/server-name.js');
   const { caFile, caPath, certFile, keyFile } = tls;
   const authorities: string[] = [];
   if (caFile !== undefined) authorities.push(trustAnchors(await pemIn(caFile, 'certificates')));
@@ -144,7 +145,7 @@ async function tlsOptions(tls: HttpTls, world: TransportWorld): Promise<Connecti
     ...(authorities.length === 0
       ? { secureContext: await trustOf(world, identity) }
       : { ca: authorities, ...identity }),
-    ...(tls.serverName === undefined ? {} : { servername: tls.serverName }),
+    ...(tls.serverName === undefined ? {} : serverNameOptions(tls.serverName)),
   };
 }
 
@@ -194,7 +195,7 @@ async function trustOf(
     warn: (text: string, fields: object = {}): void =>
       warn([text, ...Object.values(fields)].join(': ')),
   };
-  return machineContext(env, logger, identity);
+  return await machineContext(env, logger, identity);
 }
 
 /**

@@ -21,7 +21,7 @@ export async function loadTracing(
   if (url === undefined) return undefined;
   try {
     const { startTracing } = await load();
-    return startTracing(config, { url, nodeId, logger });
+    return await startTracing(config, { url, nodeId, logger });
   } catch (error) {
     const advice = `install it beside konsul: npm install ${PACKAGES.join(' ')}`;
     const message = `telemetry.otlp_endpoint has no effect, because OpenTelemetry cannot be loaded; ${advice}`;

@@ -35,7 +35,7 @@ test('spans reach a collector that the machine trusts, and its endless response 
   const { server, url } = await startCollector();
   const hcl = ['data_dir = "data" \n bind_addr = "127.0.0.1" \n telemetry { trace_every = 1 }'];
   const config = await loadConfig({ flags: new Map(), hcl });
-  const { tracer, stop } = startTracing(config, { url, nodeId: '', logger: silentLogger });
+  const { tracer, stop } = await startTracing(config, { url, nodeId: '', logger: silentLogger });
   const request = { method: 'GET', route: '/', traceparent: '', statusOf: () => 500 };
   await tracer.http(request, async () => ({}));
   const stopped = stop();

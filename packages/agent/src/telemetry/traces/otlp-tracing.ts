@@ -32,17 +32,17 @@ const BATCH_DELAY_MS = 1000;
  * Sends spans to a collector by OTLP over HTTP. Nothing is registered globally, so a program that
  * embeds the agent keeps its own OpenTelemetry setup.
  */
-export function startTracing(
+export async function startTracing(
   config: AgentConfig,
   {
     url,
     nodeId,
     logger,
   }: { readonly url: string; readonly nodeId: string; readonly logger: Logger },
-): Tracing {
+): Promise<Tracing> {
   const { otlpHeaders: headers, traceEvery } = config.telemetry;
   const connections = url.startsWith('https:')
-    ? new TlsAgent({ keepAlive: true, secureContext: machineContext(process.env, logger) })
+    ? new TlsAgent({ keepAlive: true, secureContext: await machineContext(process.env, logger) })
     : new Agent({ keepAlive: true });
   const otlp = new OTLPTraceExporter({
     url,

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
+import type { ConnectionOptions } from 'node:tls';
 import { trustAnchors } from '@konsul/runtime';
 import type { MachineTrust } from '../../../outgoing/machine-trust.js';
 import type { ProxyEnvironment } from '../../../outgoing/proxy-rule.js';
@@ -99,12 +100,10 @@ async function exchange(
     },
     signal,
   };
-  const way = await findWay(url, {
-    env,
-    tls: caCert === '' ? { secureContext: trust() } : { ca: trustAnchors(caCert) },
-    proxyTls: () => ({ secureContext: trust() }),
-    signal,
-  });
+  const trusted = async (): Promise<ConnectionOptions> => ({ secureContext: await trust() });
+  const isTrustNeeded = caCert === '' && url.protocol === 'https:';
+  const tls = isTrustNeeded ? await trusted() : { ca: trustAnchors(caCert) };
+  const way = await findWay(url, { env, tls, proxyTls: trusted, signal });
   return await new Promise((resolve, reject) => {
     const request = way.begin(options);
     request.once('response', resolve);
