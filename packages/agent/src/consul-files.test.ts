@@ -70,6 +70,6 @@ test('a setting for an important function that is missing here is refused in one
     await said('/etc/consul.d/a.hcl', `${base} retry_join = ["provider=digitalocean tag_name=y"]`),
   ).toEqual([
     'refused',
-    'retry_join: needs provider= with one of aws, azure, dns, file, gce, k8s, got "digitalocean"',
+    'retry_join: needs provider= with one of aws, azure, dns, file, gce, k8s, srv, got "digitalocean"',
   ]);
 });

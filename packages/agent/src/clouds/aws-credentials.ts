@@ -1,5 +1,6 @@
-import { join } from 'node:path';
+import { AwsV4Signer } from 'aws4fetch';
 import type { JoinParameters } from '../config/join-query.js';
+import { type AwsProfile, awsProfiles } from './aws-profiles.js';
 import { baseUrl, type CloudClient, jsonOf } from './cloud-client.js';
 import { xmlTexts } from './xml-texts.js';
 
@@ -21,6 +22,7 @@ type Found = readonly (string | undefined)[];
 
 const INSTANCE_METADATA = 'http://169.254.169.254';
 const CONTAINER_METADATA = 'http://169.254.170.2';
+const UNSUPPORTED_LOGINS = 'single sign-on and credential_process are not supported';
 
 /**
  * The URL of an AWS service in a region. An environment variable can override it. Source: the AWS
@@ -59,63 +61,120 @@ export async function awsKeys(
   client: CloudClient,
   region: string,
 ): Promise<AwsKeys> {
-  const { env } = client;
   const sources: readonly (() => Found | Promise<Found>)[] = [
     () => [given['access_key_id'], given['secret_access_key'], given['session_token']],
-    () => [env['AWS_ACCESS_KEY_ID'], env['AWS_SECRET_ACCESS_KEY'], env['AWS_SESSION_TOKEN']],
-    () => ofWebIdentity(client, region),
-    () => ofProfile(client),
+    () => ofEnvironment(client),
+    () => ofPod(client, region),
+    () => ofProfile(client, region),
     () => ofContainer(client),
     () => ofInstance(client),
   ];
   for (const source of sources) {
-    const [accessKeyId, secretAccessKey, sessionToken] = (await source()).map((part) =>
-      client.secret(part ?? ''),
-    );
-    if (accessKeyId && secretAccessKey) {
-      return { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) };
-    }
+    const keys = keysOf(await source(), client);
+    if (keys !== undefined) return keys;
   }
   throw new Error('the role of this instance has no keys');
+}
+
+/** Sends a signed POST request, and resolves with the body of the response. */
+export async function postSigned(
+  client: CloudClient,
+  signer: AwsKeys & { readonly url: string; readonly region: string; readonly service: string },
+  { body, headers }: { readonly body: string; readonly headers: Record<string, string> },
+): Promise<string> {
+  const signed = await new AwsV4Signer({ ...signer, body, headers, method: 'POST' }).sign();
+  return await client.text({ url: signer.url, body, headers: Object.fromEntries(signed.headers) });
+}
+
+function keysOf(found: Found, client: CloudClient): AwsKeys | undefined {
+  const [accessKeyId, secretAccessKey, sessionToken] = found.map((part) =>
+    client.secret(part ?? ''),
+  );
+  if (!accessKeyId || !secretAccessKey) return undefined;
+  return { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) };
+}
+
+function ofEnvironment({ env }: CloudClient): Found {
+  return [env['AWS_ACCESS_KEY_ID'], env['AWS_SECRET_ACCESS_KEY'], env['AWS_SESSION_TOKEN']];
 }
 
 /**
  * Gets the keys for the IAM role of a pod on EKS, by its web identity token. Returns an empty list
  * if the environment names no token file or no role.
  */
-async function ofWebIdentity(client: CloudClient, region: string): Promise<Found> {
-  const {
-    AWS_WEB_IDENTITY_TOKEN_FILE: path,
-    AWS_ROLE_ARN: role,
-    AWS_ROLE_SESSION_NAME,
-  } = client.env;
+async function ofPod(client: CloudClient, region: string): Promise<Found> {
+  const { AWS_WEB_IDENTITY_TOKEN_FILE: path, AWS_ROLE_ARN: role } = client.env;
   if (!path || !role) return [];
-  const body = new URLSearchParams({
-    ...{ Action: 'AssumeRoleWithWebIdentity', Version: '2011-06-15', RoleArn: role },
-    RoleSessionName: AWS_ROLE_SESSION_NAME || 'konsul',
-    WebIdentityToken: client.secret(await client.file(path)),
-  });
-  const xml = await client.text({ url: `${awsEndpoint(client, 'sts', region)}/`, body });
-  return ['AccessKeyId', 'SecretAccessKey', 'SessionToken'].map(
-    (name) => xmlTexts(xml, `AssumeRoleWithWebIdentityResult/Credentials/${name}`)[0],
-  );
+  const profile = { role_arn: role, role_session_name: client.env['AWS_ROLE_SESSION_NAME'] };
+  return await assumeRole(profile, path, { client, region });
 }
 
-/** The keys of a profile in `~/.aws/credentials`. */
-async function ofProfile(client: CloudClient): Promise<Found> {
-  const { AWS_SHARED_CREDENTIALS_FILE: given, AWS_PROFILE: profile, HOME } = client.env;
-  const path = given || (HOME && join(HOME, '.aws/credentials'));
-  // Ignore an unreadable file: a service often cannot read its home directory, and gets its keys
-  // from the instance instead.
-  const text = path ? await client.file(path).catch(() => '') : '';
-  const section = text
-    .split(/^\s*\[/m)
-    .find((part) => part.split(']')[0]?.trim() === (profile || 'default'));
-  const keys = ['aws_access_key_id', 'aws_secret_access_key', 'aws_session_token'].map(
-    (name) => new RegExp(`^\\s*${name}[ \\t]*=[ \\t]*(\\S+)`, 'im').exec(section ?? '')?.[1],
+/** The keys of the profile `AWS_PROFILE`, or else of the default one if it has any. */
+async function ofProfile(client: CloudClient, region: string): Promise<Found> {
+  const profiles = await awsProfiles(client);
+  const named = client.env['AWS_PROFILE'];
+  const resolve = async (name: string, chain: readonly string[]): Promise<Found> => {
+    const profile = profiles.get(name) ?? {};
+    // A profile may be its own source, and then uses its stored keys.
+    if (profile['role_arn'] === undefined || chain.includes(name)) {
+      const { aws_access_key_id: id, aws_secret_access_key: secret } = profile;
+      if (id || (!named && chain.length === 0)) return [id, secret, profile['aws_session_token']];
+      throw new Error(`the profile "${name}" has no keys; ${UNSUPPORTED_LOGINS}`);
+    }
+    const { source_profile: source, web_identity_token_file: path } = profile;
+    if (path !== undefined) return await assumeRole(profile, path, { client, region });
+    const found = await (source ? resolve(source, [...chain, name]) : ofSource(profile, client));
+    const keys = keysOf(found, client);
+    if (keys !== undefined) return await assumeRole(profile, keys, { client, region });
+    const needed = 'a source_profile or credential_source that gives keys';
+    throw new Error(`the role_arn of the profile "${name}" needs ${needed}`);
+  };
+  return await resolve(named || 'default', []);
+}
+
+async function ofSource(profile: AwsProfile, client: CloudClient): Promise<Found> {
+  switch (profile['credential_source']) {
+    case 'Environment':
+      return ofEnvironment(client);
+    case 'EcsContainer':
+      return await ofContainer(client);
+    case 'Ec2InstanceMetadata':
+      return await ofInstance(client);
+    default:
+      return [];
+  }
+}
+
+/**
+ * Asks STS for the keys of a profile's role.
+ * @param proof - the caller's own keys, or the path of its web identity token.
+ */
+async function assumeRole(
+  profile: AwsProfile,
+  proof: AwsKeys | string,
+  { client, region }: { readonly client: CloudClient; readonly region: string },
+): Promise<Found> {
+  const action = typeof proof === 'string' ? 'AssumeRoleWithWebIdentity' : 'AssumeRole';
+  const url = `${awsEndpoint(client, 'sts', region)}/`;
+  const body = new URLSearchParams({
+    ...{ Action: action, Version: '2011-06-15', RoleArn: profile['role_arn'] ?? '' },
+    RoleSessionName: profile['role_session_name'] || 'konsul',
+  });
+  let xml: string;
+  if (typeof proof === 'string') {
+    body.set('WebIdentityToken', client.secret(await client.file(proof)));
+    xml = await client.text({ url, body });
+  } else {
+    if (profile['external_id']) body.set('ExternalId', profile['external_id']);
+    const headers = { 'Content-Type': 'application/x-www-form-urlencoded' };
+    const signer = { ...proof, url, region, service: 'sts' };
+    xml = await postSigned(client, signer, { body: String(body), headers });
+  }
+  const found = ['AccessKeyId', 'SecretAccessKey', 'SessionToken'].map(
+    (name) => xmlTexts(xml, `${action}Result/Credentials/${name}`)[0],
   );
-  if (profile && !keys[0]) throw new Error(`the profile "${profile}" has no keys in ${path}`);
-  return keys;
+  if (found[0]) return found;
+  throw new Error(`${url} gives no keys for ${profile['role_arn']}`);
 }
 
 /**
@@ -144,9 +203,10 @@ function partsOf({ AccessKeyId, SecretAccessKey, Token }: RoleKeys): Found {
 }
 
 /**
- * Opens a session at the metadata service of an instance (IMDSv2).
- * @param lack - the missing setting that made the call necessary; it begins the error message if no
- * session can be opened.
+ * Opens a session at the metadata service of an instance (IMDSv2). Without one, reads are tried
+ * without a token (IMDSv1): a container is often one hop too far away for the token's answer.
+ * @param lack - the missing setting that made the call necessary; it begins the error message if the
+ * service cannot be used.
  * @returns a function that reads a value.
  */
 async function instanceMetadata(
@@ -162,10 +222,18 @@ async function instanceMetadata(
     ...{ url: `${base}/api/token`, method: 'PUT', isMetadata: true },
     headers: { 'X-aws-ec2-metadata-token-ttl-seconds': '60' },
   });
-  const token = await opening.catch((error: Error) => {
-    throw new Error(`${lack}, and ${error.message}`);
-  });
-  const headers = { 'X-aws-ec2-metadata-token': client.secret(token) };
-  return async (path) =>
+  const read = async (path: string, headers: Record<string, string>): Promise<string> =>
     (await client.text({ url: `${base}/meta-data/${path}`, headers, isMetadata: true })).trim();
+  try {
+    const headers = { 'X-aws-ec2-metadata-token': client.secret(await opening) };
+    return (path) => read(path, headers);
+  } catch (error) {
+    const reason = `${lack}, and ${(error as Error).message}`;
+    if (client.env['AWS_EC2_METADATA_V1_DISABLED']?.toLowerCase() === 'true')
+      throw new Error(reason);
+    return (path) =>
+      read(path, {}).catch(({ message }: Error) => {
+        throw new Error(`${reason}; without a token, ${message}`);
+      });
+  }
 }

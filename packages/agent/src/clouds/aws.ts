@@ -1,6 +1,5 @@
-import { AwsV4Signer } from 'aws4fetch';
 import type { JoinParameters } from '../config/join-query.js';
-import { awsEndpoint, awsKeys, awsRegion } from './aws-credentials.js';
+import { awsEndpoint, awsKeys, awsRegion, postSigned } from './aws-credentials.js';
 import { baseUrl, type CloudClient, jsonOf } from './cloud-client.js';
 import { xmlTexts } from './xml-texts.js';
 
@@ -39,22 +38,8 @@ export async function findOnAws(
   const region = await awsRegion(given, client);
   const keys = await awsKeys(given, client, region);
   const url = `${endpoint ? baseUrl(endpoint) : awsEndpoint(client, service, region)}/`;
-  const post: Post = async (body, headers) => {
-    const signer = new AwsV4Signer({
-      ...keys,
-      url,
-      region,
-      service,
-      body,
-      headers,
-      method: 'POST',
-    });
-    return await client.text({
-      url,
-      body,
-      headers: Object.fromEntries((await signer.sign()).headers),
-    });
-  };
+  const post: Post = (body, headers) =>
+    postSigned(client, { ...keys, url, region, service }, { body, headers });
   return await (service === 'ecs' ? findTasks : findInstances)(given, post);
 }
 

@@ -1,9 +1,13 @@
 import type { JoinParameters } from '../config/join-query.js';
 import { baseUrl, type CloudCall, type CloudClient } from './cloud-client.js';
 
-interface NetworkInterface {
+/** A network interface or a virtual machine. */
+interface Resource {
+  readonly id?: string;
   readonly tags?: Readonly<Record<string, string>> | null;
   readonly properties?: {
+    readonly virtualMachine?: { readonly id?: string };
+    readonly virtualMachineScaleSet?: { readonly id?: string };
     readonly ipConfigurations?: readonly {
       readonly properties?: { readonly privateIPAddress?: string };
     }[];
@@ -11,53 +15,80 @@ interface NetworkInterface {
 }
 
 interface Page {
-  readonly value?: readonly NetworkInterface[];
+  readonly value?: readonly Resource[];
   readonly nextLink?: string | null;
 }
+
+/** Lists the wanted resources at a path below the subscription, from all pages. */
+type List = (path: string, isWanted: (resource: Resource) => boolean) => Promise<Resource[]>;
+
+const INTERFACES = 'providers/Microsoft.Network/networkInterfaces?api-version=2024-05-01';
+const MACHINES = 'providers/Microsoft.Compute/virtualMachines?api-version=2024-07-01';
 
 /** Finds the private addresses of the network interfaces that have a tag, or of a scale set. */
 export async function findOnAzure(
   given: JoinParameters,
   client: CloudClient,
 ): Promise<readonly string[]> {
-  const api = baseUrl(given['endpoint'] ?? 'management.azure.com');
-  const { tag_name: name, tag_value: value } = given;
-  const headers = await client.authorization(await tokenCall(given, client, api));
+  const { tag_name: name = '', tag_value: value, resource_group: group, vm_scale_set: set } = given;
+  const list = await openSubscription(given, client);
   // Azure ignores letter case in the name of a tag, but not in its value.
-  const isWanted = ({ tags }: NetworkInterface): boolean =>
-    name === undefined ||
+  const hasTag = ({ tags }: Resource): boolean =>
     Object.entries(tags ?? {}).some(
       ([key, text]) => key.toLowerCase() === name.toLowerCase() && text === value,
     );
-  const found: string[] = [];
-  let url: Page['nextLink'] = api + (await listPath(given, client));
-  while (url) {
-    if (new URL(url).origin !== new URL(api).origin) {
-      throw new Error(`the next page is at ${new URL(url).origin}, which must not get the token`);
-    }
-    const page: Page = await client.json<Page>({ url, headers });
-    const all = (page.value ?? [])
-      .filter(isWanted)
-      .flatMap(({ properties }) => properties?.ipConfigurations ?? []);
-    found.push(...all.flatMap(({ properties }) => properties?.privateIPAddress ?? []));
-    url = page.nextLink;
-  }
-  return found;
+  const interfaces =
+    group && set ? await ofScaleSet(list, group, set) : await list(INTERFACES, hasTag);
+  return interfaces
+    .flatMap(({ properties }) => properties?.ipConfigurations ?? [])
+    .flatMap(({ properties }) => properties?.privateIPAddress ?? []);
 }
 
-async function listPath(given: JoinParameters, client: CloudClient): Promise<string> {
-  const { resource_group: group, vm_scale_set: set = '' } = given;
+/**
+ * The interfaces of a scale set. A set in Uniform mode lists them itself. One in Flexible mode lists
+ * none or refuses, since its machines and interfaces are ordinary resources of the group.
+ */
+async function ofScaleSet(list: List, group: string, set: string): Promise<Resource[]> {
+  const base = `resourceGroups/${encodeURIComponent(group)}`;
+  const own = `providers/Microsoft.Compute/virtualMachineScaleSets/${encodeURIComponent(set)}`;
+  const uniform = list(`${base}/${own}/networkInterfaces?api-version=2018-10-01`, () => true);
+  if ((await uniform.catch(() => [])).length > 0) return await uniform;
+  // Azure ignores letter case in ids, and spells one id differently in different answers.
+  const ending = `/virtualMachineScaleSets/${set}`.toLowerCase();
+  const machines = await list(
+    `${base}/${MACHINES}`,
+    ({ properties }) =>
+      properties?.virtualMachineScaleSet?.id?.toLowerCase().endsWith(ending) === true,
+  );
+  if (machines.length === 0) return await uniform;
+  const ids = new Set(machines.map(({ id = '' }) => id.toLowerCase()));
+  return await list(`${base}/${INTERFACES}`, ({ properties }) =>
+    ids.has(properties?.virtualMachine?.id?.toLowerCase() ?? 'none'),
+  );
+}
+
+async function openSubscription(given: JoinParameters, client: CloudClient): Promise<List> {
+  const api = baseUrl(given['endpoint'] ?? 'management.azure.com');
+  const headers = await client.authorization(await tokenCall(given, client, api));
   const subscription =
     given['subscription_id'] ??
     variable(client, 'SUBSCRIPTION_ID') ??
     (await client.text(
       metadataCall(client, 'instance/compute/subscriptionId?api-version=2021-02-01&format=text'),
     ));
-  const base = `/subscriptions/${encodeURIComponent(subscription)}`;
-  if (group === undefined)
-    return `${base}/providers/Microsoft.Network/networkInterfaces?api-version=2024-05-01`;
-  const ofSet = `Microsoft.Compute/virtualMachineScaleSets/${encodeURIComponent(set)}`;
-  return `${base}/resourceGroups/${encodeURIComponent(group)}/providers/${ofSet}/networkInterfaces?api-version=2018-10-01`;
+  return async (path, isWanted) => {
+    const found: Resource[] = [];
+    let url: Page['nextLink'] = `${api}/subscriptions/${encodeURIComponent(subscription)}/${path}`;
+    while (url) {
+      if (new URL(url).origin !== new URL(api).origin) {
+        throw new Error(`the next page is at ${new URL(url).origin}, which must not get the token`);
+      }
+      const page: Page = await client.json<Page>({ url, headers });
+      found.push(...(page.value ?? []).filter(isWanted));
+      url = page.nextLink;
+    }
+    return found;
+  };
 }
 
 /**

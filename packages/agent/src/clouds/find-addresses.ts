@@ -10,7 +10,7 @@ import { findOnAzure } from './azure.js';
 import { CloudClient, type CloudMachine } from './cloud-client.js';
 import { findOnGce } from './gce.js';
 import { findOnKubernetes } from './kubernetes.js';
-import { findInDns, findInFile } from './plain-lists.js';
+import { findInDns, findInFile, findInSrv } from './plain-lists.js';
 
 export { ownMachine } from './own-machine.js';
 
@@ -24,6 +24,7 @@ const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
   file: findInFile,
   gce: findOnGce,
   k8s: findOnKubernetes,
+  srv: findInSrv,
 };
 
 /**

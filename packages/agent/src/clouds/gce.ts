@@ -66,10 +66,12 @@ export async function findOnGce(
     status === 'RUNNING' &&
     (!tag || tags?.items?.includes(tag) === true) &&
     (!key || labels?.[key] === value);
+  // The API cannot filter by network tags, so the answer is filtered again.
+  const filter = `(status = "RUNNING")${key ? ` (labels.${key} = ${JSON.stringify(value)})` : ''}`;
   const found: string[] = [];
   let page: Page = {};
   do {
-    const query = new URLSearchParams({ fields: FIELDS, returnPartialSuccess: 'true' });
+    const query = new URLSearchParams({ fields: FIELDS, filter, returnPartialSuccess: 'true' });
     if (page.nextPageToken) query.set('pageToken', page.nextPageToken);
     page = await client.json<Page>({ url: `${list}?${query}`, headers });
     for (const [scope, { instances = [] }] of Object.entries(page.items ?? {})) {

@@ -25,6 +25,14 @@ export async function findInDns(
   );
 }
 
+/** Finds the targets and ports of the SRV records of a service in a domain. */
+export function findInSrv(
+  { service, proto = 'tcp', domain, server }: JoinParameters,
+  client: CloudClient,
+): Promise<readonly string[]> {
+  return findInDns({ name: `_${service}._${proto}.${domain}`, server }, client);
+}
+
 /**
  * Concatenates the results of the lookups that succeeded. Rejects with the first error if a lookup
  * failed and the others found nothing.

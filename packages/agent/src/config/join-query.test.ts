@@ -19,7 +19,7 @@ test('a value keeps its equals signs, and backslashes that protect nothing', () 
 });
 
 test.each([
-  ['tag_key=a', 'needs provider= with one of aws, azure, dns, file, gce, k8s'],
+  ['tag_key=a', 'needs provider= with one of aws, azure, dns, file, gce, k8s, srv'],
   ['provider=constructor', 'got "constructor"'],
   ['provider=aws', 'provider=aws needs tag_key and tag_value'],
   ['provider=aws tag_key=a tag_value=', 'needs both tag_key and tag_value'],

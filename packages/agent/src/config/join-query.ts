@@ -9,6 +9,7 @@ const PARAMETERS = {
   file: 'path',
   gce: 'credentials_file endpoint label_key label_value project_name tag_value zone_pattern',
   k8s: 'field_selector host_network kubeconfig label_selector namespace',
+  srv: 'domain proto server service',
 } as const;
 
 export type ProviderName = keyof typeof PARAMETERS;
@@ -35,6 +36,7 @@ const NEEDED: Readonly<Record<ProviderName, readonly (readonly string[])[]>> = {
   file: [['path']],
   gce: [['tag_value'], ['label_key', 'label_value']],
   k8s: [[]],
+  srv: [['service', 'domain']],
 };
 
 /** The values that some parameters may have, as a pattern and in words. */
@@ -44,7 +46,6 @@ const FORMS: Readonly<Record<string, readonly [RegExp, string]>> = {
   host_network: [/^(1|t|true|0|f|false)$/i, 'true or false'],
   // The region is restricted to these characters because it becomes part of a host name.
   region: [/^[a-z\d-]+$/, 'a name like eu-west-1'],
-  service: [/^(ec2|ecs)$/, 'ec2 or ecs'],
 };
 
 const SECRETS = ['access_key_id', 'secret_access_key', 'session_token'];
@@ -159,12 +160,15 @@ function missingIn({ provider, parameters }: JoinQuery): string | undefined {
   return wholeCount > 1 && provider === 'azure' ? `needs either ${choice}` : undefined;
 }
 
-function malformedIn({ parameters }: JoinQuery): string | undefined {
+function malformedIn({ provider, parameters }: JoinQuery): string | undefined {
   const { port = '1', service, addr_type: type = 'private_v4', zone_pattern: zones } = parameters;
   if (!/^[1-9]\d*$/.test(port) || Number(port) > 65_535) return 'needs 1 to 65535 as its port';
   for (const [key, [form, words]] of Object.entries(FORMS)) {
     const value = parameters[key];
     if (value !== undefined && !form.test(value)) return `needs ${words} as its ${key}`;
+  }
+  if (provider === 'aws' && !/^(ec2|ecs)$/.test(service ?? 'ec2')) {
+    return 'needs ec2 or ecs as its service';
   }
   if (service === 'ecs' && type !== 'private_v4') return 'finds only private_v4 with service=ecs';
   const ofEcs = ['ecs_cluster', 'ecs_family'].find((key) => key in parameters);

@@ -358,6 +358,8 @@ test('dns finds the addresses of a name, and the targets and ports of SRV record
     find(`provider=dns server=127.0.0.1:${socket.address().port} name=${name}`);
   expect(await findBy('servers.test')).toEqual(['10.4.0.1', '2001:db8::1']);
   expect(await findBy('_serf._tcp.test')).toEqual(['10.4.0.1:7301', '[2001:db8::1]:7301']);
+  const srv = `provider=srv service=serf domain=test server=127.0.0.1:${socket.address().port}`;
+  expect(await find(srv)).toEqual(await findBy('_serf._tcp.test'));
   await expect(findBy('gone.test')).rejects.toThrow('gone.test');
 });
 
