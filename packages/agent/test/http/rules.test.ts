@@ -1,11 +1,14 @@
 import { once } from 'node:events';
 import { request as sendRequest } from 'node:http';
 import { gunzipSync } from 'node:zlib';
+import { silentLogger } from '@konsul/runtime';
 import { CountingMetrics } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { defaultSettings } from '../../src/config/defaults.js';
+import type { AclBearer, AclVerdict } from '../../src/request/access-rule.js';
+import { openAuthorizer } from '../../src/request/authorizer.js';
 import { RequestError, type RequestErrorCode } from '../../src/request/request-error.js';
-import { HttpHarness, parse, until } from './http-harness.js';
+import { defaultConfig, HttpHarness, parse, until } from './http-harness.js';
 
 let api: HttpHarness;
 
@@ -172,9 +175,40 @@ describe('web pages of other sites', () => {
       body: expect.stringContaining('http://127.0.0.2:8080 may not change anything'),
     });
     expect(parse(await api.get('/v1/query'))).toEqual([]);
-    const renamed = { headers: { Host: 'other.example' } };
+    const renamed = { headers: { Host: 'other.example.com' } };
     expect(await api.get('/v1/query', renamed)).toMatchObject({ status: 403 });
     expect(await api.send('POST', '/v1/query', query)).toMatchObject({ status: 200 });
+  });
+
+  test('have no token, so a valid one is accepted under any host name; refusals are logged', async () => {
+    const bearers: Record<string, object> = {
+      valid: {},
+      anonymous: { isAnonymous: true },
+      unverified: { unknownBecause: 'no server answers' },
+    };
+    const verdictOf = (token: string): AclVerdict => {
+      if (bearers[token] === undefined) throw new RequestError('DENIED', 'ACL not found');
+      const bearer = { accessorId: token, isAnonymous: false, ...bearers[token] } as AclBearer;
+      return Object.assign(() => true, { bearer });
+    };
+    const logged: unknown[] = [];
+    const logger = { ...silentLogger, warn: (_: string, fields: unknown) => logged.push(fields) };
+    const acl = { ...defaultConfig.acl, isEnabled: true, tokens: { default: 'valid' } };
+    const options = { authorizer: { ...openAuthorizer, verdictOf }, logger, config: { acl } };
+    const statusWith = async (own: HttpHarness, token: string): Promise<number> => {
+      const headers = { Host: 'consul.example.com', 'X-Consul-Token': token };
+      return (await own.get('/v1/catalog/nodes', { headers })).status;
+    };
+    await withApi(options, async (own) => {
+      expect(await statusWith(own, 'valid')).toBe(200);
+      for (const token of ['', 'anonymous', 'unknown', 'unverified']) {
+        expect(await statusWith(own, token), token).toBe(403);
+      }
+    });
+    expect(logged).toEqual([
+      { from: '127.0.0.1', reason: expect.stringContaining('"consul.example.com" is no name') },
+    ]);
+    expect(await statusWith(api, 'any token, without access control')).toBe(403);
   });
 });
 

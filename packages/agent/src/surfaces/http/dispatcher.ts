@@ -1,5 +1,11 @@
 import { BlockList, isIPv6 } from 'node:net';
-import { type MetricLabels, type Metrics, silentMetrics } from '@konsul/runtime';
+import {
+  createOccasionalLog,
+  type MetricLabels,
+  type Metrics,
+  type OccasionalLog,
+  silentMetrics,
+} from '@konsul/runtime';
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
 import type { RouteContext } from '../../features/route-context.js';
@@ -7,7 +13,9 @@ import { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
 import { HttpError, toHttpError } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
+import { shownToken } from '../../kit/http/shown-token.js';
 import { percentDecode } from '../../kit/http/url-path.js';
+import { RequestError } from '../../request/request-error.js';
 import { PROFILE_HINT } from '../profile-hint.js';
 import type { Auditor } from './auditor.js';
 import type { Incoming } from './incoming.js';
@@ -19,6 +27,9 @@ const NOT_THE_API =
 const NOT_ENCODED = 'Invalid URL path: a percent sign must be followed by two hexadecimal digits';
 const NO_UI =
   'Konsul Agent: UI disabled. To use the web interface, start the agent with -ui or set ui_config.enabled.';
+
+/** A reason quotes a header, which can have a megabyte. */
+const LOGGED_REASON_LENGTH_MAX = 500;
 
 /** Finds the route of a request and answers with it. Errors become answers, too. */
 export class Dispatcher {
@@ -33,6 +44,7 @@ export class Dispatcher {
    * the same labels object is passed each time.
    */
   readonly #labels = new Map<Route, Record<string, MetricLabels>>();
+  readonly #occasionalLog: OccasionalLog;
   #hasWarnedOfToken = false;
 
   constructor(
@@ -56,6 +68,7 @@ export class Dispatcher {
     this.#table = new RouteTable(routes);
     this.#writers = new WriteNetworks(context.config.http.allowWriteHttpFrom);
     this.#metrics = metrics;
+    this.#occasionalLog = createOccasionalLog(context);
   }
 
   /** Answers a request. Never rejects. */
@@ -101,8 +114,10 @@ export class Dispatcher {
   async #dispatch(incoming: Incoming): Promise<ApiResponse> {
     const { target, message } = incoming;
     const { path } = target;
-    const objection = this.#siteRule?.objectionTo(message.method, message.headers);
-    if (objection !== undefined) return text(403, objection);
+    if (this.#siteRule?.refusalOf(message.method, message.headers) !== undefined) {
+      const refusal = await this.#confirmRefusal(incoming);
+      if (refusal !== undefined) return text(403, refusal);
+    }
     const decoded = percentDecode(path);
     if (decoded === undefined) return text(400, NOT_ENCODED);
     if (path.startsWith('/debug/pprof')) return text(404, PROFILE_HINT);
@@ -119,6 +134,32 @@ export class Dispatcher {
     // answer for paths of the API.
     if (found?.route.path.startsWith('/v1/') !== true) return text(404, NOT_AN_ENDPOINT);
     return await this.#call(found, incoming);
+  }
+
+  /**
+   * Applies the site rule again with the validity of the request's token, which may take a call to a
+   * server. Logs a refusal, because programs often hide the text of an answer.
+   */
+  async #confirmRefusal({ message, target, callerAddress }: Incoming): Promise<string | undefined> {
+    const { method, headers } = message;
+    const hasValidToken = await this.#isValid(shownToken(target.query, headers));
+    const reason = this.#siteRule?.refusalOf(method, headers, hasValidToken);
+    if (reason === undefined) return undefined;
+    const fields = { from: callerAddress, reason: reason.slice(0, LOGGED_REASON_LENGTH_MAX) };
+    this.#occasionalLog.warn(callerAddress, 'a request was refused', fields);
+    return reason;
+  }
+
+  /** Whether a token exists and is not the anonymous one. None does without access control. */
+  async #isValid(token: string): Promise<boolean> {
+    if (token === '') return false;
+    try {
+      const { bearer } = await this.#context.local.authorizer.verdictOf(token);
+      return bearer !== undefined && !bearer.isAnonymous && bearer.unknownBecause === undefined;
+    } catch (error) {
+      if (error instanceof RequestError && error.code === 'DENIED') return false;
+      throw error;
+    }
   }
 
   async #call(

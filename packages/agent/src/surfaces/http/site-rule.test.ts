@@ -33,27 +33,35 @@ test.each([
     'consul-server.consul.svc',
     'a.b.svc.cluster.local:8500',
   ],
+  ...['consul-server.default:8500', 'consul.shop_default', 'nas.home.arpa', 'a.lan', 'a.k8s'],
   ...['host.docker.internal:8500', 'ip-10-0-0-1.eu-west-1.compute.internal'],
 ])('the agent can be read at %j', (host) => {
-  expect(ruleOf().objectionTo('GET', { host })).toBeUndefined();
+  expect(ruleOf().refusalOf('GET', { host })).toBeUndefined();
 });
 
-test.each(['other.example', 'other.example:8500', 'notcorp.example.com', 'consul.evil.com', 'a b'])(
-  'a web page that reaches the agent by the foreign host name %j cannot read anything',
-  (host) => {
-    expect(ruleOf().objectionTo('GET', { host })).toContain('http_config.allowed_hosts');
-    // With TLS, any host name is accepted: the browser has compared it with the certificate.
-    expect(ruleOf({}, false).objectionTo('GET', { host })).toBeUndefined();
-  },
-);
+test.each([
+  'other.dev',
+  'other.de:8500',
+  'a.xn--p1ai',
+  'A.COM.',
+  'notcorp.example.com',
+  'consul.evil.com',
+  'a b',
+])('a web page that reaches the agent by the foreign host name %j cannot read anything', (host) => {
+  expect(ruleOf().refusalOf('GET', { host })).toContain('http_config.allowed_hosts');
+  // With TLS, any host name is accepted: the browser has compared it with the certificate.
+  expect(ruleOf({}, false).refusalOf('GET', { host })).toBeUndefined();
+});
 
 test('the configuration can allow further host names', () => {
   const rule = ruleOf({ allowedHosts: ['https://Consul.Example.com/', '*.example.net'] });
   for (const host of ['consul.example.com:8500', 'a.b.example.net']) {
-    expect(rule.objectionTo('GET', { host }), host).toBeUndefined();
+    expect(rule.refusalOf('GET', { host }), host).toBeUndefined();
   }
-  expect(rule.objectionTo('GET', { host: 'example.net' })).toBeDefined();
-  expect(ruleOf({ allowedHosts: ['*'] }).objectionTo('GET', { host: 'a.example' })).toBeUndefined();
+  expect(rule.refusalOf('GET', { host: 'example.net' })).toBeDefined();
+  expect(
+    ruleOf({ allowedHosts: ['*'] }).refusalOf('GET', { host: 'a.example.com' }),
+  ).toBeUndefined();
 });
 
 const host = '127.0.0.1:8500';
@@ -77,7 +85,7 @@ test.each([
   ],
   ['an extension of the browser', { origin: 'chrome-extension://abcdef' }],
 ])('%s may send changes', (_who, headers) => {
-  expect(ruleOf().objectionTo('POST', { host, ...headers })).toBeUndefined();
+  expect(ruleOf().refusalOf('POST', { host, ...headers })).toBeUndefined();
 });
 
 test.each([
@@ -87,9 +95,9 @@ test.each([
   ['a page that hides its origin', { 'sec-fetch-site': 'cross-site' }],
 ] as const)('a page of %s may not send changes, but may link to the agent', (_who, headers) => {
   for (const method of ['POST', 'PUT', 'DELETE', 'OPTIONS']) {
-    expect(ruleOf().objectionTo(method, { host, ...headers }), method).toContain('allowed_hosts');
+    expect(ruleOf().refusalOf(method, { host, ...headers }), method).toContain('allowed_hosts');
   }
-  expect(ruleOf().objectionTo('GET', { host, ...headers })).toBeUndefined();
+  expect(ruleOf().refusalOf('GET', { host, ...headers })).toBeUndefined();
 });
 
 test('web pages whose host is configured may send changes', () => {
@@ -99,13 +107,13 @@ test('web pages whose host is configured may send changes', () => {
     { responseHeaders: { 'access-control-allow-origin': origin } },
     { responseHeaders: { 'Access-Control-Allow-Origin': '*' } },
   ]) {
-    expect(ruleOf(http).objectionTo('POST', { host, origin })).toBeUndefined();
+    expect(ruleOf(http).refusalOf('POST', { host, origin })).toBeUndefined();
   }
 });
 
 test('a host with the default port of its scheme equals the host without a port', () => {
   const headers = { host: 'c.localhost:443', origin: 'https://c.localhost' };
-  expect(ruleOf().objectionTo('POST', headers)).toBeUndefined();
+  expect(ruleOf().refusalOf('POST', headers)).toBeUndefined();
 });
 
 test('only the last list of search domains in resolv.conf counts', () => {

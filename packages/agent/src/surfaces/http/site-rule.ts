@@ -3,19 +3,13 @@ import { isIP } from 'node:net';
 import { readHostPattern } from '../../config/host-pattern.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { MachineNames } from './machine-names.js';
+import { isPublicName } from './public-domains.js';
 
 /** HTTP methods that change nothing, so that foreign web pages can do no harm with them. */
 const READS: ReadonlySet<string | undefined> = new Set(['GET', 'HEAD']);
 
-/**
- * Endings of names that nobody can register on the internet.
- *
- * Source: RFC 6761, RFC 6762 appendix G, RFC 8375; `svc` ends short names of Kubernetes services.
- */
-const PRIVATE_ENDINGS = [
-  ...['localhost', 'local', 'internal', 'home.arpa', 'test', 'localdomain', 'svc'],
-  ...['intranet', 'private', 'corp', 'home', 'lan'],
-];
+/** The one name below a public top-level domain that is reserved for private networks (RFC 8375). */
+const HOME_DOMAIN = 'home.arpa';
 
 /** The settings that decide which requests of browsers are accepted. */
 export type SiteConfig = Pick<HttpConfig, 'nodeName' | 'domain' | 'altDomain' | 'http'>;
@@ -45,7 +39,7 @@ export class SiteRule {
   constructor(config: SiteConfig, machine: MachineNames, isHostChecked: boolean) {
     const { nodeName, domain, altDomain, http } = config;
     this.#names = new Set([nodeName, ...machine.names].map(plainName));
-    this.#endings = [domain, altDomain ?? domain, ...machine.domains, ...PRIVATE_ENDINGS]
+    this.#endings = [domain, altDomain ?? domain, ...machine.domains, HOME_DOMAIN]
       .map((ending) => `.${plainName(ending)}`)
       .filter((ending) => ending !== '.');
     this.#allowedHosts = http.allowedHosts.map((text) => readHostPattern(text) ?? '');
@@ -57,15 +51,28 @@ export class SiteRule {
 
   /**
    * Returns the reason for refusing a request, as a text for its sender, or undefined to accept it.
+   *
+   * @param hasValidToken - whether the request itself carries a valid token. Any host name is
+   * accepted then, because a foreign page has no token.
    */
-  objectionTo(method: string | undefined, headers: IncomingHttpHeaders): string | undefined {
+  refusalOf(
+    method: string | undefined,
+    headers: IncomingHttpHeaders,
+    hasValidToken = false,
+  ): string | undefined {
     const { host = '', origin = 'another site' } = headers;
-    if (this.#isHostChecked && host !== this.#lastOwnHost && !this.#isOwnHost(host)) {
+    if (!hasValidToken && !this.#isAcceptedHost(host)) {
       return `${JSON.stringify(host)} is no name of this agent, and a web page could use it to read from here. If people reach the agent by it, add it to http_config.allowed_hosts.`;
     }
-    this.#lastOwnHost = host;
     if (READS.has(method) || !this.#isForeignPage(headers)) return undefined;
     return `A web page of ${origin} may not change anything here. If it is a page of this agent behind a proxy, add its host to http_config.allowed_hosts.`;
+  }
+
+  #isAcceptedHost(host: string): boolean {
+    if (!this.#isHostChecked || host === this.#lastOwnHost) return true;
+    if (!this.#isOwnHost(host)) return false;
+    this.#lastOwnHost = host;
+    return true;
   }
 
   #isOwnHost(host: string): boolean {
@@ -74,8 +81,8 @@ export class SiteRule {
     if (host === '') return true;
     const name = hostNameOf(`http://${host}`);
     if (name === undefined) return false;
-    // Accept addresses and names without dots: an attacker cannot register such a name.
-    if (isIP(name) !== 0 || !name.includes('.')) return true;
+    // Accept addresses and names that nobody can register on the internet.
+    if (isIP(name) !== 0 || !name.includes('.') || !isPublicName(name)) return true;
     if (this.#names.has(name) || this.#isAllowed(name)) return true;
     return this.#endings.some((ending) => name.endsWith(ending));
   }
