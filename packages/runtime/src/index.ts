@@ -29,6 +29,7 @@ export { fromPino, silentLogger } from './logger.js';
 export type { MetricLabels, Metrics } from './metrics.js';
 export { silentMetrics } from './metrics.js';
 export { crc32 } from './node/crc32.js';
+export { type DescriptorUse, hasDescriptorFor } from './node/descriptors.js';
 export { LISTEN_BACKLOG } from './node/listen-backlog.js';
 export { createNodeDisk, type NodeDiskOptions, nodeDisk } from './node/node-disk.js';
 export { sourceAddress } from './node/place.js';

@@ -12,7 +12,10 @@ const requests: readonly MetricDescription[] = [
     ['dns.queries', 'DNS queries.', 'transport'],
     ['dns.ready_answers', 'DNS queries that were answered with a cached response.'],
     ['dns.rejected', 'DNS queries refused, by response code.', 'reason'],
-    ['http.connections_refused', 'Connections above the limit of one client.'],
+    [
+      'http.connections_refused',
+      'Connections above the limit of one client, or too near the limit of open files.',
+    ],
     ['http.errors', 'Responses with a status of 400 or above.', 'status'],
     ['http.readers_given_up', 'Responses aborted because the client read nothing for too long.'],
     ['http.ready_answers', 'Reads that were answered with a cached response.'],

@@ -68,6 +68,8 @@ export interface AgentSpec {
   readonly flags?: readonly string[];
   /** Keys for the configuration file. The Raft timeouts default to {@link QUICK_ELECTIONS}. */
   readonly config?: AgentSettings;
+  /** A command that is given the program with its arguments, and replaces itself by it. */
+  readonly launcher?: readonly string[];
   /** The token for requests that name no other. */
   readonly token?: string;
 }
@@ -116,7 +118,8 @@ export class AgentProcess {
     const output = openSync(this.logPath, 'a');
     try {
       const program = ['--import', preloadUrl, konsulPath, ...this.#flags(configPath)];
-      this.#child = spawn(process.execPath, program, { stdio: ['pipe', output, output] });
+      const [file = '', ...args] = [...(this.#spec.launcher ?? []), process.execPath, ...program];
+      this.#child = spawn(file, args, { stdio: ['pipe', output, output] });
     } finally {
       closeSync(output);
     }

@@ -122,6 +122,14 @@ describe('invalid requests are refused and counted', () => {
     expect(counted).toEqual(['http.requests_malformed headers']);
     await expectToServe();
   });
+
+  test('headers far above the limit, whose sender reads only after it has sent all', async () => {
+    const socket = (await open()).pause();
+    const request = `GET / HTTP/1.1\r\nX-Long: ${'x'.repeat(16_000_000)}\r\n\r\n`;
+    expect(await new Promise((resolve) => socket.write(request, resolve))).toBeFalsy();
+    expect(await untilEnded(socket.resume())).toContain('431 Request Header Fields Too Large');
+    expect(counted).toEqual(['http.requests_malformed headers']);
+  });
 });
 
 describe('a client that disconnects', () => {

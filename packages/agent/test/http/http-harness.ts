@@ -40,6 +40,8 @@ export interface HarnessOptions {
   readonly trail?: AuditTrail;
   readonly logsReads?: boolean;
   readonly turns?: Turns;
+  /** Serves HTTPS, which the harness's own requests do not speak. */
+  readonly tls?: { readonly cert: string; readonly key: string };
 }
 
 export const defaultConfig: HttpConfig = {
@@ -107,6 +109,7 @@ export class HttpHarness {
       rng: seededRng(1),
       limits,
       ...(options.turns === undefined ? {} : { turns: options.turns }),
+      ...(options.tls === undefined ? {} : { tls: options.tls }),
       ...(logger === undefined ? {} : { logger }),
       ...(metrics === undefined ? {} : { metrics }),
     });

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chmod, lstat, rm } from 'node:fs/promises';
 import { connect, createServer, type Server, type ServerOpts, type Socket } from 'node:net';
-import type { Logger } from '@konsul/runtime';
+import { hasDescriptorFor, type Logger } from '@konsul/runtime';
 import type { LocalPlace } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 
@@ -15,6 +15,10 @@ export class PortServer {
   constructor(options: ServerOpts, logger: Logger, onSocket: (socket: Socket) => void) {
     this.#logger = logger;
     this.#server = createServer({ ...TCP_OPTIONS, ...options }, (socket) => {
+      if (!hasDescriptorFor('client')) {
+        socket.destroy();
+        return;
+      }
       this.#open.add(socket);
       socket.on('error', () => undefined);
       socket.on('close', () => this.#open.delete(socket));

@@ -5,6 +5,7 @@ import {
   checkOptions,
   createOccasionalLog,
   type Endpoint,
+  hasDescriptorFor,
   hostOutputs,
   LISTEN_BACKLOG,
   type Logger,
@@ -273,6 +274,11 @@ class Listener implements PortListener {
   }
 
   #onSocket(socket: Socket): void {
+    if (!hasDescriptorFor('peer')) {
+      this.#reject('too-many-connections', remoteOf(socket).host);
+      socket.destroy();
+      return;
+    }
     prepareSocket(socket);
     this.#track(socket);
     this.#welcome(socket, remoteOf(socket), false);

@@ -3,7 +3,9 @@ import { type Endpoint, formatEndpoint } from '../core/endpoint.js';
 import { dialReason } from '../dial-reason.js';
 import { hostOutputs } from '../host-outputs.js';
 import type { Metrics } from '../metrics.js';
+import { plainAddress } from '../source-limits.js';
 import type { ByteStream, StreamTransport } from '../transport.js';
+import { hasDescriptorFor } from './descriptors.js';
 import { LISTEN_BACKLOG } from './listen-backlog.js';
 import { boundHost, requirePlace, sourceAddress } from './place.js';
 import { socketStream } from './socket-stream.js';
@@ -55,6 +57,11 @@ export function createTcpTransport(options: TcpTransportOptions): StreamTranspor
     async listen(accept): Promise<Endpoint> {
       if (isClosed) throw closedError();
       server = createServer({ allowHalfOpen: true }, (socket) => {
+        if (!hasDescriptorFor('peer')) {
+          metrics.increment('tcp.refused');
+          socket.destroy();
+          return;
+        }
         metrics.increment('tcp.accept');
         track(socket);
         accept(socketStream(socket, remoteOf(socket)));
@@ -156,5 +163,5 @@ function closedError(): Error {
 }
 
 function remoteOf(socket: Socket): Endpoint {
-  return { host: socket.remoteAddress ?? 'unknown', port: socket.remotePort ?? 0 };
+  return { host: plainAddress(socket.remoteAddress ?? 'unknown'), port: socket.remotePort ?? 0 };
 }

@@ -42,12 +42,18 @@ export function readBody(message: IncomingMessage, limit: BodyLimit): Promise<Ui
     };
     const onEnd = (): void =>
       finish(() => {
-        if (byteCount > limit.bytesMax) reject(tooLarge(message, limit, {}));
+        // HTTP/2 also emits `end` when the client has cancelled its request.
+        if (message.aborted) reject(broken());
+        else if (byteCount > limit.bytesMax) reject(tooLarge(message, limit, {}));
         else resolve(Buffer.concat(chunks, byteCount));
       });
-    const onBroken = (): void => finish(() => reject(new HttpError(400, 'unexpected EOF')));
+    const onBroken = (): void => finish(() => reject(broken()));
     message.on('data', onData).on('end', onEnd).on('error', onBroken).on('close', onBroken);
   });
+}
+
+function broken(): HttpError {
+  return new HttpError(400, 'unexpected EOF');
 }
 
 function tooLarge(

@@ -1,8 +1,14 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { hostOutputs, type Logger, type Metrics } from '@konsul/runtime';
+import {
+  createOccasionalLog,
+  hostOutputs,
+  type Logger,
+  type Metrics,
+  type OccasionalLog,
+} from '@konsul/runtime';
 import { allRoutes } from '../../features/registry.js';
 import { text } from '../../kit/http/api-response.js';
 import type { UrlTarget } from '../../kit/http/url-path.js';
@@ -15,12 +21,13 @@ import { Dispatcher } from './dispatcher.js';
 import { Exchange } from './exchange.js';
 import { DEFAULT_LIMITS, type HttpLimits, type HttpServerOptions } from './http-options.js';
 import { type HttpPlace, listenAt, placeText } from './http-place.js';
+import { Http2Connections } from './http2-connections.js';
 import { readMachineNames } from './machine-names.js';
-import { OpenConnections } from './open-connections.js';
+import { type ConnectionRefusal, OpenConnections } from './open-connections.js';
 import { takesGzip } from './question-key.js';
 import type { RenderedResponse } from './rendered-response.js';
 import { type Plan, Responder } from './responder.js';
-import { sendInPieces, sendWhole } from './response-writer.js';
+import { type ResponseTarget, sendInPieces, sendWhole } from './response-writer.js';
 import { SiteRule } from './site-rule.js';
 import { tracedRoutes } from './traced-routes.js';
 
@@ -50,8 +57,16 @@ const TIME_LIMIT_GRANULARITY_MS = 1000;
  */
 const KEEP_ALIVE_PROBE_MS = 30_000;
 
-const TOO_MANY_CONNECTIONS =
-  'Your IP is issuing too many concurrent connections, please rate limit your calls\n';
+/**
+ * How long the rest of oversized headers is read and discarded. Closing a connection with unread
+ * data resets it, and the client would lose the answer.
+ */
+const LINGER_MS = 2000;
+
+const CONNECTION_REFUSALS: Readonly<Record<ConnectionRefusal, string>> = {
+  source: 'Your IP is issuing too many concurrent connections, please rate limit your calls\n',
+  descriptors: 'The agent is near its limit of open files, try again later or raise that limit\n',
+};
 
 /** The final response to a client that violates HTTP, by the error code of Node's parser. */
 const BREACHES: Readonly<Record<string, { readonly reason: string; readonly status: string }>> = {
@@ -70,12 +85,14 @@ class NodeHttpServer implements HttpServer {
   readonly #options: HttpServerOptions;
   readonly #limits: Required<HttpLimits>;
   readonly #logger: Logger;
+  readonly #occasionalLog: OccasionalLog;
   readonly #metrics: Metrics;
   readonly #server: Server;
   readonly #responder: Responder;
   readonly #cachedReads: CachedReads;
   readonly #connections: OpenConnections;
   readonly #exchanges = new Set<Exchange>();
+  #http2: Http2Connections | undefined;
   #waitingCount = 0;
   #isStopping = false;
 
@@ -86,6 +103,7 @@ class NodeHttpServer implements HttpServer {
     this.#logger = logger;
     this.#metrics = metrics;
     const { gateway, local, config, clock, rng } = options;
+    this.#occasionalLog = createOccasionalLog({ logger, clock });
     this.#cachedReads = new CachedReads(gateway, clock);
     const { turns = new Turns(), audit, configVersion = () => config } = options;
     const context = {
@@ -140,6 +158,7 @@ class NodeHttpServer implements HttpServer {
     this.#isStopping = true;
     const { clock } = this.#options;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    this.#http2?.drain();
     // Cancel all reads, since they may be waiting for a change. A running write may finish.
     for (const exchange of this.#exchanges)
       if (exchange.message.method === 'GET') exchange.cancel();
@@ -172,28 +191,29 @@ class NodeHttpServer implements HttpServer {
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
     };
-    const onRequest = (message: IncomingMessage, response: ServerResponse): void => {
-      const giveUp = (error: unknown): void => {
-        this.#logger.error('an answer could not be written', { error });
-        response.destroy();
-      };
+    const onRequest = (message: IncomingMessage, response: ResponseTarget): void => {
       // Listen for errors of the response: if something is written after its end, the error only
       // appears here.
-      response.on('error', giveUp);
-      try {
-        this.#onRequest(message, response)?.catch(giveUp);
-      } catch (error) {
-        giveUp(error);
-      }
+      response.on('error', (error) => this.#giveUp(response, error));
+      this.#serve(message, response);
     };
     const server =
       tls === undefined
         ? createServer(settings, onRequest)
-        : createTlsServer({ ...settings, ...tls }, onRequest);
+        : createTlsServer({ ...settings, ...tls, ALPNProtocols: ['h2', 'http/1.1'] }, onRequest);
+    if (server instanceof TlsServer) {
+      this.#http2 = new Http2Connections(server, {
+        ...this.#limits,
+        headerBytesMax: config.http.headerBytesMax,
+        // Node gives requests of HTTP/2 the members of those of HTTP/1, but not their type.
+        onRequest: (message, response) =>
+          this.#serve(message as unknown as IncomingMessage, response),
+        onTimeout: () =>
+          this.#metrics.increment('http.requests_malformed', 1, { reason: 'timeout' }),
+      });
+    }
     return server
-      .on('connection', (socket: Socket) => {
-        if (!this.#connections.add(socket)) this.#metrics.increment('http.connections_refused');
-      })
+      .on('connection', (socket: Socket) => this.#onConnection(socket))
       .on('clientError', (error, socket) => this.#onBreach(error, socket))
       .prependListener('tlsClientError', (_error: Error, socket: Duplex) => {
         this.#metrics.increment('http.tls_handshakes_failed');
@@ -203,15 +223,45 @@ class NodeHttpServer implements HttpServer {
       });
   }
 
+  #onConnection(socket: Socket): void {
+    const refusal = this.#connections.add(socket);
+    if (refusal === undefined) return;
+    this.#metrics.increment('http.connections_refused');
+    if (refusal !== 'descriptors') return;
+    const message = 'connections are refused near the limit of open files; raise it (ulimit -n)';
+    this.#occasionalLog.warn(refusal, message);
+  }
+
   /** Handles an incomplete or malformed request. Only its connection is closed. */
   #onBreach({ code = '' }: NodeJS.ErrnoException, socket: Duplex): void {
+    const isLingering = code === 'HPE_HEADER_OVERFLOW';
+    // The parser repeats its error for all further data of a request that was answered below.
+    if (isLingering && socket.writableEnded) return;
     if (!socket.writable || code === 'ECONNRESET') {
       socket.destroy();
       return;
     }
     const { reason, status } = BREACHES[code] ?? MALFORMED;
     this.#metrics.increment('http.requests_malformed', 1, { reason });
-    socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`, () => socket.destroy());
+    const answer = `HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`;
+    const close = (): void => void socket.destroy();
+    if (isLingering) {
+      const { clock } = this.#options;
+      socket.end(answer).once('close', clock.schedule(clock.nowMs() + LINGER_MS, close));
+    } else socket.end(answer, close);
+  }
+
+  #serve(message: IncomingMessage, response: ResponseTarget): void {
+    try {
+      this.#onRequest(message, response)?.catch((error: unknown) => this.#giveUp(response, error));
+    } catch (error) {
+      this.#giveUp(response, error);
+    }
+  }
+
+  #giveUp(response: ResponseTarget, error: unknown): void {
+    this.#logger.error('an answer could not be written', { error });
+    response.destroy(new Error('the answer is incomplete', { cause: error }));
   }
 
   /**
@@ -219,10 +269,11 @@ class NodeHttpServer implements HttpServer {
    * @returns undefined if a cached response was sent at once. Otherwise returns a promise that
    * settles when the response has been sent.
    */
-  #onRequest(message: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
+  #onRequest(message: IncomingMessage, response: ResponseTarget): Promise<void> | undefined {
     const exchange = new Exchange(message, this.#options.clock.nowMs());
-    if (this.#connections.isSurplus(message.socket)) {
-      const refusal = text(429, TOO_MANY_CONNECTIONS, { Connection: 'close' });
+    const surplus = this.#connections.refusalOf(message.socket);
+    if (surplus !== undefined) {
+      const refusal = text(429, CONNECTION_REFUSALS[surplus], { Connection: 'close' });
       return this.#send(exchange, response, this.#responder.render(exchange, refusal));
     }
     const reason = this.#options.whyUnavailable?.();
@@ -244,7 +295,7 @@ class NodeHttpServer implements HttpServer {
    */
   #run(
     exchange: Exchange,
-    response: ServerResponse,
+    response: ResponseTarget,
     { isWaiting, run }: Extract<Plan, { type: 'work' }>,
   ): Promise<RenderedResponse> {
     const refusal = this.#refusal(isWaiting);
@@ -258,20 +309,22 @@ class NodeHttpServer implements HttpServer {
       if (this.#exchanges.delete(exchange) && isWaiting) this.#waitingCount -= 1;
       // Do not cancel the exchange if its answer is complete: nothing listens for the cancellation
       // by then, and aborting takes as much time as producing the answer.
-      if (!response.writableFinished) exchange.cancel();
+      if (!response.writableFinished || exchange.message.aborted) exchange.cancel();
     });
     return run();
   }
 
   async #send(
     exchange: Exchange,
-    response: ServerResponse,
+    response: ResponseTarget,
     making: Promise<RenderedResponse>,
   ): Promise<void> {
     try {
-      const rendered = await making;
-      if (response.destroyed) return;
-      if (this.#isStopping) response.setHeader('Connection', 'close');
+      const made = await making;
+      if (response.destroyed || exchange.message.aborted) return;
+      const rendered = this.#isStopping
+        ? { ...made, head: [...made.head, 'Connection', 'close'] }
+        : made;
       if (rendered.type === 'whole') return sendWhole(response, rendered);
       await sendInPieces(response, rendered, {
         acceptsGzip: takesGzip(exchange.message),

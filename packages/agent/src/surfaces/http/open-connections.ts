@@ -1,11 +1,14 @@
 import type { Socket } from 'node:net';
-import { plainAddress, SourceLimits } from '@konsul/runtime';
+import { hasDescriptorFor, plainAddress, SourceLimits } from '@konsul/runtime';
 
 /**
  * Maximum number of connections above the limits that still get an error answer. Further ones are
  * closed at once.
  */
 const SURPLUS_COUNT_MAX = 4096;
+
+/** Why a connection is refused: its source has too many, or the process has too many open files. */
+export type ConnectionRefusal = 'source' | 'descriptors';
 
 /** All open connections of a listener, including those whose TLS handshake has not ended. */
 export class OpenConnections {
@@ -16,7 +19,7 @@ export class OpenConnections {
    * a different socket object than the accepted connection.
    */
   readonly #byPeer = new Map<string, Socket>();
-  readonly #surplus = new Set<Socket>();
+  readonly #surplus = new Map<Socket, ConnectionRefusal>();
 
   /**
    * @param countPerSourceMax - returns the maximum number of connections from one address. Called
@@ -28,31 +31,37 @@ export class OpenConnections {
 
   /**
    * Registers a connection.
-   * @returns false if its source already has the maximum number of connections. Such a connection
-   * normally stays open, so that its request can get an error answer.
+   * @returns why it is refused; undefined if it is accepted. A refused connection normally stays
+   * open, so that its request can get an error answer.
    */
-  add(socket: Socket): boolean {
+  add(socket: Socket): ConnectionRefusal | undefined {
     const source = plainAddress(socket.remoteAddress ?? '');
     const peer = peerOf(socket);
-    const isWithinLimit = source === '' || this.#sources.take(source);
+    const refusal = this.#admit(source);
     this.#sockets.add(socket);
     this.#byPeer.set(peer, socket);
-    if (!isWithinLimit) this.#surplus.add(socket);
+    if (refusal !== undefined) this.#surplus.set(socket, refusal);
     socket.once('close', () => {
-      if (source !== '' && isWithinLimit) this.#sources.release(source);
+      if (source !== '' && refusal === undefined) this.#sources.release(source);
       this.#sockets.delete(socket);
       this.#surplus.delete(socket);
       if (this.#byPeer.get(peer) === socket) this.#byPeer.delete(peer);
     });
-    if (this.#surplus.size > SURPLUS_COUNT_MAX) socket.destroy();
-    return isWithinLimit;
+    const isUnanswered = refusal === 'descriptors' && !hasDescriptorFor('refusal');
+    if (isUnanswered || this.#surplus.size > SURPLUS_COUNT_MAX) socket.destroy();
+    return refusal;
   }
 
-  /** Whether a request came over a connection above the limit. */
-  isSurplus(socket: Socket): boolean {
-    if (this.#surplus.size === 0) return false;
+  /** Why the connection of a request was refused; undefined if it was accepted. */
+  refusalOf(socket: Socket): ConnectionRefusal | undefined {
+    if (this.#surplus.size === 0) return undefined;
     const accepted = this.#acceptedAs(socket);
-    return accepted !== undefined && this.#surplus.has(accepted);
+    return accepted && this.#surplus.get(accepted);
+  }
+
+  #admit(source: string): ConnectionRefusal | undefined {
+    if (!hasDescriptorFor('client')) return 'descriptors';
+    return source === '' || this.#sources.take(source) ? undefined : 'source';
   }
 
   /** Closes all connections, whatever their state, except those in `busy`. */

@@ -1,29 +1,36 @@
-import type { ServerResponse } from 'node:http';
+import type { Writable } from 'node:stream';
 import type { StreamSink } from '../../kit/http/api-response.js';
 import type { LongResponse, RenderedResponse, WholeResponse } from './rendered-response.js';
 import { type TextWriteOptions, writeText } from './text-writer.js';
 
+/** The part of a response that HTTP/1 and HTTP/2 have in common. */
+export interface ResponseTarget extends Writable {
+  /** @param head - names and values of the headers, alternating. */
+  writeHead(status: number, head: string[]): unknown;
+  flushHeaders(): void;
+  setTimeout(silenceMs: number, onSilence: () => void): unknown;
+}
+
 /** Sends a response whose bytes are complete. */
-export function sendWhole(target: ServerResponse, { status, head, body }: WholeResponse): void {
+export function sendWhole(target: ResponseTarget, { status, head, body }: WholeResponse): void {
   target.writeHead(status, head);
-  target.end(body, 'latin1');
+  // HTTP/2 ends a response by itself if it may have no body.
+  if (!target.writableEnded) target.end(body, 'latin1');
 }
 
 /** Sends a long response or a stream. Resolves once all of it was passed to the socket. */
 export async function sendInPieces(
-  target: ServerResponse,
+  target: ResponseTarget,
   response: Exclude<RenderedResponse, WholeResponse>,
   options: TextWriteOptions,
 ): Promise<void> {
   const { status, head } = response;
-  target.statusCode = status;
-  for (let at = 0; at < head.length; at += 2) {
-    target.setHeader(head[at] as string, head[at + 1] as string);
-  }
   if (response.type === 'long') {
+    target.writeHead(status, options.acceptsGzip ? [...head, 'Content-Encoding', 'gzip'] : head);
     await writeText(target, textOf(response), options);
     return;
   }
+  target.writeHead(status, head);
   target.flushHeaders();
   await response.produce(sinkOf(target, options.signal));
   target.end();
@@ -38,7 +45,7 @@ async function* textOf({ start, rest }: LongResponse): AsyncGenerator<string> {
   }
 }
 
-function sinkOf(target: ServerResponse, signal: AbortSignal): StreamSink {
+function sinkOf(target: ResponseTarget, signal: AbortSignal): StreamSink {
   return {
     signal,
     write(text) {

@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -34,19 +33,18 @@ export interface TextWriteOptions {
  * then rejects, unless the client has disconnected itself.
  */
 export async function writeText(
-  target: ServerResponse,
+  target: Writable & { setTimeout(silenceMs: number, onSilence: () => void): unknown },
   pieces: AsyncIterable<string>,
   { acceptsGzip, signal, stallTimeoutMs, onStalled }: TextWriteOptions,
 ): Promise<void> {
   target.setTimeout(stallTimeoutMs, () => {
     onStalled();
-    target.destroy();
+    target.destroy(new Error('the client reads nothing'));
   });
   if (!acceptsGzip) {
     await writeAll(target, pieces, signal);
     return;
   }
-  target.setHeader('Content-Encoding', 'gzip');
   const compressor = createGzip({ level: COMPRESSION_LEVEL, chunkSize: CHUNK_BYTES });
   try {
     await Promise.all([pipeline(compressor, target), writeAll(compressor, pieces, signal)]);
@@ -74,7 +72,8 @@ async function writeAll(
     }
     target.end(text);
   } catch (error) {
-    target.destroy();
+    // Pass the error: without one, HTTP/2 would end the stream as if the text were complete.
+    target.destroy(error as Error);
     if (!signal.aborted) throw error;
   }
 }
