@@ -8,6 +8,7 @@ import {
   type TlsCredentials,
 } from '@konsul/rpc';
 import type { AgentConfig } from '../config/agent-config.js';
+import { listenHost } from '../kit/listen-host.js';
 import { CALL_LIMITS } from '../request/call-limits.js';
 import type { ServerFacts } from '../request/endpoint.js';
 import { answerEnvelopeCodec } from '../request/envelope-codec.js';
@@ -26,7 +27,7 @@ export function createServerPort(
   tls: TlsCredentials | undefined,
 ): PortListener {
   return createPortListener({
-    host: config.bindAddress,
+    host: listenHost(config.bindAddress),
     port: config.ports.server,
     identity: { datacenter: config.datacenter, nodeName: config.nodeName, nodeId },
     // Without a certificate of its own, a server cannot accept TLS connections. It can still open

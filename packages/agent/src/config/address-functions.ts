@@ -64,12 +64,22 @@ export const STEPS: Readonly<Record<string, Step>> = {
     input.map((entry) => attribute(entry, String(name))).join(String(separator)),
 };
 
-/** Private IPv4 addresses of the machine. */
-export function privateAddresses(host: ConfigHost): string[] {
-  return host
-    .addresses()
-    .filter((entry) => !entry.isIpv6 && isPrivate(entry))
-    .map(({ address }) => address);
+/**
+ * The addresses that an agent on a wildcard address could advertise, with their description. These
+ * are the private IPv4 addresses, unless the wildcard is `::` or the machine has no IPv4. Of IPv6
+ * addresses, private ones are preferred; global ones count too, as many networks have no others.
+ */
+export function advertisableAddresses(
+  host: ConfigHost,
+  wildcard: string,
+): { readonly kind: string; readonly addresses: readonly string[] } {
+  const ipv4 = routed(host).filter(({ isIpv6 }) => !isIpv6);
+  const ipv6 = routed(host).filter(({ isIpv6 }) => isIpv6);
+  const texts = (entries: readonly HostAddress[]): string[] => entries.map((one) => one.address);
+  if (ipv6.length === 0 || (wildcard !== '::' && ipv4.length > 0)) {
+    return { kind: 'private IPv4', addresses: texts(ipv4.filter(isPrivate)) };
+  }
+  return { kind: 'IPv6', addresses: texts(ipv6.some(isPrivate) ? ipv6.filter(isPrivate) : ipv6) };
 }
 
 /** Lists the machine's addresses, for an error about a template that matches none of them. */
@@ -100,8 +110,10 @@ function routed(host: ConfigHost): readonly HostAddress[] {
     .sort((one, other) => rank(one) - rank(other));
 }
 
+/** The IPv4 addresses that other machines can reach, or the IPv6 ones if there are none. */
 function preferred(host: ConfigHost): readonly HostAddress[] {
-  return routed(host).filter(({ isIpv6 }) => !isIpv6);
+  const all = routed(host);
+  return all.every(({ isIpv6 }) => isIpv6) ? all : all.filter(({ isIpv6 }) => !isIpv6);
 }
 
 function ofInterface(

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
 import { type Endpoint, parseEndpoint } from '@konsul/runtime';
-import { describeAddresses, privateAddresses } from './address-functions.js';
+import { advertisableAddresses, describeAddresses } from './address-functions.js';
 import { fillAddressTemplate } from './address-template.js';
 import { hostAndPort, type NameLookups } from './advertised-names.js';
 import type { ClientListeners, SegmentConfig } from './agent-config.js';
@@ -177,12 +177,13 @@ function advertised(context: Context, bindAddress: string): string {
   ]);
   if (given !== undefined) return given;
   if (!isAnyAddress(bindAddress)) return bindAddress;
-  const [only, ...others] = privateAddresses(context.host);
+  const { kind, addresses } = advertisableAddresses(context.host, bindAddress);
+  const [only, ...others] = addresses;
   if (only !== undefined && others.length === 0) return only;
   const reason =
     only === undefined
-      ? `no private IPv4 address found (${describeAddresses(context.host)})`
-      : `several private IPv4 addresses found (${[only, ...others].join(', ')})`;
+      ? `no ${kind} address found (${describeAddresses(context.host)})`
+      : `several ${kind} addresses found (${addresses.join(', ')})`;
   context.findings.problem(
     'bindAddress',
     'bind_addr',

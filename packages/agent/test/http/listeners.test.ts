@@ -8,7 +8,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { request as sendRequest } from 'node:https';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Endpoint, seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
@@ -149,6 +149,20 @@ describe('the listeners of the HTTP API', () => {
     expect(plain.status).toBe(200);
     await plain.text();
     expect(await getSecurely(https, {})).toBe(200);
+  });
+
+  const hasIpv6 = Object.values(networkInterfaces()).some((list) =>
+    list?.some(({ address }) => address === '::1'),
+  );
+
+  test.runIf(hasIpv6)('serve both IP versions on 0.0.0.0', async () => {
+    const { port } = await freeEndpoint();
+    running = listenersOf({ http: [{ host: '0.0.0.0', port }] });
+    await running.start();
+    for (const host of ['127.0.0.1', '[::1]']) {
+      const answer = await fetch(`http://${host}:${port}/v1/kv/a`, { method: 'PUT' });
+      expect(await answer.text()).toBe('true');
+    }
   });
 
   test('ask for a client certificate on HTTPS if that is configured', async () => {

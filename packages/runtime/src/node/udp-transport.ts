@@ -6,6 +6,7 @@ import type { Endpoint } from '../core/endpoint.js';
 import { hostOutputs } from '../host-outputs.js';
 import type { Logger } from '../logger.js';
 import type { Metrics } from '../metrics.js';
+import { plainAddress } from '../source-limits.js';
 import type { DatagramHandler, DatagramTransport } from '../transport.js';
 import { boundHost, requirePlace } from './place.js';
 
@@ -49,7 +50,10 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
   requirePlace(options);
   const { logger, metrics } = hostOutputs(options);
   const type = isIPv6(options.host) ? 'udp6' : 'udp4';
-  const socket = createSocket({ type, lookup: lookUpNames });
+  const socket = createSocket({
+    type,
+    lookup: options.host === '::' ? lookUpAnyVersion : lookUpNames,
+  });
   const sendQueueBytesMax = options.sendQueueBytesMax ?? DEFAULT_SEND_QUEUE_BYTES_MAX;
   let isOpen = false;
   let isClosed = false;
@@ -76,7 +80,7 @@ export function createUdpTransport(options: UdpTransportOptions): DatagramTransp
         logger.warn('udp socket reported an error', { error });
       });
       socket.on('message', (bytes, from) => {
-        if (isOpen) receive({ host: from.address, port: from.port }, bytes);
+        if (isOpen) receive({ host: plainAddress(from.address), port: from.port }, bytes);
       });
       const bound = socket.address();
       return { host: boundHost(options.host, bound), port: bound.port };
@@ -123,6 +127,15 @@ const lookUpNames: NonNullable<SocketOptions['lookup']> = (host, options, answer
   if (family === 0) lookup(host, options, answer);
   else answer(null, host, family);
 };
+
+/**
+ * Looks up a host for a socket on `::`, which serves both IP versions. Such a socket reaches an IPv4
+ * address only in its mapped form.
+ */
+const lookUpAnyVersion: NonNullable<SocketOptions['lookup']> = (host, _options, answer) =>
+  lookUpNames(host, {}, (error, address, family) =>
+    answer(error, family === 4 ? `::ffff:${address}` : address, 6),
+  );
 
 /**
  * Waits until the socket listens. Rejects if the address is in use, or if the socket is closed

@@ -4,6 +4,7 @@ import type { Clock, Logger, MetricLabels, Metrics, Rng } from '@konsul/runtime'
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
+import { listenHost } from '../../kit/listen-host.js';
 import type { Tracer } from '../../request/tracer.js';
 import type { Turns } from '../../request/turns.js';
 import { lanTags, wideTags } from './agent-tags.js';
@@ -57,7 +58,7 @@ export function createLanPool(context: PoolContext, { wanPort, clusterId }: LanP
     {
       ...lanPoolOptions(context, segment, clusterId),
       tags: lanTags(context, wanPort, clusterId()),
-      bind: { host: config.serfLanBindAddress, port: config.ports.serfLan },
+      bind: { host: listenHost(config.serfLanBindAddress), port: config.ports.serfLan },
       advertise: { host: config.advertiseAddress, port: 0 },
       defaultPort: config.ports.serfLan,
       ...snapshotOf(config, 'local'),
@@ -78,7 +79,7 @@ export function createSegmentPool(
     {
       ...lanPoolOptions(context, segment.name, clusterId),
       tags: lanTags(context, undefined, clusterId()),
-      bind: { host: segment.bindAddress, port: segment.port },
+      bind: { host: listenHost(segment.bindAddress), port: segment.port },
       advertise: { host: segment.advertiseAddress, port: 0 },
       defaultPort: segment.port,
       ...snapshotOf(config, `local-${segment.name}`),
@@ -98,7 +99,7 @@ export function createWanPool(context: PoolContext, clusterId: ClusterIdSource):
   const pool = createWidePool(
     context,
     {
-      bind: { host: config.serfWanBindAddress, port: config.ports.serfWan },
+      bind: { host: listenHost(config.serfWanBindAddress), port: config.ports.serfWan },
       advertise: { host: config.advertiseAddressWan, port: config.advertisePortWan },
       defaultPort: config.ports.serfWan,
       ...encryptionOf(config, keyrings.wan),

@@ -3,6 +3,7 @@ import {
   type Clock,
   createTcpTransport,
   createUdpTransport,
+  hasDescriptorFor,
   type Logger,
   type Metrics,
   parseEndpoint,
@@ -10,6 +11,7 @@ import {
 } from '@konsul/runtime';
 import ipaddr from 'ipaddr.js';
 import type { AgentConfig } from '../../config/agent-config.js';
+import { listenHost } from '../../kit/listen-host.js';
 import { openListener } from '../../kit/open-listener.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import { catalogBackends } from './catalog-backend.js';
@@ -85,8 +87,13 @@ export function createDnsListeners({
   const servers = config.listeners.dns.map((endpoint) => ({
     endpoint,
     server: new DnsServer({
-      datagrams: createUdpTransport({ ...endpoint, logger, metrics }),
-      streams: createTcpTransport({ ...endpoint, metrics }),
+      datagrams: createUdpTransport({
+        ...endpoint,
+        host: listenHost(endpoint.host),
+        logger,
+        metrics,
+      }),
+      streams: createTcpTransport({ ...endpoint, host: listenHost(endpoint.host), metrics }),
       resolver,
       ready,
       settings: config.dns,
@@ -133,8 +140,15 @@ function createRecursor(
     timeoutMs: dns.recursorTimeoutMs,
     rng,
     clock,
-    openDatagrams: ({ host }) =>
-      createUdpTransport({ host: isIPv6(host) ? '::' : '0.0.0.0', port: 0, logger, metrics }),
+    openDatagrams: ({ host }) => {
+      if (!hasDescriptorFor('peer')) throw new Error('too many open files');
+      return createUdpTransport({
+        host: isIPv6(host) ? '::' : '0.0.0.0',
+        port: 0,
+        logger,
+        metrics,
+      });
+    },
     streams: createTcpTransport({ host: '0.0.0.0', port: 0, metrics }),
   });
 }

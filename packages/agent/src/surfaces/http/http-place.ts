@@ -2,6 +2,7 @@ import { chmodSync, chownSync, lstatSync, rmSync } from 'node:fs';
 import { connect, type Server } from 'node:net';
 import { type Endpoint, formatEndpoint, LISTEN_BACKLOG } from '@konsul/runtime';
 import type { UnixSocketSettings } from '../../config/network-settings.js';
+import { listenHost } from '../../kit/listen-host.js';
 import { groupIdOf, userIdOf } from './system-ids.js';
 
 /** A Unix socket, with its owner and permissions. */
@@ -34,7 +35,7 @@ export async function listenAt(server: Server, place: HttpPlace): Promise<HttpPl
     return place;
   }
   const { host, port } = place;
-  server.listen({ host, port, backlog: LISTEN_BACKLOG });
+  server.listen({ host: listenHost(host), port, backlog: LISTEN_BACKLOG });
   await listening;
   const address = server.address();
   return { host, port: typeof address === 'object' && address ? address.port : port };
