@@ -1,6 +1,6 @@
 import { AgentError } from '../errors.js';
 import type { ConfigHost } from './config-host.js';
-import { parseJsonDocument } from './json-document.js';
+import { isJsonObjectText, parseJsonDocument } from './json-document.js';
 import { isPlainObject } from './schema/values.js';
 
 /** Languages of configuration files. */
@@ -45,10 +45,23 @@ export function listConfigFiles(path: string, { host, format }: FileOptions): st
     .filter((file) => !host.isDirectory(file));
 }
 
-/** The YAML files that {@link listConfigFiles} skips in a directory. */
-export function listSkippedFiles(path: string, { host, format }: FileOptions): string[] {
+/** Names of files that look like configuration but are not read, with the reason. */
+const SKIPPED_NAMES: readonly (readonly [RegExp, string])[] = [
+  [
+    /\.ya?ml$/i,
+    'YAML files in a directory may belong to other programs; read it with -config-file',
+  ],
+  [/\.(json|hcl)(\.txt|\s+)?$/i, 'its name does not end in .json or .hcl, in lower case'],
+];
+
+/** A warning for each file that {@link listConfigFiles} skips although it looks like configuration. */
+export function skippedFileWarnings(path: string, { host, format }: FileOptions): string[] {
   if (format !== undefined || !host.isDirectory(path)) return [];
-  return listConfigFiles(path, { host, format: 'yaml' }).filter((file) => /\.ya?ml$/i.test(file));
+  const read = new Set(listConfigFiles(path, { host }));
+  return listConfigFiles(path, { host, format: 'json' }).flatMap((file) => {
+    const reason = SKIPPED_NAMES.find(([pattern]) => pattern.test(file))?.[1];
+    return reason === undefined || read.has(file) ? [] : `${file}: is skipped, since ${reason}`;
+  });
 }
 
 /**
@@ -120,7 +133,7 @@ async function parse(input: ConfigText): Promise<unknown> {
     }
     case 'hcl': {
       // Read a file that begins with a brace as JSON. HCL includes JSON.
-      if (input.text.trimStart().startsWith('{')) return parseJsonDocument(input.text);
+      if (isJsonObjectText(input.text)) return parseJsonDocument(input.text);
       const { parseHcl } = await import('./hcl.js');
       return parseHcl(input.text);
     }

@@ -14,8 +14,11 @@ const DEPTH_MAX = 64;
  *
  * Source: the HCL 1 syntax description (github.com/hashicorp/hcl, branch hcl1).
  */
-export function parseHcl(source: string): HclObject {
-  const parser = new HclParser(source.replace(/^\ufeff/, ''));
+export function parseHcl(text: string): HclObject {
+  // A carriage return ends a line only in a text without other line ends.
+  const lines = text.trimEnd().includes('\n') ? text : text.replaceAll('\r', '\n');
+  const source = lines.replace(/^\ufeff/, '');
+  const parser = new HclParser(source);
   try {
     return parser.parse();
   } catch (error) {

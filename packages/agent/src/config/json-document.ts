@@ -11,6 +11,11 @@ export function parseJsonDocument(text: string): unknown {
   throw new Error(`key ${repeated.key} is given twice ${placeOf(text, repeated.offset)}`);
 }
 
+/** Tells JSON from HCL: whether a text begins with a brace, after any comments. */
+export function isJsonObjectText(text: string): boolean {
+  return text.replace(/^(?:\s+|(?:#|\/\/)[^\r\n]*|\/\*[\s\S]*?\*\/)*/, '').startsWith('{');
+}
+
 function parse(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -21,7 +26,10 @@ function parse(text: string): unknown {
       / (?:in JSON )?at position \d[\s\S]*$|, (?:\.\.\.)?"[\s\S]*$/,
       '',
     );
-    throw new SyntaxError(`${reason} ${placeOf(text, mistakeOffset(text))}`, { cause });
+    const offset = mistakeOffset(text);
+    const isComment = /^(?:#|\/[/*])/.test(text.slice(offset, offset + 2));
+    const told = isComment ? 'JSON allows no comments' : reason;
+    throw new SyntaxError(`${told} ${placeOf(text, offset)}`, { cause });
   }
 }
 
@@ -52,7 +60,7 @@ function isBeginning(text: string): boolean {
 }
 
 function placeOf(text: string, offset: number): string {
-  const before = text.slice(0, offset).split('\n');
+  const before = text.slice(0, offset).split(/\r\n?|\n/);
   return `(line ${before.length} column ${(before.at(-1)?.length ?? 0) + 1})`;
 }
 

@@ -8,9 +8,9 @@ import {
   type ConfigFormat,
   type ConfigText,
   listConfigFiles,
-  listSkippedFiles,
   parseConfigText,
   readConfigText,
+  skippedFileWarnings,
 } from './document.js';
 import { Findings } from './findings.js';
 import { mergeFragments, type ReadFragment, readFragment } from './fragment.js';
@@ -95,10 +95,7 @@ function prepareDataDirectory(
 
 function skippedFiles({ paths = [], format }: ConfigSources, host: ConfigHost): string[] {
   const options = format === undefined ? { host } : { host, format };
-  const reason = 'is skipped, since YAML files in a directory may belong to other programs';
-  return paths
-    .flatMap((path) => listSkippedFiles(path, options))
-    .map((file) => `${file}: ${reason}; read it with -config-file`);
+  return paths.flatMap((path) => skippedFileWarnings(path, options));
 }
 
 interface SourceRead {

@@ -1,5 +1,5 @@
 import { parseHcl } from '../../../config/hcl.js';
-import { parseJsonDocument } from '../../../config/json-document.js';
+import { isJsonObjectText, parseJsonDocument } from '../../../config/json-document.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { type AccessLevel, type AclRule, namedWords, scalarWords } from './rule.js';
 
@@ -33,7 +33,7 @@ export function readRules(text: string): PolicyRules | RulesProblem {
   }
   let document: unknown;
   try {
-    document = text.trimStart().startsWith('{') ? parseJsonDocument(text) : parseHcl(text);
+    document = isJsonObjectText(text) ? parseJsonDocument(text) : parseHcl(text);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     return { type: 'problem', reason: `Failed to parse ACL rules: ${reason}` };

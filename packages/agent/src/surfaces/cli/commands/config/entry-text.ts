@@ -1,4 +1,5 @@
 import { parseConfigText } from '../../../../config/document.js';
+import { isJsonObjectText } from '../../../../config/json-document.js';
 import { entryOfHcl } from '../../../../features/config-entries/read-entry.js';
 import type { CliHost } from '../../command.js';
 import { readText } from '../../given-data.js';
@@ -13,7 +14,7 @@ export async function readEntryFile(
   host: CliHost,
 ): Promise<Readonly<Record<string, unknown>>> {
   const text = await readText(path, host);
-  const isJson = /^\s*\{/.test(text);
+  const isJson = isJsonObjectText(text);
   const source = path === '-' ? 'standard input' : path;
   const parsed = await parseConfigText({ source, text, format: isJson ? 'json' : 'hcl' });
   return isJson ? parsed : entryOfHcl(parsed);
