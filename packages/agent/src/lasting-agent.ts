@@ -8,15 +8,29 @@ import { foreignSecurity } from './config/foreign-security.js';
 import type { ClientCertificate } from './own-certificate/client-certificate.js';
 import type { CertifiedAgent } from './own-certificate/closed-cluster-certificate.js';
 import { systemCertificates } from './own-certificate/system-certificates.js';
+import { createAgentLogger } from './telemetry/agent-logger.js';
 
 /**
  * Builds an agent from its configuration and starts it.
  *
  * If a part fails to start, the parts that were already started are stopped, and the promise
  * rejects with an AgentError that names the failed part.
+ *
+ * Without a logger, the agent logs to standard error, with the configured level and format.
  */
-export async function startAgent(config: AgentConfig, options: AgentOptions): Promise<Agent> {
-  const agent = new LastingAgent(options);
+export async function startAgent(
+  config: AgentConfig,
+  options: Partial<AgentOptions> = {},
+): Promise<Agent> {
+  const logger =
+    options.logger ??
+    createAgentLogger({
+      clock: systemClock,
+      level: config.logLevel,
+      isJson: config.logJson,
+      write: (line) => void process.stderr.write(line),
+    });
+  const agent = new LastingAgent({ ...options, logger });
   await agent.begin(config);
   return agent;
 }

@@ -56,6 +56,11 @@ test('a reload over HTTP reads the configuration again, and returns its errors',
   expect(await services()).toEqual(['web']);
 });
 
+test('an agent needs no options', async () => {
+  agent = await startAgent(await config('log_level = "error"'));
+  expect((await ask('/status/peers')).status).toBe(200);
+});
+
 test('a stopped agent can be started again at once, and a second stop does no harm', async () => {
   agent = await startAgent(await config(), { logger });
   await Promise.all([agent.stop(), agent.stop()]);

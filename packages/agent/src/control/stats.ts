@@ -1,4 +1,3 @@
-import { arch, platform, version } from 'node:process';
 import type { Raft } from '@konsul/raft';
 import type { Serf } from '@konsul/serf';
 import type { AgentSettings } from '../config/settings.js';
@@ -38,7 +37,7 @@ export function statsOf(
     build: texts({ prerelease: '', revision: '', version: VERSION }),
     consul: consulStats(source, isBootstrap),
     ...(raft === undefined ? {} : { raft: raftStats(raft) }),
-    runtime: texts({ arch, os: platform, version }),
+    runtime: texts({ arch: process.arch, os: process.platform, version: process.version }),
     serf_lan: serfStats(lan, isGossipEncrypted),
     ...(wan === undefined ? {} : { serf_wan: serfStats(wan, isGossipEncrypted) }),
   };

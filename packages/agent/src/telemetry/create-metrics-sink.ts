@@ -1,4 +1,3 @@
-import { getActiveResourcesInfo, memoryUsage, uptime } from 'node:process';
 import { type Logger, systemClock } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { MetricsSink } from './metrics-sink.js';
@@ -56,11 +55,11 @@ export function createMetricsFilter(
  * operations instead.
  */
 export function runtimeGauges(): Readonly<Record<string, number>> {
-  const { heapUsed, external, rss } = memoryUsage();
+  const { heapUsed, external, rss } = process.memoryUsage();
   return {
     'runtime.alloc_bytes': heapUsed + external,
     'runtime.sys_bytes': rss,
-    'runtime.num_goroutines': getActiveResourcesInfo().length,
-    'runtime.uptime_seconds': Math.round(uptime()),
+    'runtime.num_goroutines': process.getActiveResourcesInfo().length,
+    'runtime.uptime_seconds': Math.round(process.uptime()),
   };
 }

@@ -382,6 +382,7 @@ describe('the configuration of the authority', () => {
 
   test.each([
     [{ Provider: 'vault' }, 'must be "consul", got "vault"'],
+    [{ Config: { Address: 'https://vault' }, Provider: 'vault' }, 'must be "consul", got "vault"'],
     [{ Config: { LeafCertTTL: '59m' } }, 'leaf cert TTL must be greater or equal than 1h0m0s'],
     [{ Config: { IntermediateCertTTL: '4h' } }, '3 * LeafCertTTL'],
     [{ Config: { RootCertTTL: '300h' } }, 'greater or equal than IntermediateCertTTL'],

@@ -5,6 +5,7 @@ import {
   flag,
   ignored,
   type JsonReader,
+  openRecord,
   optional,
   record,
   text,
@@ -37,11 +38,7 @@ const readOnlyState: JsonReader<undefined> = {
   },
 };
 
-/**
- * The body that changes the configuration. The output of `konsul connect ca get-config` is a valid
- * body.
- */
-export const configurationBody: JsonReader<ConfigurationBody> = record({
+const ownBody: JsonReader<ConfigurationBody> = record({
   Provider: text,
   Config: config,
   State: readOnlyState,
@@ -49,6 +46,19 @@ export const configurationBody: JsonReader<ConfigurationBody> = record({
   CreateIndex: ignored,
   ModifyIndex: ignored,
 });
+
+/**
+ * The body that changes the configuration. The output of `konsul connect ca get-config` is a valid
+ * body. A provider other than `consul` is refused first, since its `Config` has other fields.
+ */
+export const configurationBody: JsonReader<ConfigurationBody> = {
+  zero: ownBody.zero,
+  read(value, field) {
+    const { Provider: provider } = openRecord({ Provider: text }).read(value, field);
+    if (provider === '' || provider === 'consul') return ownBody.read(value, field);
+    throw new HttpError(400, `the CA provider must be "consul", got ${JSON.stringify(provider)}`);
+  },
+};
 
 /** The result of {@link configurationBody}. */
 export interface ConfigurationBody {
@@ -68,15 +78,9 @@ export interface ConfigurationBody {
   readonly ForceWithoutCrossSigning: boolean;
 }
 
-/**
- * Converts a body into a change. Missing fields get their defaults.
- * @throws HttpError 400 for a provider other than `consul`.
- */
+/** Converts a body into a change. Missing fields get their defaults. */
 export function changeOf(body: ConfigurationBody, isRootWanted: boolean): AuthorityChange {
-  const { Provider: provider, Config: given } = body;
-  if (provider !== '' && provider !== 'consul') {
-    throw new HttpError(400, `the CA provider must be "consul", got ${JSON.stringify(provider)}`);
-  }
+  const { Config: given } = body;
   const { leafTtlMs, intermediateTtlMs, rootTtlMs, keyType } = defaultAuthority;
   const { signingsPerSecondMax, signingsAtOnceMax } = defaultAuthority;
   const type = given.PrivateKeyType || keyType;

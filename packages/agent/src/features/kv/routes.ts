@@ -9,6 +9,7 @@ import { fromByteString, toByteString } from '../../store/byte-string.js';
 import type { RouteContext } from '../route-context.js';
 import type { KvCommand } from './commands.js';
 import { kvApply, kvGet, kvKeys, kvList } from './endpoints.js';
+import { refuseLongKey } from './key-length.js';
 import type { LockCommand } from './locks.js';
 import type { KvPair } from './table.js';
 import { kvPairView } from './view.js';
@@ -78,6 +79,7 @@ async function putPair(context: RouteContext, request: ApiRequest): Promise<ApiR
     bytesMax: Math.min(context.config.limits.kvMaxValueBytes, LOG_ENTRY_BYTES_MAX),
     advice: 'See kv_max_value_size in the limits of the configuration.',
   });
+  await refuseLongKey(key, context.gateway, request);
   const write = { key, value, flags };
   return await apply(context, request, {
     ...write,

@@ -11,6 +11,7 @@ import { fromByteString } from '../../store/byte-string.js';
 import { checkView } from '../catalog/check-view.js';
 import { nodeView } from '../catalog/node-view.js';
 import { nodeServiceView } from '../catalog/service-view.js';
+import { refuseLongKey } from '../kv/key-length.js';
 import { kvPairView } from '../kv/view.js';
 import type { RouteContext } from '../route-context.js';
 import { operationsOfBody } from './body.js';
@@ -19,6 +20,7 @@ import type { TxnItem, TxnOperation } from './messages.js';
 import { isRead } from './run.js';
 
 const OPERATION_COUNT_MAX = 128;
+const CREATING_VERBS: ReadonlySet<string> = new Set(['set', 'cas', 'lock']);
 
 /** Routes for transactions. */
 export function transactionRoutes(context: RouteContext): readonly Route[] {
@@ -66,7 +68,7 @@ async function answer(
 }
 
 async function operationsOf(
-  { config }: RouteContext,
+  { config, gateway }: RouteContext,
   request: ApiRequest,
 ): Promise<readonly TxnOperation[]> {
   const { kvMaxValueBytes, txnMaxRequestBytes } = config.limits;
@@ -84,6 +86,9 @@ async function operationsOf(
     const key = JSON.stringify(fromByteString(kv.key));
     const sizes = `${kv.value.length} > ${kvMaxValueBytes} bytes`;
     throw new HttpError(413, `Value for key ${key} is too large (${sizes})`);
+  }
+  for (const { kv, verb } of operations) {
+    if (kv !== undefined && CREATING_VERBS.has(verb)) await refuseLongKey(kv.key, gateway, request);
   }
   return operations;
 }

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { isatty } from 'node:tty';
 import { createSystemRng, systemClock } from '@konsul/runtime';
 import { type CommandProcess, commandProcess } from '@konsul/runtime/command-line';
 import { nodeConfigHost } from '../../config/config-host.js';
@@ -56,7 +57,8 @@ function machineHost(around: CommandProcess): CliHost {
 
 /** The function that asks the user a question. It is missing if input or output is no terminal. */
 function terminal(): Pick<CliHost, 'ask'> {
-  if (!process.stdin.isTTY || !process.stdout.isTTY) return {};
+  // Do not touch `process.stdin`: that makes the descriptor non-blocking for all who share it.
+  if (!isatty(0) || !isatty(1)) return {};
   return {
     async ask(question) {
       const { createInterface } = await import('node:readline/promises');
