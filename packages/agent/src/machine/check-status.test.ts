@@ -1,5 +1,6 @@
 import { createServer, type Server } from 'node:net';
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test-support/eventually.js';
 import { LocalRig, localConfig, registrationOf } from '../../test/local/local-rig.js';
 import type { RegisterCommand } from '../features/catalog/commands.js';
 import { catalogDeregister } from '../features/catalog/endpoints.js';
@@ -125,13 +126,10 @@ describe('a restarted agent', () => {
   /** Lets the first probes begin, and waits for their real connections. */
   async function probed(): Promise<void> {
     await rig.pass(1000);
-    await vi.waitFor(
-      async () => {
-        await rig.pass(0);
-        expect(statuses()).toEqual(healthy);
-      },
-      { timeout: 10_000 },
-    );
+    await eventually(async () => {
+      await rig.pass(0);
+      expect(statuses()).toEqual(healthy);
+    });
   }
 
   test('runs its probes within a second, whatever their interval', async () => {

@@ -21,6 +21,6 @@ test.runIf(hasIpv6).each(['127.0.0.1', '::1'])(
     everywhere.send(await peer.listen((from, bytes) => peer.send(from, bytes)), Uint8Array.of(1));
     const { port } = await streams.listen((stream) => void seen.push(stream.remote.host));
     await streams.connect({ host, port }, { timeoutMs: 10_000 });
-    await expect.poll(() => seen, { timeout: 10_000 }).toEqual([host, host]);
+    await expect.poll(() => seen).toEqual([host, host]);
   },
 );
