@@ -1,11 +1,15 @@
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { catalogRegister } from '../src/features/catalog/endpoints.js';
-import type { NodeDefinition, ServiceDefinition } from '../src/features/catalog/model.js';
+import type {
+  CheckDefinition,
+  NodeDefinition,
+  ServiceDefinition,
+} from '../src/features/catalog/model.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
 import { MemoryGateway } from './http/memory-gateway.js';
-import { serviceWith } from './support/definitions.js';
+import { checkWith, serviceWith } from './support/definitions.js';
 
 let gateway: MemoryGateway;
 let backend: DnsBackend;
@@ -14,6 +18,7 @@ const datacenter = undefined;
 async function register(
   node: Partial<NodeDefinition> & { readonly node: string },
   service?: Partial<ServiceDefinition>,
+  checks: readonly CheckDefinition[] = [],
 ): Promise<void> {
   const whole = {
     id: '',
@@ -29,7 +34,7 @@ async function register(
     node: whole,
     skipNodeUpdate: false,
     ...(service === undefined ? {} : { service: ofService }),
-    checks: [],
+    checks,
   });
 }
 
@@ -179,4 +184,18 @@ test('only datacenters that the servers know have names', async () => {
   expect(await backend.datacenter('dc2')).toMatchObject({ type: 'found' });
   expect(await backend.datacenter('dc3')).toEqual({ type: 'missing' });
   expect(await backend.node({ node: 'n1', datacenter: 'dc3' })).toEqual({ type: 'missing' });
+});
+
+test('name servers are the healthy servers, or all of them if none is healthy', async () => {
+  const named = async (): Promise<unknown> => {
+    const servers = await backend.servers();
+    return servers.type === 'found' ? servers.value.map(({ node }) => node) : servers;
+  };
+  const fail = (node: string): Promise<unknown> =>
+    register({ node }, undefined, [checkWith({ node, checkId: 'serfHealth', status: 'critical' })]);
+  for (const node of ['a', 'b']) await register({ node }, { id: 'consul', service: 'consul' });
+  await fail('a');
+  expect(await named()).toEqual(['b']);
+  await fail('b');
+  expect(await named()).toEqual(['a', 'b']);
 });

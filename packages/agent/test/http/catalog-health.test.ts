@@ -327,6 +327,14 @@ describe('registering in the catalogue', () => {
     expect(answer.body).toContain(text);
   });
 
+  test('a negative weight is refused by its name', async () => {
+    const Service = { ...web, Weights: { Passing: 1, Warning: -2 } };
+    expect(await api.put('/v1/catalog/register', { ...node, Service })).toMatchObject({
+      status: 400,
+      body: 'Invalid Weights: must not be negative, got -2',
+    });
+  });
+
   test('settings that this agent does not support are refused, not ignored', async () => {
     const Connect = { SidecarService: { Port: 1 } };
     const withProxy = { ...node, Service: { ...web, Connect } };

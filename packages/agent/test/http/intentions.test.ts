@@ -23,6 +23,17 @@ async function isAllowed(source: string, destination: string): Promise<boolean> 
 }
 
 describe('intentions', () => {
+  test('of equal precedence are listed by source, then by destination', async () => {
+    await say('web', 'cache', 'allow');
+    await say('api', 'db', 'allow');
+    await say('api', 'cache', 'allow');
+    expect(parse(await api.get(BASE))).toMatchObject([
+      { SourceName: 'api', DestinationName: 'cache' },
+      { SourceName: 'api', DestinationName: 'db' },
+      { SourceName: 'web', DestinationName: 'cache' },
+    ]);
+  });
+
   test('are decided by the most specific one, and listed in that order', async () => {
     expect(await isAllowed('web', 'db')).toBe(true);
     await say('*', '*', 'deny');

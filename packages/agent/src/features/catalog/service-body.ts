@@ -1,5 +1,6 @@
 import type { CheckRegistration } from '../../config/definitions.js';
 import { serviceFields } from '../../config/service-fields.js';
+import { HttpError } from '../../kit/http/http-error.js';
 import {
   converted,
   flag,
@@ -109,7 +110,12 @@ const catalogService = record({
 
 /** A service within a registration of the catalogue; undefined: there is none. */
 export const catalogServiceBody: JsonReader<ServiceDefinition | undefined> = optionalObject(
-  converted(catalogService, (body) => definitionOf(body, body.Service)),
+  converted(catalogService, (body) => {
+    const { Passing = 0, Warning = 0 } = body.Weights ?? {};
+    const lowest = Math.min(Passing, Warning);
+    if (lowest >= 0) return definitionOf(body, body.Service);
+    throw new HttpError(400, `Invalid Weights: must not be negative, got ${lowest}`);
+  }),
 );
 
 function definitionOf(body: ServiceBody, name: string): ServiceDefinition {

@@ -78,8 +78,8 @@ export function inOrder(intentions: readonly Intention[]): readonly Intention[] 
   return [...intentions].sort(
     (one, other) =>
       precedenceOf(other) - precedenceOf(one) ||
-      compare(one.destination, other.destination) ||
       compare(foldCase(one.source), foldCase(other.source)) ||
+      compare(one.destination, other.destination) ||
       strictnessOf(other) - strictnessOf(one) ||
       compare(one.source, other.source),
   );

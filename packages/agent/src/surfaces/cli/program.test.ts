@@ -323,7 +323,9 @@ describe('catalog', () => {
     'GET /v1/catalog/nodes?near=_agent&node-meta=rack%3A7&node-meta=a%3Ab': [node],
     'GET /v1/catalog/nodes': [],
     'GET /v1/catalog/services': { web: ['v1', 'prod'], consul: [] },
-    'GET /v1/catalog/node/n1': { Services: { w1: { Service: 'web', Tags: ['a'] } } },
+    'GET /v1/catalog/node/n1': {
+      Services: { w1: { Service: 'web', Tags: ['b'] }, w2: { Service: 'web', Tags: ['a', 'b'] } },
+    },
   };
 
   test.each<[string[], string]>([
@@ -338,7 +340,7 @@ describe('catalog', () => {
     ],
     [['catalog', 'services'], 'consul\nweb\n'],
     [['catalog', 'services', '-tags'], 'consul  \nweb     prod,v1\n'],
-    [['catalog', 'services', '-node=n1', '-tags'], 'web  a\n'],
+    [['catalog', 'services', '-node=n1', '-tags'], 'web  a,b\n'],
   ])('%j', async (argv, stdout) => {
     expect(await run(answers, ...argv)).toMatchObject({ code: 0, stdout });
   });

@@ -103,7 +103,7 @@ function srvAnswer(instances: Iterable<DnsInstance>, context: DnsAnswerContext):
   const additionals = new Map<string, DnsRecord>();
   const seen = new Set<string>();
   for (const instance of instances) {
-    const { port, node } = instance;
+    const { port } = instance;
     const target = srvTarget(instance, context.domain);
     const key = `${target}:${port}`;
     if (seen.has(key)) continue;
@@ -118,25 +118,32 @@ function srvAnswer(instances: Iterable<DnsInstance>, context: DnsAnswerContext):
       port,
       target,
     });
-    const owner = { name: target, ttlSeconds };
-    const extras = addressRecords(instance.address || node.address, owner);
-    if (context.hasNodeMetaTxt && instance.address === '') extras.push(...metaRecords(node, owner));
-    for (const extra of extras) additionals.set(JSON.stringify(extra), extra);
+    for (const extra of targetRecords(instance, target, context)) {
+      additionals.set(JSON.stringify(extra), extra);
+    }
     if (answers.length > SRV_COUNT_MAX) break;
   }
-  // Leave out any CNAME record that points to its own name. Such a record is produced for an
-  // instance whose address is an external host name.
-  const useful = [...additionals.values()].filter(
-    (record) => record.type !== 'CNAME' || record.target !== record.name,
-  );
-  return { answers, additionals: useful };
+  return { answers, additionals: [...additionals.values()] };
 }
 
-function srvTarget(instance: DnsInstance, domain: string): string {
-  const { address, node } = instance;
+/** A target must not be an alias (RFC 2782), so a host name is the target itself. */
+function srvTarget({ address, node }: DnsInstance, domain: string): string {
+  const host = address || node.address;
+  if (host !== '' && addressType(host) === undefined) return absolute(host);
   if (address === '') return nodeName(node.node, node.datacenter, domain);
-  if (addressType(address) === undefined) return absolute(address);
   return `${addressHex(address)}.addr.${node.datacenter}.${domain}`;
+}
+
+/** The records of the target of an SRV record. Those of a host name are looked up later. */
+function targetRecords(
+  { address, node }: DnsInstance,
+  name: string,
+  { ttlSeconds, hasNodeMetaTxt }: DnsAnswerContext,
+): DnsRecord[] {
+  const host = address || node.address;
+  if (addressType(host) === undefined) return [];
+  const meta = hasNodeMetaTxt && address === '' ? metaRecords(node, { name, ttlSeconds }) : [];
+  return [...addressRecords(host, { name, ttlSeconds }), ...meta];
 }
 
 /** The answer for a reverse name: the name of the node or service with that address. */

@@ -200,8 +200,11 @@ class CatalogBackend implements DnsBackend {
     return outcome(async () => {
       const { gateway } = this.#options;
       const lookup = { service: SERVER_SERVICE, tag: undefined, datacenter: undefined };
-      const servers = await this.#instances(lookup, ({ node }) => this.#nodeOf(node));
-      if (servers.length > 0) return found(servers);
+      const all = await this.#instances(lookup, (health) => this.#instanceOf(health));
+      const healthy = all.filter(({ status }) => status !== 'critical');
+      // A zone needs a name server, so critical ones are named if there is no other.
+      const servers = healthy.length > 0 ? healthy : all;
+      if (servers.length > 0) return found(servers.map(({ node }) => node));
       const { value } = await gateway.read(catalogListNodes, noFilter, this.#reading(undefined));
       return found(value.map((node) => this.#nodeOf(node)));
     });

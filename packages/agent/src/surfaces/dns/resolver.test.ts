@@ -57,6 +57,7 @@ const services: Record<string, DnsInstance[]> = {
     instance(n1, { address: 'db.example.com' }),
     instance(n1, { address: 'other.example.com' }),
   ],
+  outside: [instance(nodes['far'] as DnsNode)],
   twice: [instance(n1, { port: 1 }), instance(n1, { port: 2 })],
   crowd: Array.from({ length: 9000 }, (_, index) =>
     instance(node(`c${index}`, `10.${2 + (index >> 8)}.${index & 255}.1`)),
@@ -289,6 +290,12 @@ describe('services', () => {
       'hosted.service.consul SRV 1 1 8080 db.example.com',
       'hosted.service.consul SRV 1 1 8080 other.example.com',
     ]);
+  });
+
+  test('the host name of a node is the target of SRV, since a target must not be an alias', async () => {
+    const srv = await ask('outside.service.consul', { type: 'SRV' });
+    expect(short(srv.answers)).toEqual(['outside.service.consul SRV 1 1 8080 host.example.com']);
+    expect(short(srv.additionals)).toEqual([]);
   });
 
   test('SRV with a host name includes its addresses if the client asks for recursion', async () => {

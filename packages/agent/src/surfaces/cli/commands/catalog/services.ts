@@ -22,32 +22,36 @@ export const catalogServices: CliCommand = {
       path: node === undefined ? 'catalog/services' : `catalog/node/${encodeURIComponent(node)}`,
       query: { 'node-meta': nodeMetaQuery(flags) },
     });
-    const services = node === undefined ? answer.entries() : servicesOfNode(answer);
+    const services = node === undefined ? allServices(answer) : servicesOfNode(answer);
     if (services.length === 0) {
       say('No services match the given query - try expanding your search.');
       return 0;
     }
     if (!flags.isOn('tags')) for (const [name] of services) say(name);
-    else say(formatTable(services.map(([name, tags]) => [name, tagList(tags)])));
+    else
+      say(formatTable(services.map(([name, tags]) => [name, [...new Set(tags)].sort().join(',')])));
     return 0;
   },
 };
 
-function servicesOfNode(answer: JsonView): [string, JsonView][] {
-  const byName = answer
-    .field('Services')
-    .entries()
-    .map(([, service]): [string, JsonView] => [
-      service.field('Service').text(),
-      service.field('Tags'),
-    ]);
-  return byName.sort(([a], [b]) => (a < b ? -1 : 1));
+/** The name of a service, and the tags of its instances. */
+type TaggedName = readonly [name: string, tags: readonly string[]];
+
+function allServices(answer: JsonView): readonly TaggedName[] {
+  return answer.entries().map(([name, tags]) => [name, textsOf(tags)]);
 }
 
-function tagList(tags: JsonView): string {
-  return tags
-    .items()
-    .map((tag) => tag.text())
-    .sort()
-    .join(',');
+function servicesOfNode(answer: JsonView): readonly TaggedName[] {
+  const tagsByName = new Map<string, string[]>();
+  for (const [, instance] of answer.field('Services').entries()) {
+    const name = instance.field('Service').text();
+    const tags = tagsByName.get(name) ?? [];
+    tags.push(...textsOf(instance.field('Tags')));
+    tagsByName.set(name, tags);
+  }
+  return [...tagsByName].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+function textsOf(list: JsonView): readonly string[] {
+  return list.items().map((item) => item.text());
 }
