@@ -1,0 +1,396 @@
+// The differences from Consul 1.7.3 that are no faults of Konsul. An entry explains a difference if
+// `kind` matches the kind of operation, `path` the place in the answer, and `when` the two values.
+import { isDeepStrictEqual } from 'node:util';
+import { MIXED_KEY } from './key-operations.mjs';
+import { OWN_NODE, ROOT_TOKEN } from './side.mjs';
+
+const ANY = /./;
+const STATUS = /^status$/;
+const DNS_PART = /^(answers|authorities|extras|answerCount)$/;
+
+const isEmpty = (value) => !value || (typeof value === 'object' && Object.keys(value).length === 0);
+const isAdded = ({ consul }) => consul === undefined;
+const isDropped = ({ konsul }) => konsul === undefined;
+const isPair = (one, other) => (found) =>
+  isDeepStrictEqual([found.consul, found.konsul], [one, other]);
+const isRecord = (line, type) => line?.startsWith(`${type} `) === true;
+const typeAsked = ({ operation }) => operation.question.type;
+const nameAsked = ({ operation }) => operation.question.name;
+const isWithoutRecords = ({ answers, answerCount = answers.length }) => answerCount === 0;
+/** Whether a difference follows from the fact that Konsul's answer is empty. */
+const isOfEmptyAnswer = ({ konsul }) => !konsul || isRecord(konsul, 'SOA');
+
+/** Konsul answers as later releases of Consul do. */
+const laterReleases = [
+  {
+    reason: 'later releases have more fields, which are empty here',
+    kind: ANY,
+    path: /\.(Interval|Timeout|ExposedPort|(Service)?Proxy\.Mode|ServiceSocketPath|NotModified|Backend)$/,
+    when: (found) => isAdded(found) && (!found.konsul || found.konsul === '0s'),
+  },
+  {
+    reason: "later releases name the datacenter of an agent's service",
+    kind: /^agent (read|health)$/,
+    path: /\.Datacenter$/,
+    when: isPair(undefined, 'dc1'),
+  },
+  {
+    reason: 'later releases put their version into the metadata of nodes',
+    kind: ANY,
+    path: /Meta\.[ck]onsul-version$|^(answers|extras)$/,
+    when: (found) =>
+      isAdded(found) && /^(TXT \S+ \d+ [ck]onsul-version=)?[\d.]+$/.test(found.konsul),
+  },
+  {
+    reason: 'later releases answer 404 for an unknown check or service of the agent',
+    kind: /^agent /,
+    path: STATUS,
+    when: (found) =>
+      isPair(500, 404)(found) &&
+      /^Unknown (check|service)|^ServiceID .* does not exist/.test(found.answers.consul.error),
+  },
+  {
+    reason: 'later releases answer 404 for a missing token, policy or role',
+    kind: /^(token|policy|role) (read|clone|delete)$/,
+    path: STATUS,
+    when: ({ konsul, answers, operation }) =>
+      konsul === 404 &&
+      (operation.method === 'DELETE'
+        ? answers.consul.body === true
+        : answers.consul.error === 'ACL not found'),
+  },
+  {
+    reason: 'later releases say which permission is missing',
+    kind: /^txn /,
+    path: /^body\.Errors\.\*\.What$/,
+    when: ({ consul, konsul }) => consul === 'Permission denied' && konsul.startsWith(consul),
+  },
+  {
+    reason: 'later releases list the secrets of tokens',
+    kind: /^token list$/,
+    path: /^body\.\*\.SecretID$/,
+    when: (found) =>
+      isAdded(found) && (found.konsul === '<hidden>') !== (found.operation.token === ROOT_TOKEN),
+  },
+  {
+    reason: 'later releases renamed the master token',
+    kind: /^token (list|self)$/,
+    path: /\.Description$/,
+    when: isPair('Master Token', 'Initial Management Token'),
+  },
+  {
+    reason: 'later releases dropped two unused fields of intentions, and leave out empty metadata',
+    kind: /^intention /,
+    path: /\.(DefaultAddr|DefaultPort|Meta)$/,
+    when: (found) => isDropped(found) && isEmpty(found.consul),
+  },
+  {
+    reason: 'later releases store the intentions of a destination in one entry, with its indexes',
+    kind: /^intention /,
+    path: /\.(Create|Modify)Index$/,
+    when: ({ path, consul, konsul }) =>
+      Math.sign(konsul.slice(1) - consul.slice(1)) === (path.endsWith('CreateIndex') ? -1 : 1),
+  },
+  {
+    reason:
+      'later releases show the stored index of a key that a transaction sets to its own value',
+    kind: /^txn /,
+    path: /^body\.Results\.\*\.KV\.ModifyIndex$/,
+    when: ({ consul, operation }) => consul === `#${operation.number}`,
+  },
+  {
+    reason: 'later releases have the policy `builtin/global-read-only`',
+    kind: /^policy list$/,
+    path: /^body\.\*$/,
+    when: (found) => isAdded(found) && found.konsul.Name === 'builtin/global-read-only',
+  },
+  {
+    reason: 'later releases answer NXDOMAIN for an unknown datacenter',
+    kind: /^dns zone$/,
+    path: /^rcode$/,
+    when: (found) => isPair('SERVFAIL', 'NXDOMAIN')(found) && nameAsked(found).includes('.dc9.'),
+  },
+];
+
+/** The same meaning in another form. */
+const forms = [
+  {
+    reason: 'an empty list or map is null or missing in one answer',
+    kind: ANY,
+    path: /(Meta|TaggedAddresses|ServiceTags|Checks|Datacenters|MeshGateway|Expose)$|^body\.(Services|web|db|api|\*)$/,
+    when: ({ consul, konsul }) =>
+      [consul, konsul].every((one) => typeof (one ?? null) === 'object' && isEmpty(one)),
+  },
+  {
+    reason: "an agent's health shows the type of a check, and no empty definition",
+    kind: /^agent health$/,
+    path: /^body\.Checks\.\*\.(Type|Definition\.\w+)$/,
+    when: ({ consul, konsul }) =>
+      (!consul || consul === '0s') && [undefined, 'ttl', 'maintenance'].includes(konsul),
+  },
+  {
+    reason: 'Consul repeats some headers in the body, and fills them only in part',
+    kind: /^(txn |query explain|unusual)/,
+    path: /^body\.(Index|ConsistencyLevel|LastContact|KnownLeader)$/,
+    when: ({ consul, konsul }) => konsul === undefined || consul === 0 || consul === '',
+  },
+  {
+    reason: "the error of a transaction names the server's own index",
+    kind: /^txn /,
+    path: /^body\.Errors\.\*\.What$/,
+    when: ({ consul, konsul }) =>
+      consul.replace(/index \d+ != \d+$/, '') === konsul.replace(/index \d+ != \d+$/, ''),
+  },
+  {
+    reason: 'the built-in policy is described in other words',
+    kind: /^policy list$/,
+    path: /\.Description$/,
+    when: ({ parents }) => parents.konsul.Name === 'global-management',
+  },
+  {
+    reason: 'a config entry shows a duration as it was written',
+    kind: /^config (read|list)$/,
+    path: /\.ConnectTimeout$/,
+    when: isPair('1m30s', '90s'),
+  },
+  {
+    reason: 'a request with two faults is refused for the other one',
+    kind: /^(config write|query (ex|create|update)|session create|intention (create|read)|catalog deregister)/,
+    path: STATUS,
+    when: ({ consul, konsul }) => [consul, konsul].includes(403) && Math.min(consul, konsul) >= 400,
+  },
+  {
+    reason: 'the index of an unchanged answer rises in one server only',
+    kind: ANY,
+    path: /^index$/,
+    when: ({ konsul, answers }) => konsul !== 'fell' && answers.konsul.isRepeated,
+  },
+  {
+    reason: "Consul's index stays or falls where Konsul's rises with a changed answer",
+    kind: /^(catalog node|intention (match|check)|query explain)$/,
+    path: /^index$/,
+    when: ({ konsul }) => konsul === 'rose',
+  },
+];
+
+/** Konsul differs on purpose. docs/coming-from-consul.md has a row for each of these. */
+const noticed = [
+  {
+    reason: 'a config entry, token, policy or role that is written unchanged keeps its index',
+    kind: /^(config|token|policy|role) (read|list|update|self)$/,
+    path: /\.ModifyIndex$/,
+    when: ({ consul, konsul }) => konsul.slice(1) - consul.slice(1) < 0,
+  },
+  {
+    reason: 'a plain write keeps the `LockIndex` of a key; Consul forgets it',
+    kind: /^(kv|txn) /,
+    path: /\.(Lock|Modify)Index$/,
+    when: ({ parents: { consul, konsul } }) =>
+      konsul.Key === MIXED_KEY && consul.LockIndex < konsul.LockIndex,
+  },
+  {
+    reason: 'checks follow the tags of their service; Consul keeps the old ones',
+    kind: /^(health |agent (read|health)|query execute|txn catalog)/,
+    path: /\.(ServiceTags|ModifyIndex)$/,
+    when: ({ parents: { konsul: check }, answers }) => {
+      const { body } = answers.konsul;
+      const instances = [body.Nodes ?? body].flat().filter(({ Checks }) => Checks?.includes(check));
+      const isCurrent = ({ Service }) => isDeepStrictEqual(Service.Tags, check.ServiceTags);
+      return Boolean(check.ServiceID) && instances.every(isCurrent);
+    },
+  },
+  {
+    reason: 'an invalid config entry or intention gets 400, not 500',
+    kind: /^(config write|intention create)$/,
+    path: STATUS,
+    when: isPair(500, 400),
+  },
+  {
+    reason: 'a bad parameter gets 400, and deleting the own token 403, not 500',
+    kind: /^unusual$/,
+    path: STATUS,
+    when: ({ consul, konsul, answers }) =>
+      consul === 500 &&
+      (konsul === 400
+        ? /query parameter|'by' parameter|^Bad limit|^invalid config entry kind/
+        : /^Deletion of the request's/
+      ).test(answers.consul.error) &&
+      [400, 403].includes(konsul),
+  },
+  {
+    reason: 'Konsul refuses requests without a meaning, which Consul accepts',
+    kind: /^unusual$/,
+    path: STATUS,
+    when: (found) =>
+      isPair(200, 400)(found) &&
+      /needs exactly one of KV|^invalid config entry kind:$|only "global"|^Invalid (Weights|check status: 'unheard')/.test(
+        found.answers.konsul.error,
+      ),
+  },
+  {
+    reason: 'Konsul stores node ids, metadata keys and keys of any form',
+    kind: /^unusual$/,
+    path: STATUS,
+    when: ({ konsul, answers, operation }) =>
+      konsul === 200 &&
+      (/^Bad node ID|Key contains invalid characters/.test(answers.consul.error) ||
+        operation.path.includes('%C2%A0')),
+  },
+  {
+    reason: 'a session with a malformed id is missing, for reads and renewals',
+    kind: /^unusual$/,
+    path: STATUS,
+    when: ({ konsul, answers, operation }) =>
+      /^session\/(info|renew)\/malformed$/.test(operation.path) &&
+      (konsul === 404 || isDeepStrictEqual(answers.konsul.body, [])),
+  },
+  {
+    reason: 'deleting a missing intention is no error',
+    kind: /^intention delete$/,
+    path: STATUS,
+    when: ({ konsul, answers }) =>
+      [200, 403].includes(konsul) && /^Cannot delete non-existent/.test(answers.consul.error),
+  },
+  {
+    reason: 'intentions have no times and no hash',
+    kind: /^intention /,
+    path: /\.(CreatedAt|UpdatedAt|Hash)$/,
+    when: isDropped,
+  },
+  {
+    reason: 'DNS gives no records of another type than the asked one; Consul does',
+    kind: /^dns (service|tag|query|address)$/,
+    path: DNS_PART,
+    when: (found) => {
+      const { answers, operation } = found;
+      const { name, type } = operation.question;
+      const isOtherFamily =
+        operation.kind === 'dns address' && type === (name.startsWith('fd00') ? 'A' : 'AAAA');
+      return (
+        (type === 'TXT' || isOtherFamily) &&
+        isWithoutRecords(answers.konsul) &&
+        isOfEmptyAnswer(found)
+      );
+    },
+  },
+  {
+    reason: 'every empty DNS answer has the SOA record',
+    kind: /^dns /,
+    path: /^authorities$/,
+    when: ({ konsul, answers }) => isRecord(konsul, 'SOA') && isWithoutRecords(answers.consul),
+  },
+  {
+    reason: 'DNS adds the metadata of a node only beside an address record of that node',
+    kind: /^dns /,
+    path: /^extras$/,
+    when: ({ consul, answers: { konsul } }) =>
+      isRecord(consul, 'TXT') &&
+      ![...konsul.answers, ...konsul.extras].some(
+        (line) => line.split(' ')[1] === consul.split(' ')[1],
+      ),
+  },
+  {
+    reason: 'a name with other names below it, or with SRV records only, exists',
+    kind: /^dns (zone|rfc 2782)$/,
+    path: /^rcode$/,
+    when: (found) =>
+      isPair('NXDOMAIN', 'NOERROR')(found) &&
+      isWithoutRecords(found.answers.konsul) &&
+      /^(service\.)?consul$|^_\w+\._\w+\.(dc1\.)?consul$/i.test(nameAsked(found)),
+  },
+  {
+    reason: 'only the domain itself has SOA and NS records; Consul gives them for every name',
+    kind: /^dns zone$/,
+    path: ANY,
+    when: (found) =>
+      nameAsked(found) !== 'consul' &&
+      typeAsked(found) !== 'A' &&
+      isWithoutRecords(found.answers.konsul),
+  },
+  {
+    reason: 'a critical server is a name server if no other is healthy',
+    kind: /^dns zone$/,
+    path: DNS_PART,
+    when: (found) =>
+      nameAsked(found) === 'consul' &&
+      (found.path === 'answerCount'
+        ? isPair(0, 1)(found)
+        : isAdded(found) && found.konsul.includes(OWN_NODE)),
+  },
+  {
+    reason: 'a name that does not exist gets NXDOMAIN for every type',
+    kind: /^dns (node|address)$/,
+    path: /^rcode$/,
+    when: (found) =>
+      isPair('NOERROR', 'NXDOMAIN')(found) &&
+      isWithoutRecords(found.answers.consul) &&
+      (typeAsked(found) === 'SRV' || nameAsked(found).startsWith('zz.addr.')),
+  },
+  {
+    reason: 'the alias of a node is given for questions of type SRV, too',
+    kind: /^dns node$/,
+    path: DNS_PART,
+    when: (found) =>
+      nameAsked(found).startsWith('n4.rack.') &&
+      typeAsked(found) === 'SRV' &&
+      isWithoutRecords(found.answers.consul),
+  },
+  {
+    reason: 'a service gets an alias only if no instance has an IP address of any family',
+    kind: /^dns (service|tag|query|rfc 2782)$/,
+    path: DNS_PART,
+    when: (found) => {
+      const { answers = [], answerCount = answers.length } = found.answers.consul;
+      const isAlias = answerCount === 1 && answers.every((line) => isRecord(line, 'CNAME'));
+      return (
+        /^A/.test(typeAsked(found)) &&
+        isAlias &&
+        isWithoutRecords(found.answers.konsul) &&
+        isOfEmptyAnswer(found)
+      );
+    },
+  },
+  {
+    reason:
+      'an instance whose critical check a query ignores keeps its weight in SRV; Consul says 0',
+    kind: /^dns query$/,
+    path: /^answers$/,
+    when: ({ consul, konsul, parents }) => {
+      const withoutWeight = (line) => line.replace(/^(SRV \S+ \d+ 1) \d+/, '$1 0');
+      return konsul === undefined
+        ? parents.konsul.answers.map(withoutWeight).includes(consul)
+        : parents.consul.answers.includes(withoutWeight(konsul));
+    },
+  },
+  {
+    reason: 'an unknown reverse name gets NXDOMAIN, not SERVFAIL',
+    kind: /^dns reverse$/,
+    path: /^rcode$/,
+    when: isPair('SERVFAIL', 'NXDOMAIN'),
+  },
+  {
+    reason: 'PTR records have `node_ttl`, not 0',
+    kind: /^dns reverse$/,
+    path: /^answers$/,
+    when: ({ parents: { consul, konsul } }) =>
+      isDeepStrictEqual(
+        consul.answers.map((line) => line.replace(' 0 ', ' 7 ')),
+        konsul.answers,
+      ),
+  },
+];
+
+/** Each server decides by chance. */
+const chance = [
+  {
+    reason: 'one of several host names becomes the alias of a service',
+    kind: /^dns (service|tag|query|rfc 2782)$/,
+    path: /^answers$/,
+    when: ({ parents: { consul, konsul } }) =>
+      [consul, konsul].every(
+        ({ answers }) => answers.length === 1 && isRecord(answers[0], 'CNAME'),
+      ) && consul.answers[0].replace(/\S+$/, '') === konsul.answers[0].replace(/\S+$/, ''),
+  },
+];
+
+export const knownDifferences = [...laterReleases, ...forms, ...noticed, ...chance];
