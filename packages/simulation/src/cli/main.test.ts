@@ -78,6 +78,15 @@ test.each([
   expect(error.split('\n').length).toBeLessThanOrEqual(2);
 });
 
+test.each(['utf16le', 'latin1'] as const)(
+  'a table of latencies may be saved as %s',
+  async (encoding) => {
+    writeFileSync(join(folder, 'rtt.txt'), '\tköln\toslo\nköln\t0\t20\noslo\t20\t0\n', encoding);
+    const { code, error } = await call('check', write('table.sim', 'members 2\nmatrix rtt.txt'));
+    expect([code, error]).toEqual([0, '']);
+  },
+);
+
 test('options that the protocol refuses are reported before the run, by check too', async () => {
   const wrong = write('option.sim', 'members 2\nduration 1s\nset colour red\n');
   for (const command of ['check', 'run']) {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { suggestion, systemClock } from '@konsul/runtime';
+import { decodeText, suggestion, systemClock } from '@konsul/runtime';
 import { commandProcess, type FlagSpec, parseArguments } from '@konsul/runtime/command-line';
 import { requireHappenings } from '../sim/check-happenings.js';
 import { checkProtocolOptions } from '../sim/check-protocol-options.js';
@@ -176,9 +176,19 @@ function attempt<Result>(subject: string, work: () => Result): Result {
   }
 }
 
+/** Reads UTF-8 or UTF-16. Other encodings differ only in comments and names, so they pass, too. */
+function readText(path: string): string {
+  const bytes = readFileSync(path);
+  try {
+    return decodeText(bytes);
+  } catch {
+    return bytes.toString('latin1');
+  }
+}
+
 function readDescription({ file, seed, memberCount }: Call): SimulationDescription {
-  const read = parseDescription(readFileSync(file, 'utf8'), {
-    readFile: (path) => readFileSync(resolve(dirname(file), path), 'utf8'),
+  const read = parseDescription(readText(file), {
+    readFile: (path) => readText(resolve(dirname(file), path)),
   });
   const seeded = seed === undefined ? read : { ...read, seed };
   if (memberCount === undefined) return seeded;

@@ -71,7 +71,7 @@ function hasNoNames(rows: readonly Row[]): boolean {
 function withoutNames(rows: readonly Row[], places: readonly string[]): readonly Row[] {
   return rows.map(({ line, cells: [name, ...cells] }, index) => {
     const place = places[index];
-    if (place === undefined || name === place) return { line, cells };
+    if (place === undefined || name?.toLowerCase() === place.toLowerCase()) return { line, cells };
     throw syntaxError(
       line,
       `begins with ${name || 'nothing'}, not with ${place} as the columns do`,

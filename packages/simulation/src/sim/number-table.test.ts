@@ -14,6 +14,7 @@ test.each([
   ['a title', `Latencies; measured in 2024\n\n${CLEAN}`],
   ['a title with empty cells', `"Latencies, in ms",,,\nMarch,,,\n${CLEAN}`],
   ['a title above spaces', `Latencies of our three sites, in ms\n${CLEAN.replaceAll(',', ' ')}`],
+  ['a name in another letter case', CLEAN.replace('\nb', '\nB')],
   ['a decimal comma in quotes', CLEAN.replace('1.5', '"1,5"')],
 ])('a table with %s reads like the clean one', (_, text) => {
   expect(read(text)).toEqual(read(CLEAN));
