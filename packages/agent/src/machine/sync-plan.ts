@@ -141,7 +141,9 @@ function nodeCheckRegistrations(local: LocalCatalog, outOfSync: OutOfSync): Sync
   for (const id of outOfSync.checks) {
     const record = local.checks.get(id);
     if (record?.check.serviceId !== '') continue;
-    byToken.set(record.token, [...(byToken.get(record.token) ?? []), record]);
+    const checks = byToken.get(record.token) ?? [];
+    byToken.set(record.token, checks);
+    checks.push(record);
   }
   return Array.from(byToken, ([token, checks]) => ({ type: 'register', checks, token }));
 }

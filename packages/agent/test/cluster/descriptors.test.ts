@@ -1,15 +1,23 @@
 import { setMaxListeners } from 'node:events';
 import { Agent, request } from 'node:http';
+import { connect } from 'node:net';
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { clusterOfThisFile, HTTP_PORT, leaderKnownBy } from './cluster-harness.js';
+import {
+  clusterOfThisFile,
+  DNS_PORT,
+  HTTP_PORT,
+  LAN_PORT,
+  leaderKnownBy,
+  SERVER_PORT,
+} from './cluster-harness.js';
 
 const DESCRIPTOR_COUNT = 150;
 
 const cluster = await clusterOfThisFile();
 
 test.runIf(process.platform === 'linux')(
-  'waiting requests leave a server the descriptors that its log needs',
+  'waiting requests and silent peers leave a server the descriptors that its log needs',
   async () => {
     const server = cluster.agent({
       name: 'server',
@@ -42,12 +50,15 @@ test.runIf(process.platform === 'linux')(
       );
     }
     await eventually(() => expect(refusals.length).toBeGreaterThan(0));
+    const silent = [SERVER_PORT, LAN_PORT, DNS_PORT].flatMap((port) =>
+      Array.from({ length: 60 }, () => connect(port, server.host).on('error', () => undefined)),
+    );
     for (let at = 0; at < 50; at += 1) expect(await write('big', 'x'.repeat(400_000))).toBe(200);
     expect(refusals[0]).toMatch(/^429 The agent is near its limit of open files/);
     expect(await server.log()).toContain('refused near the limit of open files');
 
     waiting.abort();
-    writer.destroy();
+    for (const socket of [writer, ...silent]) socket.destroy();
     await eventually(() => server.put('/v1/kv/last', 'value'));
   },
 );
