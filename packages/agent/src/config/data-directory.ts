@@ -7,9 +7,11 @@ import { CERTIFICATE_DIRECTORY } from './security-file.js';
 /** The version of the directory's layout. A directory with a later version is refused. */
 const FORMAT_VERSION = 1;
 const IDENTITY_FILE = 'konsul.json';
+/** The name of the lock, and the beginning of the names of its helper files. */
+const LOCK_FILE = 'agent.lock';
 /** A directory with only these entries counts as empty. The last three are made by file systems. */
 const NAMES_WHEN_EMPTY = [
-  ...['agent.lock', `${IDENTITY_FILE}.new`, CERTIFICATE_DIRECTORY],
+  ...[`${IDENTITY_FILE}.new`, CERTIFICATE_DIRECTORY],
   ...['lost+found', '.snapshot', '.zfs'],
 ];
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
@@ -132,11 +134,12 @@ async function makeWritable(disk: Disk, path: string): Promise<void> {
 
 async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
   try {
-    return await disk.lock(`${path}/agent.lock`);
+    return await disk.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
+    const isLocked = error instanceof Error && 'code' in error && error.code === 'LOCKED';
     throw refused(
       path,
-      `is in use: ${error instanceof Error ? error.message : String(error)}`,
+      `${isLocked ? 'is in use' : 'cannot be locked'}: ${error instanceof Error ? error.message : String(error)}`,
       error,
     );
   }
@@ -145,7 +148,9 @@ async function lockDirectory(disk: Disk, path: string): Promise<DiskLock> {
 async function readIdentity(disk: Disk, path: string): Promise<Identity | undefined> {
   const names = await disk.list(path);
   if (!names.includes(IDENTITY_FILE)) {
-    const strangers = names.filter((name) => !NAMES_WHEN_EMPTY.includes(name));
+    const strangers = names.filter(
+      (name) => !NAMES_WHEN_EMPTY.includes(name) && !name.startsWith(LOCK_FILE),
+    );
     if (strangers.length === 0) return undefined;
     throw refused(
       path,

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -15,21 +15,23 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
+const HELD = ['lock', expect.stringMatching(/^lock\.\w+\.sock$/)];
+
 /** The id of a process that has ended. */
 function deadProcessId(): number {
   return spawnSync(process.execPath, ['-e', '']).pid;
 }
 
 describe('a lock file', () => {
-  it('names its holder, and leaves no other file', async () => {
+  it('names its holder, and leaves no file behind', async () => {
     const lock = await lockFile(path);
     expect(JSON.parse(await readFile(path, 'utf8'))).toMatchObject({ pid: process.pid });
-    expect(await readdir(directory)).toEqual(['lock']);
+    expect(await readdir(directory)).toEqual(HELD);
     await expect(lockFile(path)).rejects.toMatchObject({
       code: 'LOCKED',
       message: `[LOCKED] ${path} is held by process ${process.pid}`,
     });
-    expect(await readdir(directory)).toEqual(['lock']);
+    expect(await readdir(directory)).toEqual(HELD);
     await lock.release();
     expect(await readdir(directory)).toEqual([]);
   });
@@ -54,6 +56,46 @@ describe('a lock file', () => {
     }
   });
 
+  it.each([
+    ['a short path', 'data'],
+    ['a path that is too long for a socket', 'd'.repeat(200)],
+  ])('at %s stays with a holder in another container', async (_, name) => {
+    await mkdir(join(directory, name));
+    const deep = join(directory, name, 'lock');
+    const lock = await lockFile(deep);
+    // Seen from another container, the holder's id is that of no process, or of another one.
+    const holder = JSON.parse(await readFile(deep, 'utf8')) as object;
+    for (const pid of [deadProcessId(), process.pid]) {
+      await writeFile(deep, JSON.stringify({ ...holder, pid, startedAtTicks: '1' }));
+      await expect(lockFile(deep)).rejects.toMatchObject({ code: 'LOCKED' });
+    }
+    await lock.release();
+    expect(await readdir(join(directory, name))).toEqual([]);
+  });
+
+  it.runIf(process.platform === 'linux')(
+    'stays with a frozen holder, and is taken over once that is killed',
+    async () => {
+      const socket = 'lock.0123456789ab.sock';
+      const program = `net.createServer().listen({ path: '${socket}', backlog: 1 }, console.log)`;
+      const holder = spawn(process.execPath, ['-e', program], { cwd: directory });
+      try {
+        await once(holder.stdout, 'data');
+        // In this container, the holder's id belongs to a process that outlives it.
+        await writeFile(path, JSON.stringify({ pid: process.pid, startedAtTicks: '', socket }));
+        holder.kill('SIGSTOP');
+        for (let count = 0; count < 5; count += 1) {
+          await expect(lockFile(path)).rejects.toMatchObject({ code: 'LOCKED' });
+        }
+      } finally {
+        holder.kill('SIGKILL');
+      }
+      await once(holder, 'exit');
+      await (await lockFile(path)).release();
+      expect(await readdir(directory)).toEqual([]);
+    },
+  );
+
   it('is taken over from a process that has ended', async () => {
     await writeFile(path, JSON.stringify({ pid: deadProcessId(), startedAtTicks: '1' }));
     const lock = await lockFile(path);
@@ -76,8 +118,10 @@ describe('a lock file', () => {
     for (let round = 0; round < 20; round += 1) {
       await writeFile(path, JSON.stringify({ pid, startedAtTicks: '1' }));
       const outcomes = await Promise.allSettled(Array.from({ length: 20 }, () => lockFile(path)));
-      expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
-      expect(await readdir(directory)).toEqual(['lock']);
+      const locks = outcomes.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+      expect(locks).toHaveLength(1);
+      expect(await readdir(directory)).toEqual(HELD);
+      await locks[0]?.release();
     }
   });
 

@@ -1,54 +1,67 @@
 import { randomUUID } from 'node:crypto';
 import { link, readFile, rm, writeFile } from 'node:fs/promises';
 import type { DiskLock } from '../disk.js';
+import { isListening, isSocketName, listenBeside, removeSocket } from './lock-socket.js';
 
 /**
  * The content of a lock file: the process that holds the lock. The start time distinguishes it from
- * a later process with the same id.
+ * a later process with the same id. Older releases read and write only these two.
  */
 interface Holder {
   readonly pid: number;
   readonly startedAtTicks: string;
+  /** The name of the holder's socket, which also shows other containers that the holder lives. */
+  readonly socket: string | undefined;
 }
 
 const ATTEMPT_COUNT = 3;
 
 /**
  * Creates a lock file. If the file belongs to a process that no longer exists, replaces it. Rejects
- * with code `LOCKED` if a running process holds it.
+ * with code `LOCKED` if a running process holds it, in any container of this machine. Processes of
+ * other machines that share a network file system are not detected.
  *
  * @remarks The content is written under another name, which is then linked to `path`. So nobody can
  * read a lock file whose content is incomplete.
  */
 export async function lockFile(path: string): Promise<DiskLock> {
   const { startedAtTicks } = await processStatus(process.pid);
-  const holder: Holder = { pid: process.pid, startedAtTicks };
-  const candidate = `${path}.${randomUUID()}`;
-  await writeFile(candidate, JSON.stringify(holder), { flag: 'wx', mode: 0o640 });
+  const socket = await listenBeside(path);
   try {
-    for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt += 1) {
-      if (await tookName(candidate, path)) return createLock(path);
-      const current = await readHolder(path);
-      if (current === 'none') continue;
-      if (current !== 'unclear' && (await isRunning(current))) throw lockedError(path, current.pid);
-      await removeStale({ path, dead: current, candidate });
-    }
-  } finally {
-    await rm(candidate, { force: true });
+    await takeLock(path, { pid: process.pid, startedAtTicks, socket: socket?.name });
+  } catch (error) {
+    await socket?.close();
+    throw error;
   }
-  throw lockedError(path, undefined);
-}
-
-function createLock(path: string): DiskLock {
   let isReleased = false;
   return {
     async release(): Promise<void> {
       // Do nothing after the first release: the file may already be the lock of another process.
       if (isReleased) return;
       isReleased = true;
-      await rm(path, { force: true });
+      // Close the socket last. Another process would take over as soon as it is closed, and lose
+      // its own lock file to this removal.
+      await rm(path, { force: true }).finally(() => socket?.close());
     },
   };
+}
+
+async function takeLock(path: string, holder: Holder): Promise<void> {
+  const candidate = `${path}.${randomUUID()}`;
+  try {
+    await writeFile(candidate, JSON.stringify(holder), { flag: 'wx', mode: 0o640 });
+    for (let attempt = 0; attempt < ATTEMPT_COUNT; attempt += 1) {
+      if (await tookName(candidate, path)) return;
+      const current = await readHolder(path);
+      if (current === 'none') continue;
+      if (current !== 'unclear' && (await isRunning(path, current)))
+        throw lockedError(path, current.pid);
+      await removeStale({ path, dead: current, candidate });
+    }
+  } finally {
+    await rm(candidate, { force: true });
+  }
+  throw lockedError(path, undefined);
 }
 
 /** Links a file to the path of the lock. @returns false if the path exists already. */
@@ -72,7 +85,7 @@ async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> 
   if (!(await tookName(candidate, guard))) {
     const guardian = await readHolder(guard);
     if (guardian === 'none') return;
-    if (guardian !== 'unclear' && (await isRunning(guardian)))
+    if (guardian !== 'unclear' && (await isRunning(path, guardian)))
       throw lockedError(path, guardian.pid);
     // The process that holds the guard has died as well. Remove the guard; the caller then tries
     // again.
@@ -81,7 +94,9 @@ async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> 
   }
   try {
     const current = await readHolder(path);
-    if (isSameHolder(current, dead)) await rm(path, { force: true });
+    if (!isSameHolder(current, dead)) return;
+    await rm(path, { force: true });
+    if (dead !== 'unclear' && dead.socket !== undefined) await removeSocket(path, dead.socket);
   } finally {
     await rm(guard, { force: true });
   }
@@ -89,7 +104,8 @@ async function removeStale({ path, dead, candidate }: StaleLock): Promise<void> 
 
 function isSameHolder(left: Holder | string, right: Holder | string): boolean {
   if (typeof left === 'string' || typeof right === 'string') return left === right;
-  return left.pid === right.pid && left.startedAtTicks === right.startedAtTicks;
+  const { pid, startedAtTicks, socket } = left;
+  return pid === right.pid && startedAtTicks === right.startedAtTicks && socket === right.socket;
 }
 
 interface StaleLock {
@@ -126,15 +142,22 @@ async function readHolder(path: string): Promise<Holder | 'unclear' | 'none'> {
   }
   try {
     const holder = JSON.parse(text) as Partial<Holder>;
+    const socket = isSocketName(holder.socket) ? holder.socket : undefined;
     return typeof holder.pid === 'number'
-      ? { pid: holder.pid, startedAtTicks: String(holder.startedAtTicks ?? '') }
+      ? { pid: holder.pid, startedAtTicks: String(holder.startedAtTicks ?? ''), socket }
       : 'unclear';
   } catch {
     return 'unclear';
   }
 }
 
-async function isRunning(holder: Holder): Promise<boolean> {
+/** Asks the holder's socket, and goes by its process id only if there is no such socket. */
+async function isRunning(path: string, holder: Holder): Promise<boolean> {
+  const answer = holder.socket === undefined ? undefined : await isListening(path, holder.socket);
+  return answer ?? (await isProcessRunning(holder));
+}
+
+async function isProcessRunning(holder: Holder): Promise<boolean> {
   try {
     process.kill(holder.pid, 0);
   } catch (error) {
