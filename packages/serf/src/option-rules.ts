@@ -125,6 +125,7 @@ export const SERF_OPTION_RULES: OptionRules<SerfOptions> = {
     onKeyringChange: option.callback,
     snapshotPath: option.text,
     isRejoinAfterLeave: option.flag,
+    isSnapshotPathOwn: option.flag,
     disk: option.disk,
     validateMember: option.callback,
     onNameLost: option.oneOf('stop', 'report'),

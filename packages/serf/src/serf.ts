@@ -56,6 +56,11 @@ export interface SerfOptions {
    * `<path>.lock` enforces that. A file with other content is refused. Default none.
    */
   readonly snapshotPath?: string;
+  /**
+   * Whether the program, and not its user, chose `snapshotPath`. A file there that is no snapshot is
+   * then a damaged one, and is renamed to `<path>.damaged` instead of refused. Default false.
+   */
+  readonly isSnapshotPathOwn?: boolean;
   /** Return to the pool of the snapshot even after a leave. Default false. */
   readonly isRejoinAfterLeave?: boolean;
   /** The disk for the snapshot. Default the machine's. */

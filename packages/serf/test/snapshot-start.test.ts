@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { seededRng } from '@konsul/runtime';
+import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createSerf, type Serf, type SerfOptions } from '../src/index.js';
@@ -56,6 +56,8 @@ test.each<[string, string]>([
   ['most of a first line', 'alive: b 127.0.0.1'],
   ['zeros, where a power failure came before the disk,', '\0'.repeat(69)],
   ['zeros and a piece of text', `${'\0'.repeat(512)}1:7946\nclock: 5`],
+  ['a first line that ends in zeros', `ali${'\0'.repeat(40)}`],
+  ['pieces of text between zeros', `\0\0.0.1:7946\ncl${'\0'.repeat(512)}ive: b\0\0`],
   ['a torn tail', 'clock: 5\nclock: \0\0\0\0'],
   ['lines of others as well', 'clock: 5\nweather: fine\n'],
 ])('a file with %s is a snapshot', async (_, content) => {
@@ -64,6 +66,19 @@ test.each<[string, string]>([
   await serf.start();
   await serf.stop();
   expect(await readFile(path, 'utf8')).toContain('alive: a 127.0.0.1:');
+});
+
+test("an unreadable file at a path of the program's own is set aside with a warning", async () => {
+  const content = Buffer.of(0, 0, 7, 255, 10, 1);
+  await writeFile(path, content);
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
+  const serf = keeper({ isSnapshotPathOwn: true, logger });
+  await serf.start();
+  await serf.stop();
+  expect(warnings).toContainEqual(expect.stringContaining('was set aside'));
+  expect(await readFile(`${path}.damaged`)).toEqual(content);
+  expect(await readFile(path, 'utf8')).toMatch(/^alive: a 127\.0\.0\.1:/m);
 });
 
 test('a directory or device is refused as a snapshot', async () => {

@@ -81,18 +81,18 @@ export function replaySnapshot(
 
 /**
  * Whether a text without any valid line may be a snapshot that a crash has damaged. That is the
- * case for an incomplete first line, and for zeros (blocks that were never written) followed by
- * some text.
+ * case if it has an incomplete first line, or none, and then at most zeros (blocks that were never
+ * written) with pieces of text between them.
  */
 export function isRemnant(text: string): boolean {
-  if (text.startsWith('\0')) {
-    // The text may be cut in the middle of a UTF-8 character at either end, so strip replacement
-    // characters there.
-    const piece = text.replace(/^\0+\ufffd{0,3}/, '').replace(/\ufffd{1,3}$/, '');
-    return !NO_TEXT.test(piece);
-  }
-  if (text.includes('\n')) return false;
-  return LINE_STARTS.some((start) => text.startsWith(start) || start.startsWith(text));
+  // A piece may be cut in the middle of a UTF-8 character at either end, so strip replacement
+  // characters there.
+  const [first = '', ...pieces] = text
+    .split(/\0+/)
+    .map((piece) => piece.replace(/^\ufffd{1,3}|\ufffd{1,3}$/g, ''));
+  if (first.includes('\n') || pieces.some((piece) => NO_TEXT.test(piece))) return false;
+  if (first === '') return text.startsWith('\0');
+  return LINE_STARTS.some((start) => first.startsWith(start) || start.startsWith(first));
 }
 
 function emptyState(): ReplayState {

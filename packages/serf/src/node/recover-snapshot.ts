@@ -10,26 +10,35 @@ export interface SnapshotRecovery {
   readonly path: string;
   /** Whether the path is on the real file system, not on a `Disk` that the host passed in. */
   readonly isOfMachine: boolean;
+  /** Whether nothing but a snapshot can be at the path. */
+  readonly isPathOwn: boolean;
   readonly isRejoinAfterLeave: boolean;
   readonly logger: Logger;
 }
 
 /**
  * Opens and reads a snapshot. A file that is not a snapshot is refused and left unchanged: the
- * operator may have given a wrong path, and using it would overwrite an unrelated file.
+ * operator may have given a wrong path, and using it would overwrite an unrelated file. At a path of
+ * the program's own, such a file is set aside, since the member can learn its content again.
  *
  * @throws SerfError SNAPSHOT_LOCKED, SNAPSHOT_UNUSABLE.
  */
 export async function recoverSnapshot(options: SnapshotRecovery): Promise<RecoveredState> {
-  const { file, path, isOfMachine, isRejoinAfterLeave, logger } = options;
+  const { file, path, isOfMachine, isPathOwn, isRejoinAfterLeave, logger } = options;
   if (isOfMachine) await requireRegular(path);
-  const text = await file.open();
-  const recovered = replaySnapshot(text, { isRejoinAfterLeave });
-  const { knownLineCount, unknownLineCount } = recovered;
-  if (knownLineCount === 0 && text.trim() !== '' && !isRemnant(text)) {
-    const advice = 'name another path, or move it away';
-    throw unusable(path, `holds nothing that a snapshot holds, and was left as it is; ${advice}`);
+  let text = await file.open();
+  let recovered = replaySnapshot(text, { isRejoinAfterLeave });
+  if (recovered.knownLineCount === 0 && text.trim() !== '' && !isRemnant(text)) {
+    if (!isPathOwn) {
+      const advice = 'name another path, or move it away';
+      throw unusable(path, `holds nothing that a snapshot holds, and was left as it is; ${advice}`);
+    }
+    const movedTo = await file.setAside();
+    logger.warn('snapshot is damaged and was set aside; members must be joined again', { movedTo });
+    text = '';
+    recovered = replaySnapshot(text, { isRejoinAfterLeave });
   }
+  const { unknownLineCount } = recovered;
   if (unknownLineCount > 0) {
     logger.warn('snapshot has lines that are not understood', { path, unknownLineCount });
   }

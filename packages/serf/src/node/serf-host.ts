@@ -234,6 +234,7 @@ export class SerfHost {
     if (path === undefined || file === undefined) return undefined;
     const isOfMachine = disk === undefined || disk === nodeDisk;
     return await recoverSnapshot({
+      isPathOwn: this.#options.isSnapshotPathOwn === true,
       file,
       path,
       isOfMachine,

@@ -99,6 +99,22 @@ export class SnapshotFile {
     return text;
   }
 
+  /**
+   * Renames the file, over any that was set aside before. Call `replace` next.
+   *
+   * @returns the new path.
+   * @throws SerfError SNAPSHOT_UNUSABLE.
+   */
+  async setAside(): Promise<string> {
+    const path = `${this.#path}.damaged`;
+    try {
+      await this.#options.disk.rename(this.#path, path);
+    } catch (error) {
+      throw this.#unusable(`is damaged, and cannot be renamed: ${messageOf(error)}`, error);
+    }
+    return path;
+  }
+
   /** Appends whole lines. */
   append(text: string): void {
     this.#enqueue({ type: 'append', text }, text.length);

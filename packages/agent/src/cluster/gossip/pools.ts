@@ -319,10 +319,11 @@ function encryptionOf(
 function snapshotOf(
   config: AgentConfig,
   name: string,
-): Pick<SerfOptions, 'snapshotPath' | 'isRejoinAfterLeave'> {
+): Pick<SerfOptions, 'snapshotPath' | 'isSnapshotPathOwn' | 'isRejoinAfterLeave'> {
   if (config.dataDirectory === undefined) return {};
   return {
     snapshotPath: `${config.dataDirectory}/serf/${name}.snapshot`,
+    isSnapshotPathOwn: true,
     isRejoinAfterLeave: config.rejoinAfterLeave,
   };
 }
