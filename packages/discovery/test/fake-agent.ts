@@ -50,7 +50,7 @@ export class FakeAgent {
     const server = createServer((request, response) => {
       const url = new URL(request.url ?? '', 'http://agent');
       this.asked.push(`${url.pathname} ${url.searchParams.get('dc')}`);
-      this.isEveryReadStale &&= url.searchParams.has('max_stale');
+      this.isEveryReadStale &&= url.searchParams.has('stale');
       const index = Number(url.searchParams.get('index') ?? 0);
       if (index === this.#index) this.#waiting.add(response);
       else this.#answer(response);

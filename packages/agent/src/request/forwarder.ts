@@ -25,6 +25,7 @@ import { RetryNews } from './retry-news.js';
 import type { Tracer } from './tracer.js';
 import type { Turns } from './turns.js';
 import { longestWaitMs } from './wait-time.js';
+import { type LeaderWatch, whileLeading } from './while-leading.js';
 
 /** The method by which agents pass requests on to each other. */
 export const REQUEST_METHOD = 'konsul.request';
@@ -80,13 +81,8 @@ export type LeaderOrAnswer =
   | { readonly leader: NetworkEndpoint | undefined };
 
 /** Finds the leader of a server. */
-export interface LeaderSource {
+export interface LeaderSource extends LeaderWatch {
   readonly find: () => LeaderOrAnswer;
-  /**
-   * Calls back when `find` may give another result.
-   * @returns a function that removes the listener.
-   */
-  readonly onChanged: (listener: () => void) => () => void;
 }
 
 /** Passes calls on to the agent that can answer them. */
@@ -208,15 +204,19 @@ export class Forwarder {
   }
 
   /** Sends a call from a server to its leader. The server itself may turn out to be the leader. */
-  async toLeader(call: Call, { find, onChanged }: LeaderSource): Promise<Answer> {
-    const news = new RetryNews(onChanged);
+  async toLeader(call: Call, source: LeaderSource): Promise<Answer> {
+    const news = new RetryNews(source.onChanged);
     const attempt = async (): Promise<Answer> => {
-      const found = find();
+      const found = source.find();
       news.forget();
       if ('answer' in found) return await found.answer;
       news.listen();
       if (found.leader === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
-      return await this.#send(call, { ...found.leader, datacenter: this.#options.datacenter });
+      const server = { ...found.leader, datacenter: this.#options.datacenter };
+      if (!isRepeatable(call.endpoint)) return await this.#send(call, server);
+      return await whileLeading(found.leader, source, call.signal, (signal) =>
+        this.#send(call, server, { signal }),
+      );
     };
     try {
       return await this.#writes.outcome(call, this.#retrying(call, attempt, news));

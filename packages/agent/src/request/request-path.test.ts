@@ -82,7 +82,7 @@ class FakeRole implements ServerRole {
   }
 }
 
-type Reply = (envelope: RequestEnvelope, peer: Peer) => Uint8Array | Error;
+type Reply = (envelope: RequestEnvelope, peer: Peer) => Uint8Array | Error | 'silence';
 
 class FakePool {
   readonly calls: { peer: Peer; envelope: RequestEnvelope; deadlineMs: number }[] = [];
@@ -93,6 +93,11 @@ class FakePool {
     if (isMalformed(envelope)) return Promise.reject(new Error(envelope.reason));
     this.calls.push({ peer, envelope, deadlineMs: options.deadlineMs ?? 0 });
     const reply = this.reply(envelope, peer);
+    if (reply === 'silence') {
+      return new Promise((_, reject) => {
+        options.signal?.addEventListener('abort', () => reject(new RpcError('CANCELLED', '')));
+      });
+    }
     return reply instanceof Error ? Promise.reject(reply) : Promise.resolve(reply);
   }
 }
@@ -311,6 +316,33 @@ describe('on a follower', () => {
     const path = createPath({ isServer: true });
     await path.read(kvGet, { key: 'k' }, { consistency: 'stale', maxStaleMs: 10 });
     expect(pool.calls).toHaveLength(1);
+  });
+
+  test('a stale read is refused without a leader if the state is too old for it', async () => {
+    role.leaderEndpoint = undefined;
+    const options = { consistency: 'stale', maxStaleMs: 10 } as const;
+    const refused = createPath({ isServer: true }).read(kvGet, { key: 'k' }, options);
+    await expect(advanceUntilSettled(refused)).rejects.toMatchObject({ code: 'NO_LEADER' });
+  });
+
+  test('a blocking query goes to the leader if the state grows too old while it waits', async () => {
+    pool.reply = () => kvAnswer('fresh');
+    const options = { consistency: 'stale', maxStaleMs: 100, minIndex: 99, waitMs: 1000 } as const;
+    const waiting = createPath({ isServer: true }).read(kvGet, { key: 'k' }, options);
+    expect(pool.calls).toEqual([]);
+    role.lastContactMs = 1000;
+    await advanceUntilSettled(waiting);
+    expect(pool.calls).toMatchObject([{ envelope: { minIndex: 0 } }]);
+  });
+
+  test('a read that waits at a frozen leader moves to the next one', async () => {
+    pool.reply = (_, { host }) => (host === '127.0.0.1' ? 'silence' : kvAnswer('fresh'));
+    const waiting = createPath({ isServer: true }).read(kvGet, { key: 'k' }, { minIndex: 9 });
+    role.lead({});
+    role.lead({ leaderEndpoint: { host: '127.0.0.2', port: 8300 } });
+    await waiting;
+    expect(pool.calls.map(({ peer }) => peer.host)).toEqual(['127.0.0.1', '127.0.0.2']);
+    expect(role.leaderListeners.size).toBe(0);
   });
 
   test('a stale read works without a leader if the server has ever heard from one', async () => {

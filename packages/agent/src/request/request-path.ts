@@ -64,7 +64,7 @@ type Asked = Pick<Call, 'endpoint' | 'options'>;
  * 1. On a client agent: to a server of its own datacenter, whichever datacenter the request is for.
  * 2. On a server, for another datacenter: to a server there, if necessary through other datacenters.
  *    Rights are not checked here, since the state of this datacenter does not matter.
- * 3. A stale read, on a server that has heard from a leader at least once: answered here.
+ * 3. A stale read, on a server whose state is within the read's limit of age: answered here.
  *    So are the requests that any server can answer, such as a ping.
  * 4. Everything else: answered by the leader, which may be this server.
  * 5. A few questions about the servers themselves: answered here if there is no leader.
@@ -261,7 +261,7 @@ export class RequestPath implements RequestGateway {
       const shown = this.#options.authorizer?.tokenAbroad?.(token) ?? token;
       return this.#forwarder.toDatacenter(call.withToken(shown), datacenter);
     }
-    if (mayAnswerHere(call, role)) return local.answer(call);
+    if (mayAnswerHere(call, role)) return this.#answerHere(local, call);
     if (standsInForLeader(call)) return this.#byLeaderOr(local, call, role.leaderEndpoint);
     // Remove the subscriber from a stale read before forwarding it. The subscriber asks this server
     // whether its cached answer has changed, so the leader must not track that answer.
@@ -270,8 +270,22 @@ export class RequestPath implements RequestGateway {
     return this.#forwarder.toLeader(passed, {
       find: () =>
         role.isReadyLeader ? { answer: local.answer(call) } : { leader: role.leaderEndpoint },
+      address: () => role.leaderEndpoint,
       onChanged: (listener) => role.onLeaderChanged(listener),
     });
+  }
+
+  /**
+   * Answers from this server's state. That state may grow older than `max_stale` while a blocking
+   * query waits. The query then reads once more, without waiting, at the leader.
+   */
+  #answerHere(local: LocalService, call: Call): Promise<Answer> {
+    const { minIndex, maxStaleMs } = call.options;
+    const answering = local.answer(call);
+    if (minIndex === 0 || maxStaleMs === 0) return answering;
+    return answering.then((answer) =>
+      answer.metadata.lastContactMs > maxStaleMs ? this.#send(call.with({ minIndex: 0 })) : answer,
+    );
   }
 
   /**
@@ -353,7 +367,5 @@ function mayAnswerHere(call: Asked & Pick<Call, 'request'>, role: ServerRole): b
   if (wanted === undefined) return endpoint.kind === 'server' && !endpoint.isLeaderOnly;
   const lastContactMs = wanted.consistency === 'stale' ? role.lastContactMs : undefined;
   if (lastContactMs === undefined) return false;
-  const isFreshEnough = wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
-  // If there is no leader to ask, an old answer is better than none.
-  return isFreshEnough || (!role.isReadyLeader && role.leaderEndpoint === undefined);
+  return wanted.maxStaleMs === 0 || lastContactMs <= wanted.maxStaleMs;
 }

@@ -30,7 +30,7 @@ export interface ServerRole {
   readonly leaderEndpoint: NetworkEndpoint | undefined;
   /** Whether this server leads or knows the leader. */
   readonly isLeaderKnown: boolean;
-  /** Time since the leader was last heard; 0 on the leader, undefined if none was ever heard. */
+  /** Time since the state was last level with the leader's; 0 on the leader, undefined if never. */
   readonly lastContactMs: number | undefined;
   readonly state: State;
   /** The log index at which a snapshot last replaced the state; absent: it never happened. */

@@ -6,7 +6,7 @@ export const readParameters: Readonly<Record<string, string>> = {
   consistent: 'Before it answers, the leader asks a majority whether it still leads.',
   stale: 'Any server may answer.',
   max_stale:
-    'Like `stale`, but a follower may answer only if it has heard from the leader within this time.',
+    'Like `stale`, but a follower may answer only if its data is at most this old. Otherwise the leader answers, and without a leader the read fails.',
   leader: 'The leader must answer, even if `discovery_max_stale` is set.',
   cached: 'The agent may answer from its cache; `Cache-Control` limits the age of the answer.',
 };

@@ -54,11 +54,6 @@ export interface ChosenInstance extends Instance {
   readonly done: (hasFailed?: boolean) => void;
 }
 
-/**
- * A follower may answer if it has heard from its leader within this time, or if it knows no leader.
- * So discovery works while the datacenter has none.
- */
-const MAX_STALE = '5s';
 const EVENT_NAMES: EventNames<DiscoveryEvents> = { changed: true };
 const breakerRules: OptionRules<Partial<BreakerSettings>> = {
   required: {},
@@ -115,7 +110,8 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     this.#balancer = new Balancer(instanceKeys, breaker, rng);
     this.#returnMs = breaker.returnMs;
     const world = { api: createAgentApi(options), clock, rng, logger };
-    const query = withoutUndefined({ passing: 'true', max_stale: MAX_STALE, dc: datacenter, tag });
+    // Let any server answer, so that discovery works while the datacenter has no leader.
+    const query = withoutUndefined({ passing: 'true', stale: 'true', dc: datacenter, tag });
     const asked = {
       path: `health/service/${encodeURIComponent(name)}`,
       query: query as Record<string, string>,

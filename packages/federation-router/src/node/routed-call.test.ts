@@ -195,3 +195,35 @@ describe('a call to a datacenter', () => {
     expect(datacenter.called).toEqual(['s3']);
   });
 });
+
+describe('a long call whose server falls silent', () => {
+  /** Servers s1 and s2, of which s1 takes a call, answers pings for 5 s, and then freezes. */
+  function freezing(): Datacenter {
+    const datacenter = new Datacenter('thinks', 'answers');
+    datacenter.clock.schedule(5050, () => datacenter.manners.set('s1', 'is silent'));
+    return datacenter;
+  }
+
+  test('is answered by another server within two seconds, if it is repeatable', async () => {
+    const datacenter = freezing();
+    const { outcome, tookMs } = await datacenter.call(true);
+    expect(outcome).toBe('s2');
+    expect(tookMs).toBeLessThanOrEqual(7100);
+    expect(await datacenter.call(true)).toEqual({ outcome: 's2', tookMs: 0 });
+  });
+
+  test('stays at its server if it must not run twice', async () => {
+    const datacenter = freezing();
+    await datacenter.call(false);
+    expect(datacenter.called).toEqual(['s1']);
+  });
+
+  test('leaves no timer behind', async () => {
+    const datacenter = new Datacenter('thinks');
+    await datacenter.pass(0);
+    const { pendingCount } = datacenter.clock;
+    await datacenter.call(true);
+    await datacenter.pass(0);
+    expect(datacenter.clock.pendingCount).toBe(pendingCount);
+  });
+});

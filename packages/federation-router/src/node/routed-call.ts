@@ -1,6 +1,7 @@
 import type { Cancel, Clock } from '@konsul/runtime';
 import type { RouterServer } from '../core/router-server.js';
 import type { Route, RouteFinder } from './route.js';
+import { watchServer } from './server-watch.js';
 
 /** Tells what a failed attempt means for the call. */
 export type AttemptVerdict =
@@ -55,7 +56,7 @@ const PATIENCE_MS = 3000;
  * Calls a datacenter, and fails over to another server when one fails. A server that does not
  * receive the call moves to the end of its list. Another server is then tried at once, unless that
  * could run the call twice. A slow server is pinged, and the call waits for it as long as it
- * answers pings. If it does not, a repeatable call is also sent to another server, and the first
+ * answers pings; for a repeatable call they continue every second. If it does not, a repeatable call is also sent to another server, and the first
  * answer counts; a call that is not repeatable keeps waiting once it was sent.
  *
  * Rejects with the error of the last attempt, or with that of {@link RouteFinder.findRoute}.
@@ -151,8 +152,21 @@ class RoutedCall<Answer> {
       if (!this.#open.has(attempt)) return;
       attempt.cancelTimer();
       if (!isAlive) this.#giveUp(attempt);
+      else if (this.#options.isRepeatable) this.#watch(attempt);
     };
     attempt.route.isAlive().then(onVerdict, () => onVerdict(false));
+  }
+
+  /**
+   * Also sends a long call, such as a blocking query, to another server if its own falls silent.
+   * The first attempt stays open, since the server may only be slow.
+   */
+  #watch(attempt: OpenAttempt): void {
+    const { router, clock } = this.#options;
+    const { route } = attempt;
+    attempt.cancelTimer = watchServer({ router, clock, route, place: placeOf(route.server) }, () =>
+      this.#tryNext(),
+    );
   }
 
   /**

@@ -1,0 +1,83 @@
+import type { Cancel, Clock } from '@konsul/runtime';
+import type { Route, RouteFinder } from './route.js';
+
+/** The pause between two pings, and the time after which an unanswered one means silence. */
+const PING_INTERVAL_MS = 1000;
+
+/** The server at which a call waits. */
+export interface WatchedServer {
+  readonly router: RouteFinder;
+  readonly route: Route;
+  /** Identifies the server among all of the router. */
+  readonly place: string;
+  readonly clock: Clock;
+}
+
+const watchesByRouter = new WeakMap<RouteFinder, Map<string, ServerWatch>>();
+
+/**
+ * Pings a server while calls wait at it, and calls `onSilent` once if it stops answering. A server
+ * that is frozen or cut off closes no connection, so nothing else tells such calls. All calls of a
+ * router share one ping and one timer for each server.
+ *
+ * @returns a function that ends this caller's interest.
+ */
+export function watchServer(server: WatchedServer, onSilent: () => void): Cancel {
+  const { router, place } = server;
+  const watches = watchesByRouter.get(router) ?? new Map<string, ServerWatch>();
+  watchesByRouter.set(router, watches);
+  const watch = watches.get(place) ?? new ServerWatch(server, () => watches.delete(place));
+  watches.set(place, watch);
+  return watch.add(onSilent);
+}
+
+class ServerWatch {
+  readonly #server: WatchedServer;
+  readonly #onEnded: () => void;
+  readonly #listeners = new Set<() => void>();
+  #cancelTimer: Cancel = () => undefined;
+  #isEnded = false;
+
+  constructor(server: WatchedServer, onEnded: () => void) {
+    this.#server = server;
+    this.#onEnded = onEnded;
+    this.#after(() => this.#ping());
+  }
+
+  add(listener: () => void): Cancel {
+    this.#listeners.add(listener);
+    return () => {
+      this.#listeners.delete(listener);
+      if (this.#listeners.size === 0) this.#end();
+    };
+  }
+
+  #after(act: () => void): void {
+    const { clock } = this.#server;
+    this.#cancelTimer();
+    if (!this.#isEnded) this.#cancelTimer = clock.schedule(clock.nowMs() + PING_INTERVAL_MS, act);
+  }
+
+  #ping(): void {
+    this.#after(() => this.#onSilent());
+    this.#server.route.isAlive().then(
+      (isAlive) => (isAlive ? this.#after(() => this.#ping()) : this.#onSilent()),
+      () => this.#onSilent(),
+    );
+  }
+
+  #onSilent(): void {
+    if (this.#isEnded) return;
+    this.#end();
+    // Send new calls to another server first, since those that wake up now cause further ones.
+    this.#server.route.reportFailure();
+    for (const listener of this.#listeners) listener();
+  }
+
+  #end(): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#cancelTimer();
+    this.#onEnded();
+  }
+}
