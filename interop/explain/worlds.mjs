@@ -241,17 +241,17 @@ async function conditions(directory, judge) {
   for (const [name, [fault, cause]] of Object.entries(faults)) {
     await judge.expect(fault, cause, { at: server.address, name });
   }
-  // The disk fills up. The server first announces that, and exits once it cannot write its log.
+  // The disk fills up. The server first announces that, and refuses writes once its log cannot grow.
   await eventually('the full disk is announced', async () => {
     const members = await server.get('/v1/agent/members?wan');
     assert.equal(members.find(({ Name }) => Name === 'full.dc6').Tags.disk, 'full');
   });
   const value = 'x'.repeat(500_000);
-  await eventually('the server ends', async () => {
-    await full.put('/v1/kv/big', value).catch(() => undefined);
-    assert(!full.isRunning);
-  });
-  await judge.expect('a server that ended because of its disk', 'disk-full', {
+  await eventually('the server refuses writes', () =>
+    assert.rejects(full.put(`/v1/kv/big?flags=${Date.now()}`, value), /is full on full/),
+  );
+  await full.stop('SIGKILL');
+  await judge.expect('a server that ended with a full disk', 'disk-full', {
     at: server.address,
     name: 'dc6',
   });

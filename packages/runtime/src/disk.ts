@@ -8,7 +8,8 @@
  * 2. A created, renamed or removed name survives a crash only after `syncDirectory` of its directory
  *    resolved.
  * 3. Without these calls a crash may keep all, some or none of the changes, and any part of a write.
- * 4. After `write`, `sync` or `writeDurably` failed, the file is lost for writing: never retry.
+ * 4. After `write`, `sync` or `writeDurably` failed, the file is lost for writing: never retry. Only a
+ *    `writeDurably` that failed for lack of space may be repeated, with the same bytes and position.
  * 5. Content that a dead process or a failed sync left can be read, but may not be durable. Write and
  *    sync it again, names included, before relying on it.
  */
@@ -26,8 +27,8 @@ export interface Disk {
   remove(path: string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
   /**
-   * Locks a path against other processes of this machine until the lock is released. Does not wait
-   * for a lock that is held.
+   * Locks a path against other processes of this machine, also in other containers, until the lock
+   * is released. Does not wait for a lock that is held.
    *
    * @throws an Error with code `LOCKED` if the lock is held. It names the holder's process id, if
    * known.

@@ -25,7 +25,7 @@ export function createServerRole(parts: ServerParts, halves: readonly ServerHalf
       return consensus.isLeaderKnown;
     },
     get lastContactMs() {
-      return group.contact.agoMs;
+      return consensus.isReadyLeader ? 0 : group.contact.agoMs;
     },
     get state() {
       return holder.state;

@@ -8,7 +8,7 @@ const CLOCK_DRIFT_MS = 1000;
 const KEEP_INTERVAL_MS = 60_000;
 
 export interface LeaderContactOptions {
-  /** Raft's time since the last contact with a leader; undefined if this process never had one. */
+  /** The time since the state was last level with a leader's; undefined: never in this process. */
   readonly contactMs: () => number | undefined;
   /** Whether this process has applied all entries that were committed before its start. */
   readonly isRecovered: () => boolean;

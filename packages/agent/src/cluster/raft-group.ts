@@ -8,6 +8,7 @@ import {
   type LogStore,
   type Raft,
   type SnapshotStore,
+  type WalLogStoreOptions,
 } from '@konsul/raft';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
 import { formatEndpoint, type Metrics } from '@konsul/runtime';
@@ -15,6 +16,7 @@ import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
 import type { CommandResult } from '../store/command-result.js';
+import { DataAge } from './data-age.js';
 import type { PoolMember } from './gossip/pool-member.js';
 import type { PoolContext } from './gossip/pools.js';
 import { LeaderContact } from './leader-contact.js';
@@ -32,6 +34,8 @@ export interface RaftGroup {
   readonly replicated: ReplicatedState;
   /** Tracks the last contact with a leader, which gives the age of the state. */
   readonly contact: LeaderContact;
+  /** The age of the state as this process alone has measured it. */
+  readonly dataAge: DataAge;
   /** The address at which other members reach this server. */
   readonly address: string;
   /** Loads the last snapshot, and begins to replay the log. */
@@ -58,6 +62,8 @@ export interface RaftGroupOptions {
    * The data directory. Without one, everything is in memory, and is lost when the process ends.
    */
   readonly dataDirectory: DataDirectory | undefined;
+  /** Called when the log runs out of space, and when it has space again. */
+  readonly onDiskFull: (isFull: boolean) => void;
 }
 
 /**
@@ -133,8 +139,9 @@ function lifeOf(
   });
   const isReplayed = (): boolean =>
     committedBefore !== undefined && raft.status().appliedIndex >= committedBefore;
+  const dataAge = new DataAge({ raft, clock, rng });
   const contact = new LeaderContact({
-    contactMs: () => raft.status().leaderContactMs,
+    contactMs: () => dataAge.ms,
     isRecovered: isReplayed,
     directory: dataDirectory,
     clock,
@@ -143,9 +150,11 @@ function lifeOf(
   });
   return {
     contact,
+    dataAge,
     async start() {
       await raft.start();
       committedBefore = raft.status().commitIndex;
+      dataAge.start();
       await contact.start(committedBefore > 0);
     },
     async replayed() {
@@ -169,13 +178,14 @@ function lifeOf(
     },
     lastSnapshot: async () => await snapshots?.beforeStop(),
     async stop() {
+      dataAge.stop();
       await contact.stop();
       await raft.stop();
     },
   };
 }
 
-function createStores({ context, dataDirectory }: RaftGroupOptions): {
+function createStores({ context, dataDirectory, onDiskFull }: RaftGroupOptions): {
   readonly logStore: LogStore;
   readonly snapshotStore: SnapshotStore;
 } {
@@ -183,13 +193,18 @@ function createStores({ context, dataDirectory }: RaftGroupOptions): {
     return { logStore: createMemoryLogStore(), snapshotStore: createMemorySnapshotStore() };
   }
   const { config, nodeId, metrics } = context;
-  return createDiskStores(dataDirectory, { datacenter: config.datacenter, nodeId, metrics });
+  return createDiskStores(
+    dataDirectory,
+    { datacenter: config.datacenter, nodeId, metrics },
+    { onDiskFull },
+  );
 }
 
 /** Opens the log and snapshots of a server in its data directory. */
 export function createDiskStores(
   { disk, path }: DataDirectory,
   owner: { readonly datacenter: string; readonly nodeId: string; readonly metrics: Metrics },
+  waiting: Pick<WalLogStoreOptions, 'onDiskFull'> = {},
 ): { readonly logStore: LogStore; readonly snapshotStore: SnapshotStore } {
   const { datacenter, nodeId, metrics } = owner;
   return {
@@ -199,6 +214,7 @@ export function createDiskStores(
       nodeId,
       disk,
       metrics,
+      ...waiting,
     }),
     snapshotStore: createFileSnapshotStore({
       directory: `${path}/raft/snapshots`,

@@ -19,6 +19,7 @@ import {
   type ServerFormats,
 } from './format-gate.js';
 import { type CountPeers, Founder } from './founder.js';
+import { FullDisks } from './full-disks.js';
 import { wideTags } from './gossip/agent-tags.js';
 import type { ClusterIdentity } from './gossip/cluster-identity.js';
 import { ownCluster } from './gossip/own-cluster.js';
@@ -62,6 +63,7 @@ export class Server {
   readonly #consensus: Consensus;
   readonly #members: RaftMembers;
   readonly #founder: Founder;
+  readonly #fullDisks: FullDisks;
   readonly #cluster: ClusterIdentity;
   readonly #parts: ServerParts;
   /** The server halves, by the functions that created them. */
@@ -88,6 +90,7 @@ export class Server {
       pool: connections,
       lanMembers: () => this.lan.members(),
       dataDirectory,
+      onDiskFull: (isFull) => this.#fullDisks.ownChanged(isFull),
     });
     const { raft, replicated, address } = this.group;
     this.#consensus = new Consensus({
@@ -96,7 +99,8 @@ export class Server {
       logger,
       clock: context.clock,
       handlers: { established: () => this.#beginToLead(), lost: () => this.#endToLead() },
-      objectionTo: (command) => entryObjection(command, this.#logReaders),
+      objectionTo: (command) =>
+        this.#fullDisks.objection ?? entryObjection(command, this.#logReaders),
     });
     this.#founder = new Founder({
       config,
@@ -108,6 +112,7 @@ export class Server {
       onFounded: (serverIds) => this.#cluster.found(serverIds),
     });
     this.#parts = this.#createParts();
+    this.#fullDisks = new FullDisks({ ...this.#parts, raft });
     this.#members = new RaftMembers({
       ...this.#parts,
       raft,
@@ -218,6 +223,7 @@ export class Server {
     await this.#cluster.keep();
     await this.#pools.start(router);
     for (const half of halves) await half.start?.();
+    this.#fullDisks.start();
     this.#watchPools();
   }
 
@@ -277,6 +283,7 @@ export class Server {
   async stop(): Promise<void> {
     for (const repeater of this.#repeaters) repeater.stop();
     this.#members.stop();
+    this.#fullDisks.stop();
     const halves = [...this.#halves.values()];
     for (const half of halves) half.end?.();
     const stopping = halves.map(async (half) => half.stop?.());
@@ -329,6 +336,7 @@ export class Server {
    */
   #judgeServers(): void {
     this.#formats = learnFormats(this.#formats, this.lan.members(), this.#parts.isBelieved);
+    this.#fullDisks.membersChanged();
     this.#membersChanged();
   }
 

@@ -94,3 +94,11 @@ test('another error of the output is not treated as a missing reader', () => {
   expect(() => node.stdout.emit('error', failure('ENOSPC'))).toThrow('ENOSPC');
   expect(node.exitCount).toBe(0);
 });
+
+test('a server outlives a full disk under its log', () => {
+  const { node, host } = begun();
+  const heard: ProcessSignal[] = [];
+  host.onSignal((signal) => heard.push(signal), { survivesFullDisk: true });
+  node.stdout.emit('error', failure('ENOSPC'));
+  expect([heard, node.exitCount]).toEqual([[], 0]);
+});

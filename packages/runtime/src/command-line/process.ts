@@ -10,6 +10,8 @@ export interface SignalOptions {
   readonly hasQuit?: boolean;
   /** Listen to these signals alone. The others keep their default effect. */
   readonly only?: readonly ProcessSignal[];
+  /** While listening, drop output that does not fit on a full disk, as a server's log may. */
+  readonly survivesFullDisk?: boolean;
 }
 
 /** The functions of the process that commands use. Tests replace them. */
@@ -55,7 +57,9 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
   // Whether the program that reads our output has ended. Every later write fails as well, and must not end
   // the command a second time.
   let isReaderGone = false;
+  const survivors = new Set<unknown>();
   const endWithReader = (error: Error & { readonly code?: string }): void => {
+    if (survivors.size > 0 && (error.code === 'ENOSPC' || error.code === 'EDQUOT')) return;
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
     if (isReaderGone) return;
     isReaderGone = true;
@@ -68,14 +72,16 @@ export function commandProcess(node: NodeProcess = process): CommandProcess {
     env: node.env,
     stdout: (text) => void node.stdout.write(text),
     stderr: (text) => void node.stderr.write(text),
-    onSignal(listener, { hasQuit = false, only = SIGNALS } = {}) {
+    onSignal(listener, { hasQuit = false, only = SIGNALS, survivesFullDisk = false } = {}) {
       const handlers = [
         ...only.map((signal) => [signal, () => listener(signal)] as const),
         ...(hasQuit ? [['SIGQUIT', () => listener('SIGTERM')] as const] : []),
       ];
       for (const [signal, handler] of handlers) node.on(signal, handler);
       if (only.includes('SIGTERM')) listeners.add(listener);
+      if (survivesFullDisk) survivors.add(listener);
       return () => {
+        survivors.delete(listener);
         listeners.delete(listener);
         for (const [signal, handler] of handlers) node.off(signal, handler);
       };

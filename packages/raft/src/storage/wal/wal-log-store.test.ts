@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRng } from '@konsul/runtime';
-import { VirtualDisk } from '@konsul/simulation';
+import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Entry } from '../../core/entry.js';
 import type { LogBatch, LogStore } from '../raft-storage.js';
@@ -152,6 +152,66 @@ it('a disk that was full only while no space was needed does not stop the log', 
   const again = connect({ disk, directory: '/log' });
   expect((await again.open()).lastIndex).toBe(9);
   await again.close();
+});
+
+describe('a log that waits on a full disk', () => {
+  async function filled(operation: 'truncate' | 'write') {
+    const disk = new VirtualDisk({ rng: seededRng(1) });
+    const clock = new VirtualClock();
+    const reports: boolean[] = [];
+    const onDiskFull = (isFull: boolean): void => void reports.push(isFull);
+    const store = connect({ disk, clock, onDiskFull, directory: '/log' });
+    await store.open();
+    const makeSpace = disk.inject({ operation, code: 'ENOSPC' });
+    const pass = async (durationMs: number): Promise<void> => {
+      clock.advanceBy(durationMs);
+      await new Promise((resolve) => setImmediate(resolve));
+    };
+    return { disk, store, reports, makeSpace, pass };
+  }
+
+  it('says so while half a segment is free, and goes on once there is space', async () => {
+    const { disk, store, reports, makeSpace, pass } = await filled('truncate');
+    await store.append(batch(1, 1, 1, 2_100));
+    await pass(0);
+    expect(reports).toEqual([true]);
+    await store.append(batch(2, 2, 1, 1_000));
+    const waiting = store.append(batch(3, 3, 1, 1_500));
+    await pass(2000);
+    expect(await store.read({ fromIndex: 1, toIndex: 2, bytesMax: 4096 })).toHaveLength(2);
+    makeSpace();
+    await pass(2000);
+    await waiting;
+    expect(reports).toEqual([true, false]);
+    await store.close();
+    const again = connect({ disk, directory: '/log' });
+    expect((await again.open()).lastIndex).toBe(3);
+    await again.close();
+  });
+
+  it('repeats a write into preallocated space, which copy-on-write can refuse', async () => {
+    const { disk, store, reports, makeSpace, pass } = await filled('write');
+    const entries = batch(1, 2);
+    const waiting = store.append(entries);
+    await pass(0);
+    makeSpace();
+    await pass(2000);
+    await waiting;
+    expect(reports).toEqual([true, false]);
+    await store.close();
+    const again = connect({ disk, directory: '/log' });
+    await again.open();
+    expect(await again.read({ fromIndex: 1, toIndex: 2, bytesMax: 4096 })).toHaveLength(2);
+    await again.close();
+  });
+
+  it('can be closed', async () => {
+    const { store, pass } = await filled('write');
+    const refused = expect(store.append(batch(1, 1))).rejects.toThrow('ENOSPC');
+    await pass(0);
+    await store.close();
+    await refused;
+  });
 });
 
 it('a log whose last write fails during closing still unlocks its directory', async () => {

@@ -1,4 +1,5 @@
 import {
+  type Clock,
   checkOptions,
   createSystemRng,
   type Disk,
@@ -9,12 +10,14 @@ import {
   type OptionRules,
   option,
   type Rng,
+  systemClock,
 } from '@konsul/runtime';
 import { isBytes, nameOf } from '../../bytes.js';
 import type { Entry, HardState } from '../../core/entry.js';
 import { isRaftError, RaftError, refuseOption } from '../../errors.js';
 import type { LogBatch, LogRange, LogState, LogStore } from '../raft-storage.js';
 import { BatchEncoder, type FrameContent } from './batch-encoder.js';
+import { DiskSpace } from './disk-space.js';
 import { LogIndex } from './log-index.js';
 import { readEntries } from './read-entries.js';
 import { recoverLog, type WritePosition } from './recovery.js';
@@ -37,6 +40,14 @@ export interface WalLogStoreOptions {
   readonly rng?: Rng;
   /** Counts `raft.wal.frames` (one flush each) and `raft.wal.bytes`. */
   readonly metrics?: Metrics;
+  /**
+   * Makes the log wait for space instead of failing. Called with true when the next segment or a
+   * write does not fit on the disk, and with false once it does. Where files are written in place,
+   * half a segment is still free at that point: stop proposing, and it is left for elections.
+   */
+  readonly onDiskFull?: (isFull: boolean) => void;
+  /** Times the attempts on a full disk. Default: the system's clock. */
+  readonly clock?: Clock;
 }
 
 const DEFAULT_SEGMENT_BYTES = 16 * 1024 * 1024;
@@ -48,6 +59,8 @@ const RULES: OptionRules<WalLogStoreOptions> = {
     disk: option.disk,
     rng: option.rng,
     metrics: option.metrics,
+    onDiskFull: option.callback,
+    clock: option.clock,
   },
 };
 
@@ -75,6 +88,7 @@ class WalLogStore implements LogStore {
   readonly #metrics: Metrics;
   readonly #segmentBytes: number;
   readonly #files: SegmentFiles;
+  readonly #space: DiskSpace;
   readonly #index = new LogIndex();
   readonly #encoder = new BatchEncoder();
   #lock: DiskLock | undefined;
@@ -99,6 +113,7 @@ class WalLogStore implements LogStore {
     this.#disk = options.disk ?? nodeDisk;
     this.#metrics = hostOutputs(options).metrics;
     this.#segmentBytes = segmentBytes;
+    this.#space = new DiskSpace(options.clock ?? systemClock, options.onDiskFull);
     this.#files = new SegmentFiles({
       disk: this.#disk,
       directory: options.directory,
@@ -157,6 +172,7 @@ class WalLogStore implements LogStore {
 
   async close(): Promise<void> {
     this.#refusal ??= new RaftError('STORAGE_FAILED', `${this.#options.directory} is closed`);
+    this.#space.close();
     await this.#pumping;
     try {
       if (this.#failure === undefined && this.#laterHardState !== undefined) {
@@ -256,7 +272,7 @@ class WalLogStore implements LogStore {
       frame = this.#encode(content, place);
     }
     const { file, header } = place.segment;
-    await file.writeDurably(place.offset, frame.bytes);
+    await this.#space.retrying(() => file.writeDurably(place.offset, frame.bytes));
     if (header.sequence !== active.segment.header.sequence) {
       this.#index.beginSegment(header.sequence);
     }
@@ -284,8 +300,7 @@ class WalLogStore implements LogStore {
   async #nextSegment(active: WritePosition): Promise<WritePosition> {
     // If the segment could not be created ahead of time, try again: a full disk may have free space
     // by now.
-    const segment =
-      (await this.#prepared) ?? (await this.#files.create(active.segment.header.sequence + 1));
+    const segment = (await this.#prepared) ?? (await this.#createAfter(active));
     this.#prepared = undefined;
     return { segment, offset: segmentHeaderBytes, checksum: active.checksum };
   }
@@ -293,8 +308,11 @@ class WalLogStore implements LogStore {
   /** Starts creating the next segment in the background once the present one is half full. */
   #prepareAhead(active: WritePosition): void {
     if (this.#prepared !== undefined || active.offset < this.#segmentBytes / 2) return;
-    const creating = this.#files.create(active.segment.header.sequence + 1);
-    this.#prepared = creating.catch(() => undefined);
+    this.#prepared = this.#createAfter(active).catch(() => undefined);
+  }
+
+  #createAfter({ segment }: WritePosition): Promise<Segment> {
+    return this.#space.retrying(() => this.#files.create(segment.header.sequence + 1));
   }
 
   async #release(): Promise<void> {

@@ -9,8 +9,8 @@ export const DISK_TAG = 'disk';
 export const DISK_IS_FULL = 'full';
 
 /**
- * Checks this server at short intervals. Announces by gossip when its disk is full, since a server
- * that cannot write its log stops and cannot be asked any more. Also measures the fraction of
+ * Checks this server at short intervals. Announces by gossip when its disk is nearly full, since a
+ * server that stops then cannot start again, and cannot be asked. Also measures the fraction of
  * servers that are alive in the pools shared with other datacenters.
  *
  * @returns a function that stops the checks.

@@ -48,7 +48,7 @@ export const agentCommand: CliCommand = {
     const noteReload = (): void => {
       isReloadAsked = true;
     };
-    const cancel = context.host.onSignal(noteReload, { only: ['SIGHUP'] });
+    const cancel = context.host.onSignal(noteReload, { only: ['SIGHUP'], survivesFullDisk: true });
     try {
       return await runAgent(context, () => isReloadAsked);
     } finally {

@@ -1,0 +1,73 @@
+import { constants } from 'node:os';
+import type { Clock } from '@konsul/runtime';
+
+const RETRY_INTERVAL_MS = 2000;
+
+/** Repeats the writes of a log that fail for lack of space, and reports while any of them waits. */
+export class DiskSpace {
+  readonly #clock: Clock;
+  readonly #onDiskFull: ((isFull: boolean) => void) | undefined;
+  readonly #wakers = new Set<() => void>();
+  #waitingCount = 0;
+  #isClosed = false;
+
+  /** @param onDiskFull - without it, nothing is repeated, since nobody would hear of the wait. */
+  constructor(clock: Clock, onDiskFull: ((isFull: boolean) => void) | undefined) {
+    this.#clock = clock;
+    this.#onDiskFull = onDiskFull;
+  }
+
+  /** Runs `write` until the disk has space for it. Other errors, and `close`, end the attempts. */
+  retrying<Result>(write: () => Promise<Result>): Promise<Result> {
+    return write().catch((error: unknown) => this.#waitFor(write, error));
+  }
+
+  /** Lets each waiting write fail. */
+  close(): void {
+    this.#isClosed = true;
+    for (const wake of this.#wakers) wake();
+  }
+
+  async #waitFor<Result>(write: () => Promise<Result>, firstError: unknown): Promise<Result> {
+    if (this.#onDiskFull === undefined || !isNoSpace(firstError)) throw firstError;
+    this.#waitingCount += 1;
+    if (this.#waitingCount === 1) this.#onDiskFull(true);
+    for (;;) {
+      await this.#pause();
+      if (this.#isClosed) throw firstError;
+      try {
+        const result = await write();
+        this.#endWait();
+        return result;
+      } catch (error) {
+        if (isNoSpace(error)) continue;
+        this.#endWait();
+        throw error;
+      }
+    }
+  }
+
+  #endWait(): void {
+    this.#waitingCount -= 1;
+    if (this.#waitingCount === 0) this.#onDiskFull?.(false);
+  }
+
+  #pause(): Promise<void> {
+    if (this.#isClosed) return Promise.resolve();
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        cancel();
+        this.#wakers.delete(wake);
+        resolve();
+      };
+      const cancel = this.#clock.schedule(this.#clock.nowMs() + RETRY_INTERVAL_MS, wake);
+      this.#wakers.add(wake);
+    });
+  }
+}
+
+/** Whether a disk, or the user's quota, is full. Node 20 has no name for the latter. */
+function isNoSpace(error: unknown): boolean {
+  const { code, errno } = (error ?? {}) as { readonly code?: unknown; readonly errno?: unknown };
+  return code === 'ENOSPC' || code === 'EDQUOT' || errno === -constants.errno.EDQUOT;
+}
