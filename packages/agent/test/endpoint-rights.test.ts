@@ -280,6 +280,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Status.Opinion': open,
   'Status.Leader': open,
   'Status.Peers': open,
+  'Status.Ready': open,
   'Status.Ping': open,
   // A caller does not need these rights if it proves that it is a member of the federation.
   'Status.Summary': refused('node:read', 'service:read')(),

@@ -36,7 +36,7 @@ export const autopilotFields = {
   ],
   minQuorum: [
     'count',
-    'Smallest number of voters that the removal of dead servers may leave.',
+    "Smallest number of voters that the removal of dead servers may leave. With 0, it is the servers' `bootstrap_expect`.",
     { max: 255 },
   ],
   serverStabilizationTimeMs: [

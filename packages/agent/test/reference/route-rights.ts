@@ -187,5 +187,6 @@ export const routeRights: Readonly<Record<string, RouteRights>> = {
   'GET /v1/snapshot/check': refused('acl:write'),
   'GET /v1/status/leader': open,
   'GET /v1/status/peers': open,
+  'GET /v1/status/ready': open,
   'PUT /v1/txn': refused('key:write'),
 };

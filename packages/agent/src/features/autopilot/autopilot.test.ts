@@ -128,11 +128,12 @@ describe('the settings', () => {
       (await api.put(`${path}?cas=${cas}`, { MinQuorum })).body;
     expect(await change('18446744073709551615', 2)).toBe('false');
     // 1 is the index that the API reports for settings which were never changed.
+    expect(await change('0', 3)).toBe('false');
     expect(await change('1', 3)).toBe('true');
     expect(await change('1', 4)).toBe('false');
     expect(await change('0', 4)).toBe('false');
-    expect(await change('3', 5)).toBe('true');
-    expect(stored()).toMatchObject({ minQuorum: 5, createIndex: 3, modifyIndex: 6 });
+    expect(await change('4', 5)).toBe('true');
+    expect(stored()).toMatchObject({ minQuorum: 5, createIndex: 4, modifyIndex: 7 });
   });
 
   test.each([

@@ -78,6 +78,15 @@ export function autopilotRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
+/**
+ * Translates the index of `?cas` into that of the stored settings, which is 0 until they are
+ * changed. The API shows `UNCHANGED_INDEX` for them, so `?cas=0` must match nothing.
+ */
+function storedIndexOf(shown: number): number {
+  if (shown === 0) return UNCHANGED_INDEX;
+  return shown === UNCHANGED_INDEX ? 0 : shown;
+}
+
 /** Replaces the settings. Fields that the body leaves out get their documented defaults. */
 async function changeSettings(
   { gateway }: RouteContext,
@@ -97,7 +106,7 @@ async function changeSettings(
       minQuorum: body.MinQuorum ?? defaults.minQuorum,
       serverStabilizationTimeMs: body.ServerStabilizationTime ?? defaults.serverStabilizationTimeMs,
       isConditional,
-      expectedIndex: expected === UNCHANGED_INDEX ? 0 : expected,
+      expectedIndex: isConditional ? storedIndexOf(expected) : 0,
     },
     request.options,
   );

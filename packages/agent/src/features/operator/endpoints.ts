@@ -29,6 +29,17 @@ export const statusPing: ServerEndpoint<NoRequest, PingAnswer> = {
   isRepeatable: true,
 };
 
+/** Why the server that is asked is not ready; empty if it is ready. */
+export const statusReady: ServerEndpoint<NoRequest, string> = {
+  name: 'Status.Ready',
+  kind: 'server',
+  rule: openRule,
+  request: noRequestCodec,
+  response: textCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
+};
+
 /** The server address of the leader; empty if none is known. */
 export const statusLeader: ServerEndpoint<NoRequest, string> = {
   name: 'Status.Leader',

@@ -8,6 +8,7 @@ import {
   statusLeader,
   statusPeers,
   statusPing,
+  statusReady,
 } from './endpoints.js';
 import { operatorRaftRoutes } from './raft-routes.js';
 import { operatorServer } from './server/operator-server.js';
@@ -24,6 +25,7 @@ export const operator: Feature = defineFeature({
     statusLeader,
     statusPeers,
     statusPing,
+    statusReady,
   ],
   routes: (context) => [...operatorRaftRoutes(context), ...statusRoutes(context)],
   server: operatorServer,

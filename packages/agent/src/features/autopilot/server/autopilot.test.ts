@@ -7,6 +7,7 @@ import { encodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember, PoolMemberStatus } from '../../../cluster/gossip/pool-member.js';
 import { StateHolder } from '../../../store/state-holder.js';
 import { applyCommand } from '../../state-machine.js';
+import { autopilotApply } from '../endpoints.js';
 import { Autopilot } from './autopilot.js';
 
 const NAMES = ['leader', 'second', 'third'];
@@ -15,8 +16,12 @@ let clock: VirtualClock;
 let holder: StateHolder;
 let members: PoolMember[];
 let voters: { readonly id: string; readonly address: string }[];
+let learners: typeof voters;
+let expectCount: number;
+let stabilizationMs: number;
 let left: string[];
 let autopilot: Autopilot;
+let reconfigure: () => void;
 let elect: (change: { readonly leader: string | undefined }) => void;
 
 function memberOf(name: string, status: PoolMemberStatus = 'alive'): PoolMember {
@@ -26,7 +31,7 @@ function memberOf(name: string, status: PoolMemberStatus = 'alive'): PoolMember 
     rpcPort: 8300,
     wanJoinPort: undefined,
     isBootstrap: false,
-    expectCount: 3,
+    expectCount,
     build: '1.0.0',
     raftVersion: 3,
     isNonVoter: false,
@@ -50,23 +55,33 @@ async function pass(seconds: number): Promise<void> {
 beforeEach(() => {
   clock = new VirtualClock();
   holder = new StateHolder(applyCommand);
+  expectCount = 0;
+  stabilizationMs = 10_000;
+  learners = [];
   members = NAMES.map((name) => memberOf(name));
   voters = NAMES.map((name) => ({ id: `id-${name}`, address: `${name}:8300` }));
   left = [];
   const raft = {
     id: 'id-leader',
     status: () => ({
-      configuration: { voters, votersOutgoing: [], learners: [] },
-      peers: [],
+      configuration: { voters, votersOutgoing: [], learners },
+      peers: members
+        .filter(({ status }) => status === 'alive')
+        .map(({ name }) => ({ id: `id-${name}`, lastContactMs: 0, matchIndex: 1 })),
+      role: 'leader',
       lastIndex: 1,
       term: 1,
     }),
     removeServer: async (id: string) => {
       voters = voters.filter((voter) => voter.id !== id);
     },
-    promote: async () => undefined,
-    on: (_: 'leader-changed', listener: typeof elect) => {
-      elect = listener;
+    promote: async (id: string) => {
+      voters = [...voters, ...learners.filter((learner) => learner.id === id)];
+      learners = learners.filter((learner) => learner.id !== id);
+    },
+    on: (name: string, listener: typeof elect & typeof reconfigure) => {
+      if (name === 'leader-changed') elect = listener;
+      else reconfigure = listener;
     },
   };
   autopilot = new Autopilot({
@@ -78,7 +93,9 @@ beforeEach(() => {
         lastContactThresholdMs: 200,
         trailingLogCountMax: 250,
         minQuorum: 0,
-        serverStabilizationTimeMs: 10_000,
+        get serverStabilizationTimeMs() {
+          return stabilizationMs;
+        },
       },
     },
     raft: raft as unknown as Raft<unknown>,
@@ -101,6 +118,41 @@ it('a dead server is removed from the Raft group and from the pool', async () =>
   await pass(12);
   expect(voters.map(({ id }) => id)).toEqual(['id-leader', 'id-second']);
   expect(left).toEqual(['third']);
+});
+
+/** Adds a healthy server without a vote, as the leader does with one that has joined. */
+function join(name: string): void {
+  members = [...members, memberOf(name)];
+  learners = [{ id: `id-${name}`, address: `${name}:8300` }];
+  reconfigure();
+}
+
+it('a dead voter stays until it is replaced, if bootstrap_expect needs it', async () => {
+  expectCount = 3;
+  members = [memberOf('leader'), memberOf('second'), memberOf('third', 'failed')];
+  await pass(60);
+  expect([voters.length, left]).toEqual([3, []]);
+  join('fourth');
+  await pass(14);
+  expect(voters.map(({ id }) => id)).toEqual(['id-leader', 'id-second', 'id-fourth']);
+});
+
+it("an operator's MinQuorum wins over bootstrap_expect", async () => {
+  expectCount = 3;
+  const change = { ...autopilot.settings, minQuorum: 2, isConditional: false, expectedIndex: 0 };
+  holder.apply(autopilotApply.request.encode({ type: 'autopilot-configure', ...change }), 2);
+  members = [memberOf('leader'), memberOf('second'), memberOf('third', 'failed')];
+  await pass(12);
+  expect(voters).toHaveLength(2);
+});
+
+it('a new server votes as soon as a short stabilization time is over', async () => {
+  stabilizationMs = 1;
+  await pass(12);
+  join('fourth');
+  await new Promise((resolve) => setImmediate(resolve));
+  await pass(1);
+  expect(voters).toHaveLength(4);
 });
 
 it('a dead server stays in the pool while its node has sessions, which would end with it', async () => {

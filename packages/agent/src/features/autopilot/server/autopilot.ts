@@ -1,9 +1,11 @@
 import { defaultConfig, type Raft } from '@konsul/raft';
 import {
+  type Cancel,
   type Clock,
   createOccasionalLog,
   type Logger,
   type Metrics,
+  type OccasionalLog,
   type Rng,
 } from '@konsul/runtime';
 import { withoutFormerNames } from '../../../cluster/gossip/former-names.js';
@@ -18,6 +20,7 @@ import { sessionTable } from '../../sessions/table.js';
 import type { AutopilotReport } from '../endpoints.js';
 import { type StoredSettings, settingsInForce } from '../settings.js';
 import {
+  type AutopilotPlan,
   failureTolerance,
   followHealth,
   type HealthRecords,
@@ -28,7 +31,10 @@ import {
 import { ElectionCount } from './election-count.js';
 
 const LOOK_INTERVAL_MS = 2000;
-const DECISION_INTERVAL_MS = 10_000;
+/** The shortest time between two looks while a server waits for its vote. */
+const PROBATION_LOOK_MS_MIN = 100;
+/** Dead servers are removed at this interval, which gives a restarting one time to return. */
+const CLEANUP_INTERVAL_MS = 10_000;
 
 export interface AutopilotOptions {
   readonly config: Pick<AgentConfig, 'autopilot' | 'performance' | 'datacenter'>;
@@ -51,11 +57,13 @@ export interface AutopilotOptions {
 export class Autopilot {
   readonly #options: AutopilotOptions;
   readonly #looks: Repeater;
+  readonly #log: OccasionalLog;
   readonly #elections = new ElectionCount();
   #health: HealthRecords = new Map();
   /** When this server began to lead; undefined while it does not. */
   #beganAtMs: number | undefined;
-  #decidedAtMs = 0;
+  #cleanupDueAtMs = 0;
+  #cancelEarlyLook: Cancel | undefined;
 
   constructor(options: AutopilotOptions) {
     this.#options = options;
@@ -69,18 +77,21 @@ export class Autopilot {
         if (this.#beganAtMs !== undefined) logger.warn('autopilot failed', { error });
       },
     });
+    this.#log = createOccasionalLog(options);
     this.#countElections();
+    options.raft.on('configuration-changed', () => this.#looks.trigger());
   }
 
   begin(): void {
     this.#beganAtMs = this.#options.clock.nowMs();
-    this.#decidedAtMs = this.#beganAtMs;
+    this.#cleanupDueAtMs = this.#beganAtMs + CLEANUP_INTERVAL_MS;
     this.#health = new Map();
     this.#looks.trigger();
   }
 
   end(): void {
     this.#beganAtMs = undefined;
+    this.#cancelEarlyLook?.();
     const { metrics } = this.#options;
     metrics.gauge('autopilot.healthy', Number.NaN);
     metrics.gauge('autopilot.failure_tolerance', Number.NaN);
@@ -104,7 +115,20 @@ export class Autopilot {
     // when the leader sends a heartbeat.
     const heartbeatMs = defaultConfig.heartbeatIntervalMs * raftMultiplier;
     const lastContactThresholdMs = Math.max(settings.lastContactThresholdMs, 2 * heartbeatMs);
-    return { ...settings, lastContactThresholdMs };
+    const minQuorum = settings.minQuorum || this.#expectedCount();
+    return { ...settings, lastContactThresholdMs, minQuorum };
+  }
+
+  /**
+   * The number of servers that the datacenter is meant to have: the largest `bootstrap_expect` in
+   * the Raft group. The leader's own is not enough, since a replacement may run without one.
+   */
+  #expectedCount(): number {
+    const { raft, lanMembers } = this.#options;
+    const { voters, learners } = raft.status().configuration;
+    const ids = new Set([...voters, ...learners].map(({ id }) => id));
+    const servers = lanMembers().flatMap(({ tags }) => decodeServerTags(tags) ?? []);
+    return Math.max(0, ...servers.filter(({ id }) => ids.has(id)).map((one) => one.expectCount));
   }
 
   /** Whether a server that joins must prove stable before it gets a vote. */
@@ -148,53 +172,68 @@ export class Autopilot {
    */
   #countElections(): void {
     const { raft, clock } = this.#options;
-    const log = createOccasionalLog(this.#options);
     raft.on('leader-changed', ({ leader }) => {
       if (leader === undefined) return;
       const nowMs = clock.nowMs();
       this.#elections.note(nowMs);
       const warning = this.#elections.warning(nowMs);
-      if (warning !== undefined) log.warn('elections', warning);
+      if (warning !== undefined) this.#log.warn('elections', warning);
     });
   }
 
   async #look(): Promise<void> {
     const beganAtMs = this.#beganAtMs;
     if (beganAtMs === undefined) return;
-    const { clock, metrics } = this.#options;
+    const { clock, metrics, raft, logger } = this.#options;
     const servers = this.#observe();
     const nowMs = clock.nowMs();
-    const health = followHealth(this.#health, servers, { settings: this.#settings, nowMs });
+    const settings = this.#settings;
+    const health = followHealth(this.#health, servers, { settings, nowMs });
     this.#health = health;
     const isHealthy = [...health.values()].every((server) => server.isHealthy);
     metrics.gauge('autopilot.healthy', isHealthy ? 1 : 0);
     metrics.gauge('autopilot.failure_tolerance', failureTolerance(servers, health));
-    if (nowMs - this.#decidedAtMs < DECISION_INTERVAL_MS) return;
-    this.#decidedAtMs = nowMs;
-    await this.#decide(servers, { nowMs, beganAtMs });
+    const plan = planAutopilot(servers, health, { settings, nowMs, beganAtMs });
+    this.#lookEarlyFor(servers, settings);
+    if (nowMs >= this.#cleanupDueAtMs) {
+      this.#cleanupDueAtMs = nowMs + CLEANUP_INTERVAL_MS;
+      await this.#cleanUp(plan, settings);
+    }
+    for (const { id, name, address } of plan.promoted) {
+      logger.info('server is stable and votes', { id, name, address });
+      await raft.promote(id);
+      // The new voter may replace a dead one, which raises the quorum until it is removed.
+      this.#cleanupDueAtMs = nowMs;
+    }
   }
 
-  async #decide(
-    servers: readonly ObservedServer[],
-    moment: { readonly nowMs: number; readonly beganAtMs: number },
-  ): Promise<void> {
+  /** Schedules an extra look if a server may earn its vote before the next regular one. */
+  #lookEarlyFor(servers: readonly ObservedServer[], settings: AutopilotSettings): void {
+    const { clock } = this.#options;
+    this.#cancelEarlyLook?.();
+    const delayMs = Math.max(PROBATION_LOOK_MS_MIN, settings.serverStabilizationTimeMs);
+    const isWaiting = servers.some(
+      ({ isVoter, isVoteWanted, status }) => !isVoter && isVoteWanted && status === 'alive',
+    );
+    if (!isWaiting || delayMs >= LOOK_INTERVAL_MS) return;
+    this.#cancelEarlyLook = clock.schedule(clock.nowMs() + delayMs, () => this.#looks.trigger());
+  }
+
+  async #cleanUp(plan: AutopilotPlan, settings: AutopilotSettings): Promise<void> {
     const { raft, logger, forceLeave } = this.#options;
-    const plan = planAutopilot(servers, this.#health, { settings: this.#settings, ...moment });
     if (plan.kept.length > 0) {
-      const kept = plan.kept.map(({ id }) => id).join(' ');
-      logger.warn('dead servers keep their vote, since too few would be left', { servers: kept });
+      this.#log.warn('kept', 'dead servers keep their vote, since too few would be left', {
+        servers: plan.kept.map(({ id, name }) => name || id).join(' '),
+        minQuorum: settings.minQuorum,
+        advice: 'start a replacement, or remove them with "konsul force-leave"',
+      });
     }
     for (const { id, name, address } of plan.removed) {
       logger.info('removing dead server from raft', { id, name, address });
       await raft.removeServer(id);
     }
-    if (this.#settings.cleanupDeadServers) {
-      for (const name of this.#forgottenServers()) await forceLeave(name);
-    }
-    for (const { id, name, address } of plan.promoted) {
-      logger.info('server is stable and votes', { id, name, address });
-      await raft.promote(id);
-    }
+    if (!settings.cleanupDeadServers) return;
+    for (const name of this.#forgottenServers()) await forceLeave(name);
   }
 
   /**

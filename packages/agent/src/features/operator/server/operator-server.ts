@@ -11,9 +11,11 @@ import {
   statusLeader,
   statusPeers,
   statusPing,
+  statusReady,
 } from '../endpoints.js';
 import type { RaftPeerRequest, RaftServers } from '../messages.js';
 import { farServers } from './far-servers.js';
+import { whyNotReady } from './readiness-rule.js';
 
 /** Answers operators' requests to see and change the Raft group. */
 export function operatorServer(server: ServerParts): ServerHalf {
@@ -22,6 +24,11 @@ export function operatorServer(server: ServerParts): ServerHalf {
   return {
     answers: [
       bind(statusPing, () => ({ wallMs: Math.max(0, Math.round(context.clock.wallMs())) })),
+      bind(statusReady, () => {
+        const place = { id: raft.id, configuration: raft.configuration() };
+        const { isReadReplica } = context.config;
+        return whyNotReady({ ...place, isReadReplica, dataAgeMs: group.dataAge.ms }) ?? '';
+      }),
       bind(statusLeader, () => raft.status().leader?.address ?? ''),
       bind(statusFarServers, (_, { neighbour }) =>
         neighbour === undefined ? farServers(router, context.config.datacenter) : [],

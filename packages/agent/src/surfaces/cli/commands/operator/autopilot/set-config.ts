@@ -41,7 +41,8 @@ export const setConfig: CliCommand = {
       'last-contact-threshold':
         'Longest time without contact to the leader before a server counts as unhealthy, such as 200ms.',
       'max-trailing-logs': 'How many log entries a healthy server may be behind.',
-      'min-quorum': 'Minimum number of voters; dead servers are not removed below it.',
+      'min-quorum':
+        'Minimum number of voters; dead servers are not removed below it. 0: bootstrap_expect.',
       'server-stabilization-time':
         'How long a new server must be healthy before it votes, such as 10s.',
     }),
