@@ -29,6 +29,8 @@ spec:
       enableServiceLinks: false
       # An agent takes at most 50 s to leave and to stop.
       terminationGracePeriodSeconds: 60
+      # Pods reach only the agent of their own machine, so machines with taints need one, too.
+      tolerations: [{ operator: Exists }]
       securityContext:
         runAsNonRoot: true
         runAsUser: 100
@@ -71,7 +73,13 @@ spec:
       volumes:
         - { name: data, emptyDir: {} }
         - name: config
-          configMap: { name: konsul, items: [{ key: client.hcl, path: client.hcl }] }
+          projected:
+            # The mode is 0440.
+            defaultMode: 288
+            sources:
+              - configMap: { name: konsul, items: [{ key: client.hcl, path: client.hcl }] }
+              # The file dns.hcl with the token for DNS, which finds no name without one.
+              - secret: { name: konsul-dns-token, optional: true }
         - name: security
           # The mode is 0440.
           secret: { secretName: konsul-client-security, defaultMode: 288 }

@@ -36,8 +36,6 @@ spec:
   replicas: 3
   # Start all servers at once: none is ready without the others.
   podManagementPolicy: Parallel
-  # A server that came back may need 10 s to earn its vote. The next one must not restart before.
-  minReadySeconds: 20
   selector: { matchLabels: { app: konsul-server } }
   template:
     metadata:
@@ -83,9 +81,10 @@ spec:
             - { name: rpc, containerPort: 8300 }
             - { name: http, containerPort: 8500 }
             - { name: https, containerPort: 8501 }
-          # This read needs no token, and succeeds only through a leader.
+          # A server is ready once it votes and has caught up. Only then do the disruption budget and
+          # a rolling update let the next one go. The route needs no token.
           readinessProbe:
-            httpGet: { path: /v1/health/node/readiness, port: http }
+            httpGet: { path: /v1/status/ready, port: http }
             periodSeconds: 3
             timeoutSeconds: 3
           resources:

@@ -87,7 +87,9 @@ class Cluster {
 
   /** Makes a volume that belongs to root and to the pod's fsGroup. */
   #volume({ volumes, securityContext: { fsGroup } }, name, folder) {
-    const { configMap, secret } = volumes.find((one) => one.name === name) ?? {};
+    const volume = volumes.find((one) => one.name === name) ?? {};
+    // The secret of a projected volume is optional, and left out here.
+    const { configMap = volume.projected?.sources[0].configMap, secret } = volume;
     fs.mkdirSync(folder, { recursive: true });
     fs.chownSync(folder, 0, fsGroup);
     fs.chmodSync(folder, 0o2775);

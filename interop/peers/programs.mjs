@@ -12,6 +12,7 @@ const PACKAGES = {
   vault: 'vault=2.0.1',
   nomad: 'nomad=1.11.3',
   tofu: 'opentofu=1.11.5',
+  etcd: 'etcd=3.4.16',
   'kube-apiserver': 'kubernetes-server=1.34.3',
   'kube-controller-manager': 'kubernetes-server=1.34.3',
 };
