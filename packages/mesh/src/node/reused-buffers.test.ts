@@ -27,3 +27,16 @@ test('bytes stay as they are until they are released, while other reads use buff
   expect(Buffer.concat(parts).equals(sent)).toBe(true);
   expect(memory.size).toBeLessThan(parts.length);
 });
+
+test('every chunk that Node has buffered before is delivered', async () => {
+  const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as { port: number }).port, '127.0.0.1');
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  for (const chunk of ['second', 'first ']) socket.unshift(chunk);
+  const parts: string[] = [];
+  readReusing(socket, (bytes) => parts.push(String(bytes)) > 0);
+  expect(parts.join('')).toBe('first second');
+  for (const one of [client, socket]) one.destroy();
+  server.close();
+});
