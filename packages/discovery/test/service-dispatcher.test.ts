@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { getGlobalDispatcher, MockAgent, request, setGlobalDispatcher } from 'undici';
+import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../../../test-support/free-port.js';
 import { createServiceDispatcher, useServiceNames } from '../src/fetch/index.js';
 import { discover, isDiscoveryError } from '../src/index.js';
@@ -10,7 +11,7 @@ const dispatcher = createServiceDispatcher({ agent: address });
 
 /** Asks by the global `fetch` of Node, as applications do. */
 async function ask(url: string, init: RequestInit = {}): Promise<string> {
-  const response = await fetch(url, { ...init, dispatcher } as object);
+  const response = await fetch(url, { ...init, dispatcher });
   return await response.text();
 }
 
@@ -59,7 +60,7 @@ test('a write whose connection breaks is not sent again, a read is', async () =>
   );
   const other = createServiceDispatcher({ agent: address });
   const send = (method: string) =>
-    fetch('http://web.service.global/', { method, dispatcher: other } as object);
+    fetch('http://web.service.global/', { method, dispatcher: other });
   await expect(send('POST')).rejects.toThrow('fetch failed');
   expect(good.seen).toEqual([]);
   expect(await (await send('GET')).text()).toBe('good');
@@ -70,7 +71,7 @@ test('a write whose connection breaks is not sent again, a read is', async () =>
 test('a service without a healthy instance is named, and so is an agent that does not answer', async () => {
   agent.setInstances();
   const causeOf = async (url: string, given = dispatcher): Promise<unknown> =>
-    await fetch(url, { dispatcher: given } as object).then(
+    await fetch(url, { dispatcher: given }).then(
       () => undefined,
       (error: Error) => error.cause,
     );
@@ -112,4 +113,35 @@ test('changes are told, and a wrong option is named', async () => {
   await expect(discover('web', { agent: 'ftp://x' })).rejects.toThrow(/agent must be like/);
   await expect(discover('')).rejects.toThrow(/service must be a text that is not empty/);
   await expect(discover('web', { dc: 'x' } as object)).rejects.toThrow(/there is no option dc/);
+});
+
+test('requests to other hosts go to the former dispatcher, which comes back afterwards', async () => {
+  const web = await startInstance('web');
+  agent.setInstances({ datacenter: 'dc1', port: web.port });
+  const [original, former] = [getGlobalDispatcher(), new MockAgent()];
+  const origin = `http://127.0.0.1:${web.port}`;
+  former.get(origin).intercept({ path: '/' }).reply(200, 'former').persist();
+  setGlobalDispatcher(former);
+  onTestFinished(() => setGlobalDispatcher(original));
+  const own = createServiceDispatcher({ agent: address });
+  const stop = useServiceNames({ agent: address });
+  for (const init of [{}, { dispatcher: own }]) {
+    expect(await (await fetch(origin, init)).text()).toBe('former');
+    expect(await (await request(origin, init)).body.text()).toBe('former');
+    expect(await (await fetch('http://web.service.consul/', init)).text()).toBe('web');
+    expect(await (await request('http://web.service.consul/', init)).body.text()).toBe('web');
+  }
+  await Promise.all([stop(), own.close()]);
+  expect(getGlobalDispatcher()).toBe(former);
+});
+
+test('several Set-Cookie headers stay apart, from a service and from another host', async () => {
+  const web = await startInstance('web');
+  const cookies = ['a=1; Expires=Wed, 21 Oct 2099 07:28:00 GMT', 'b=2'];
+  web.server.prependListener('request', (_, response) => response.setHeader('Set-Cookie', cookies));
+  agent.setInstances({ datacenter: 'dc1', port: web.port });
+  onTestFinished(useServiceNames({ agent: address }));
+  for (const url of ['http://web.service.consul/', `http://127.0.0.1:${web.port}/`]) {
+    expect((await fetch(url)).headers.getSetCookie()).toEqual(cookies);
+  }
 });

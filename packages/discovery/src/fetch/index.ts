@@ -1,3 +1,3 @@
 // Calls services by name with `fetch` and undici.
-export type { ServiceDispatcherOptions } from './service-dispatcher.js';
+export type { ServiceDispatcher, ServiceDispatcherOptions } from './service-dispatcher.js';
 export { createServiceDispatcher, useServiceNames } from './service-dispatcher.js';

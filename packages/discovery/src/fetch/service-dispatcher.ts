@@ -1,6 +1,7 @@
 import { Agent, type Dispatcher, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
 import { parseServiceHost, type ServiceHost } from '../core/service-host.js';
 import { type DiscoveredService, type DiscoveryOptions, discover } from '../node/discover.js';
+import { withSeparateLines } from './repeated-headers.js';
 import { ServiceRequest } from './service-request.js';
 
 export interface ServiceDispatcherOptions extends Omit<DiscoveryOptions, 'tag' | 'datacenter'> {
@@ -10,6 +11,16 @@ export interface ServiceDispatcherOptions extends Omit<DiscoveryOptions, 'tag' |
    */
   readonly connectTimeoutMs?: number;
 }
+
+/**
+ * A dispatcher for undici and for Node's `fetch`. The types of Node come with their own copy of
+ * undici's types, which differs between releases, so this type is both.
+ */
+export type ServiceDispatcher = Dispatcher &
+  (RequestInit extends { dispatcher?: infer OfNode } ? NonNullable<OfNode> : unknown);
+
+/** Where undici keeps the global dispatcher: for its releases up to 7, and from 8 on (Node 26). */
+const GLOBAL_KEYS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
 
 /** The maximum number of cached services. Beyond it, the least recently called one is dropped. */
 const SERVICE_COUNT_MAX = 1000;
@@ -54,33 +65,17 @@ class CalledServices {
 /**
  * Creates a dispatcher for `fetch` and undici. A request to `http://web.service.global/` goes to a
  * healthy instance of `web` in the nearest datacenter that works. A request to
- * `http://web.service.consul/` stays in the agent's own datacenter. Requests to other hosts are
- * sent as usual.
+ * `http://web.service.consul/` stays in the agent's own datacenter. Requests to other hosts go,
+ * unchanged, to the global dispatcher of this moment.
  *
  * @throws DiscoveryError INVALID_CONFIG for a wrong option, at the first request to a service.
  */
-export function createServiceDispatcher({
-  connectTimeoutMs = 2000,
-  ...options
-}: ServiceDispatcherOptions = {}): Dispatcher {
-  const services = new CalledServices(options);
-  const agent = new Agent({ connect: { timeout: connectTimeoutMs } });
-  // `close` calls `destroy`, too.
-  const destroy = agent.destroy.bind(agent) as (...given: readonly unknown[]) => Promise<void>;
-  agent.destroy = ((...given: readonly unknown[]) => {
-    services.stop();
-    return destroy(...given);
-  }) as Agent['destroy'];
-  return agent.compose((dispatch) => (request, handler) => {
-    const host = parseServiceHost(new URL(request.origin ?? '').hostname);
-    if (host === undefined) return dispatch(request, handler);
-    const call = new ServiceRequest(dispatch, request, handler);
-    services.get(host).then(
-      (service) => call.sendTo(service),
-      (error: unknown) => call.fail(error),
-    );
-    return true;
-  });
+export function createServiceDispatcher(options: ServiceDispatcherOptions = {}): ServiceDispatcher {
+  const services = serviceAgent(options);
+  const [older, newer] = globalDispatchers();
+  const toOthers: Dispatcher.Dispatch = (request, handler) =>
+    (handler.onRequestStart ? newer : older).dispatch(request, handler);
+  return routing(services, services, toOthers) as ServiceDispatcher;
 }
 
 /**
@@ -90,11 +85,72 @@ export function createServiceDispatcher({
  * @returns a function that turns this off again.
  */
 export function useServiceNames(options: ServiceDispatcherOptions = {}): () => Promise<void> {
-  const before = getGlobalDispatcher();
-  const dispatcher = createServiceDispatcher(options);
-  setGlobalDispatcher(dispatcher);
+  const services = serviceAgent(options);
+  const formers = globalDispatchers();
+  const globals = globalThis as Record<symbol, unknown>;
+  // Let undici define the global properties, which may not both exist yet.
+  setGlobalDispatcher(formers[0]);
+  const restorers = GLOBAL_KEYS.map((key, at) => {
+    const former = formers[at] ?? formers[0];
+    const own = routing(former, services, former.dispatch.bind(former));
+    globals[key] = own;
+    return (): void => {
+      if (globals[key] === own) globals[key] = former;
+    };
+  });
   return async () => {
-    if (getGlobalDispatcher() === dispatcher) setGlobalDispatcher(before);
-    await dispatcher.close();
+    for (const restore of restorers) restore();
+    await services.close();
   };
+}
+
+/** The global dispatchers, in the order of {@link GLOBAL_KEYS}. */
+function globalDispatchers(): readonly [Dispatcher, Dispatcher] {
+  const globals = globalThis as Record<symbol, Dispatcher | undefined>;
+  const [older = getGlobalDispatcher(), newer = older] = GLOBAL_KEYS.map((key) => globals[key]);
+  return [older, newer];
+}
+
+/** A dispatcher that is `base` in all respects, except for where it sends requests. */
+function routing(
+  base: Dispatcher,
+  services: Dispatcher,
+  toOthers: Dispatcher.Dispatch,
+): Dispatcher {
+  const dispatch: Dispatcher.Dispatch = (request, handler) =>
+    hostOf(request) === undefined
+      ? toOthers(request, handler)
+      : services.dispatch(request, withSeparateLines(handler));
+  return new Proxy(base, {
+    get: (target, key) => (key === 'dispatch' ? dispatch : Reflect.get(target, key)),
+  });
+}
+
+function hostOf({ origin = '' }: Dispatcher.DispatchOptions): ServiceHost | undefined {
+  return URL.canParse(String(origin)) ? parseServiceHost(new URL(origin).hostname) : undefined;
+}
+
+/** The dispatcher for the host names of services. It has its own connections and time limit. */
+function serviceAgent({
+  connectTimeoutMs = 2000,
+  ...options
+}: ServiceDispatcherOptions): Dispatcher {
+  const services = new CalledServices(options);
+  const agent = new Agent({ connect: { timeout: connectTimeoutMs } });
+  // `close` calls `destroy`, too.
+  const destroy = agent.destroy.bind(agent) as (...given: readonly unknown[]) => Promise<void>;
+  agent.destroy = ((...given: readonly unknown[]) => {
+    services.stop();
+    return destroy(...given);
+  }) as Agent['destroy'];
+  return agent.compose((dispatch) => (request, handler) => {
+    const host = hostOf(request);
+    if (host === undefined) return dispatch(request, handler);
+    const call = new ServiceRequest(dispatch, request, handler);
+    services.get(host).then(
+      (service) => call.sendTo(service),
+      (error: unknown) => call.fail(error),
+    );
+    return true;
+  });
 }
