@@ -16,6 +16,7 @@ async function start(): Promise<{ mesh: FakeMesh; port: number; seen: string[] }
     if (url === '/public/stream') response.flushHeaders();
     else response.end(line);
   });
+  server.maxHeadersCount = 0;
   server.on('clientError', () => seen.push('no HTTP'));
   const local = { host: HOST, port: await listen(server) };
   afterAll(() => void server.close());
@@ -52,12 +53,12 @@ test('each request of a connection is judged, and only the allowed ones reach th
   expect(mesh.metrics.value('connect.requests{refused}')).toBe(3);
 });
 
-test('bytes that are no HTTP/1 never reach the service', async () => {
+test('bytes that are no HTTP never reach the service', async () => {
   const { mesh, port, seen } = await start();
   permit(mesh, { Action: 'allow' });
   const twoLengths = get('/', 'Content-Length: 3\r\nTransfer-Encoding: chunked\r\n');
   const tunnel = 'CONNECT db:80 HTTP/1.1\r\nHost: db\r\n\r\n';
-  for (const bytes of ['SELECT 1;\n', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', twoLengths, tunnel]) {
+  for (const bytes of ['SELECT 1;\n', twoLengths, tunnel]) {
     const socket = openTo(port);
     socket.write(bytes);
     expect(String(await allOf(socket))).toMatch(/^(HTTP\/1.1 400|$)/);
@@ -119,4 +120,27 @@ test('a transfer encoding that does not frame the body is refused', async () => 
     expect(await new Call(port).ask(request)).toContain(' 400 ');
   }
   expect(seen).toEqual([]);
+});
+
+test('two Host headers are refused, and a repeated header does not get past a denial', async () => {
+  const { mesh, port, seen } = await start();
+  const deny = (Name: string) => ({ Action: 'deny', HTTP: { Header: [{ Name, Exact: 'admin' }] } });
+  permit(mesh, deny('Host'), deny('X-Role'), PUBLIC);
+  expect(await new Call(port).ask(get('/public', 'Host: admin\r\n'))).toContain(' 400 ');
+  expect(await new Call(port).ask(get('/public', 'X-Role: admin\r\nX-Role: a\r\n'))).toContain(
+    ' 403 ',
+  );
+  expect(seen).toEqual([]);
+});
+
+test('Connection hides from the service neither the length of a body nor a header that a rule demands', async () => {
+  const { mesh, port, seen } = await start();
+  permit(mesh, { Action: 'allow', HTTP: { Header: [{ Name: 'X-Read-Only', Present: true }] } });
+  const hidden = get('/admin');
+  const socket = openTo(port);
+  const length = `Content-Length: ${hidden.length}\r\nConnection: Content-Length\r\n`;
+  socket.write(get('/a', `X-Read-Only: 1\r\n${length}`) + hidden);
+  socket.write(get('/b', 'X-Read-Only: 1\r\nConnection: X-Read-Only, close\r\n'));
+  expect(String(await allOf(socket)).match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(['200', '403']);
+  expect(seen).toEqual([`GET /a ${hidden.trim()}`]);
 });

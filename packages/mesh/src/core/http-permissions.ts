@@ -65,36 +65,51 @@ export function mayRequest(verdict: Verdict, request: RequestHead): boolean {
   const readings = readingsOf(request.target);
   if (readings === undefined) return false;
   return readings.every((reading) => {
-    const first = verdict.permissions.find(({ HTTP }) => matches(HTTP ?? {}, reading, request));
+    const first = verdict.permissions.find((one) => matches(one, reading, request));
     // Nothing here verifies a JWT, so a permission that demands one allows nobody.
     return first ? first.Action === 'allow' && !first.JWT : verdict.isAllowedByDefault;
   });
 }
 
-function matches(rule: HttpRule, reading: PathReading, request: RequestHead): boolean {
+function matches(
+  { Action, HTTP }: Permission,
+  reading: PathReading,
+  request: RequestHead,
+): boolean {
   const { method, headers: sent } = request;
   const { path, target, spellStart, spellPart } = reading;
   // Add the pseudo-headers that Envoy provides, because rules that were written for Envoy use them.
-  const headers = { ...sent, ':authority': sent['host'], ':method': [method], ':path': [target] };
-  const { PathExact, PathPrefix, PathRegex, Methods, Header } = rule;
+  const headers: RequestHead['headers'] = {
+    ...sent,
+    ':authority': sent['host'],
+    ':method': [method],
+    ':path': [target],
+  };
+  const { PathExact, PathPrefix, PathRegex, Methods, Header } = HTTP ?? {};
   return (
     (!Methods?.length || Methods.some((one) => one.toUpperCase() === method)) &&
     (!PathExact || path === spellStart(PathExact)) &&
     (!PathPrefix || path.startsWith(spellStart(PathPrefix))) &&
     (!PathRegex || matchesPattern(PathRegex, path, spellPart)) &&
-    (Header ?? []).every((one) => matchesHeader(one, headers, reading))
+    (Header ?? []).every((rule) => {
+      const name = (rule.Name ?? '').toLowerCase();
+      const values = (Object.hasOwn(headers, name) && headers[name]) || [];
+      const respell = name === ':path' ? reading : {};
+      // Of a repeated header, a service may read the first line, the last or all. So a single
+      // line is enough for a denial.
+      const lines = Action === 'allow' || values.length < 2 ? [] : values;
+      const whole = values.length === 0 ? undefined : values.join(',');
+      return [whole, ...lines].some((value) => matchesHeader(rule, value, respell));
+    })
   );
 }
 
 function matchesHeader(
   rule: HeaderRule,
-  headers: RequestHead['headers'],
-  reading: PathReading,
+  sent: string | undefined,
+  { spellStart, spellPart }: Partial<PathReading>,
 ): boolean {
-  const { Name = '', Exact, Prefix, Suffix, Contains, Regex, IgnoreCase, Invert = false } = rule;
-  const name = Name.toLowerCase();
-  const sent = Object.hasOwn(headers, name) ? headers[name]?.join(',') : undefined;
-  const { spellStart, spellPart }: Partial<PathReading> = name === ':path' ? reading : {};
+  const { Exact, Prefix, Suffix, Contains, Regex, IgnoreCase, Invert = false } = rule;
   const fold = (text: string, respell?: Respell): string => {
     const spelled = respell?.(text) ?? text;
     return IgnoreCase ? spelled.toLowerCase() : spelled;

@@ -1,41 +1,23 @@
-import {
-  Agent,
-  type ClientRequest,
-  createServer,
-  type IncomingMessage,
-  type ServerResponse,
-  request as sendRequest,
-} from 'node:http';
-import { pipeline } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { type LocalPlace, mayRequest, type Verdict } from '../core/index.js';
+import { type LocalPlace, mayRequest, type RequestHead, type Verdict } from '../core/index.js';
+import type { GuardedCaller } from './guarded-caller.js';
+import { Http1Relay } from './http1-relay.js';
+import { relayHttp2 } from './http2-relay.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/**
- * Hop-by-hop headers, which are not forwarded. Dropping `Upgrade` prevents a request from turning
- * its connection into a tunnel, in which further requests would go unchecked.
- */
-const OF_CONNECTION = new Set(['connection', 'keep-alive', 'upgrade', 'http2-settings', 'expect']);
-
-/** Maximum number of pipelined requests. A caller that sends more loses its connection. */
-const RUNNING_COUNT_MAX = 100;
+/** The first bytes of every HTTP/2 connection. No HTTP/1 method has this name. Source: RFC 9113. */
+const HTTP2_START = 'PRI ';
 
 interface Guarded {
   verdict: Verdict;
-  /** Keeps one connection to the service for this caller. */
-  readonly agent: Agent;
-  /**
-   * The requests whose response is not complete yet, each with the request that was forwarded to
-   * the service.
-   */
-  readonly running: Map<IncomingMessage, ClientRequest>;
+  /** The requests whose response is not complete yet, each in all its forms. */
+  readonly running: Set<readonly RequestHead[]>;
 }
 
 /**
- * Checks HTTP/1 requests and forwards them to a service one by one, for callers whose intention has
- * `Permissions`. Bytes that are not HTTP/1 never reach the service: they are answered with status
- * 400, and the connection is closed.
+ * Checks the HTTP/1 and HTTP/2 requests of callers whose intention has `Permissions`, and forwards
+ * the allowed ones to a service. Other bytes never reach the service.
  */
 export class HttpGuard {
   readonly #world: MeshWorld;
@@ -43,30 +25,37 @@ export class HttpGuard {
   readonly #local: LocalPlace;
   readonly #warn: ReturnType<typeof limitedLog>;
   readonly #callers = new WeakMap<object, Guarded>();
-  /** This server never listens: it only reads the connections that it is given. */
-  readonly #server = createServer((request, response) => this.#onRequest(request, response));
+  readonly #http1 = new Http1Relay();
 
   constructor(world: MeshWorld, service: string, local: LocalPlace) {
     this.#world = world;
     this.#service = service;
     this.#local = local;
     this.#warn = limitedLog(world, 'warn', 'a request could not be passed on');
-    // Lift the limit on the number of headers: by default Node hides the excess headers but still
-    // acts on them. The limit on their total size remains.
-    this.#server.maxHeadersCount = 0;
   }
 
   /** Takes over a caller's connection. */
   serve(socket: TLSSocket, verdict: Verdict): void {
-    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-    const running = new Map<IncomingMessage, ClientRequest>();
-    this.#callers.set(socket, { verdict, agent, running });
-    socket.once('close', () => {
-      // Requests that still wait for the service must not reach it after their caller was cut off.
-      for (const passed of running.values()) passed.destroy();
-      agent.destroy();
+    const guarded: Guarded = { verdict, running: new Set() };
+    this.#callers.set(socket, guarded);
+    const service = this.#service;
+    const caller: GuardedCaller = {
+      local: this.#local,
+      warn: (error) => this.#warn({ service, error }),
+      admit: (forms, running) => {
+        const isAllowed = this.#allows(guarded.verdict, forms);
+        const result = isAllowed ? 'accepted' : 'refused';
+        this.#world.metrics.increment('connect.requests', 1, { service, result });
+        if (!isAllowed) return false;
+        guarded.running.add(forms);
+        running.once('close', () => guarded.running.delete(forms));
+        return true;
+      },
+    };
+    peek(socket, HTTP2_START.length, (start) => {
+      if (start === HTTP2_START) relayHttp2(socket, caller);
+      else this.#http1.serve(socket, caller);
     });
-    this.#server.emit('connection', socket);
   }
 
   /**
@@ -78,107 +67,29 @@ export class HttpGuard {
     const caller = this.#callers.get(socket);
     if (caller === undefined) return false;
     caller.verdict = verdict;
-    return [...caller.running.keys()].every((request) => this.#allows(verdict, request));
+    return [...caller.running].every((forms) => this.#allows(verdict, forms));
   }
 
-  #allows(verdict: Verdict, { method = '', url = '', headersDistinct }: IncomingMessage): boolean {
+  #allows(verdict: Verdict, forms: readonly RequestHead[]): boolean {
     try {
-      return mayRequest(verdict, { method, target: url, headers: headersDistinct });
+      return forms.every((form) => mayRequest(verdict, form));
     } catch (error) {
       this.#warn({ service: this.#service, reason: 'a permission cannot be read', error });
       return false;
     }
   }
-
-  #onRequest(request: IncomingMessage, response: ServerResponse): void {
-    if (framingOf(request) === 'unclear') {
-      response.setHeader('Connection', 'close');
-      answer(response, 400, 'Transfer-Encoding must end with chunked');
-      return;
-    }
-    const caller = this.#callers.get(request.socket);
-    const isAllowed = caller !== undefined && this.#allows(caller.verdict, request);
-    const labels = { service: this.#service, result: isAllowed ? 'accepted' : 'refused' };
-    this.#world.metrics.increment('connect.requests', 1, labels);
-    if (!isAllowed) {
-      answer(response, 403, 'An intention denies this request');
-      return;
-    }
-    if (caller.running.size >= RUNNING_COUNT_MAX) request.socket.destroy();
-    if (request.socket.destroyed) return;
-    response.once('close', () => caller.running.delete(request));
-    const fail = (error: unknown): void => {
-      if (response.headersSent || request.socket.destroyed) return void response.destroy();
-      this.#warn({ service: this.#service, error });
-      answer(response, 502, 'The service does not answer');
-    };
-    try {
-      caller.running.set(request, this.#pass(request, response, caller.agent, fail));
-    } catch (error) {
-      fail(error);
-    }
-  }
-
-  #pass(
-    request: IncomingMessage,
-    response: ServerResponse,
-    agent: Agent,
-    fail: (error: unknown) => void,
-  ): ClientRequest {
-    const local = this.#local;
-    const passed = sendRequest({
-      ...('path' in local ? { socketPath: local.path } : local),
-      ...{ agent, method: request.method, path: request.url },
-      // Node also accepts a flat list of header names and values here, which preserves their
-      // spelling and order.
-      headers: endToEnd(request) as never,
-    });
-    passed.maxHeadersCount = 0;
-    passed.on('error', fail);
-    passed.on('upgrade', (_, socket) => {
-      socket.destroy();
-      fail(new Error('the service changes the protocol unasked'));
-    });
-    passed.on('response', (given) => {
-      try {
-        // Drop `Transfer-Encoding: chunked` and let Node choose the framing, since an HTTP/1.0
-        // caller cannot read chunks.
-        const isChunked = given.headers['transfer-encoding'] === 'chunked';
-        response.writeHead(
-          given.statusCode ?? 502,
-          endToEnd(given, isChunked ? 'transfer-encoding' : ''),
-        );
-        response.flushHeaders();
-        pipeline(given, response, () => undefined);
-      } catch (error) {
-        // Node can parse some responses that it refuses to write, such as those with a status below
-        // 100.
-        passed.destroy(error as Error);
-      }
-    });
-    // Discard the rest of the request body, which a service may leave unread. The caller's next
-    // request comes after it.
-    passed.once('close', () => request.unpipe().resume());
-    // Forward a body only if the headers delimit it. Otherwise the service would read its bytes as
-    // another request.
-    return framingOf(request) === 'framed' ? request.pipe(passed) : passed.end();
-  }
 }
 
-/** Whether the forwarded headers tell the service where the request's body ends. */
-function framingOf({ headers }: IncomingMessage): 'framed' | 'no body' | 'unclear' {
-  const encoding = headers['transfer-encoding'];
-  if (encoding === undefined) return headers['content-length'] === undefined ? 'no body' : 'framed';
-  return encoding.split(',').at(-1)?.trim().toLowerCase() === 'chunked' ? 'framed' : 'unclear';
-}
-
-function endToEnd({ rawHeaders }: IncomingMessage, alsoWithout = ''): string[] {
-  return rawHeaders.filter((_, at) => {
-    const name = rawHeaders[at - (at % 2)]?.toLowerCase() ?? '';
-    return !OF_CONNECTION.has(name) && name !== alsoWithout;
-  });
-}
-
-function answer(response: ServerResponse, status: number, text: string): void {
-  response.writeHead(status, { 'Content-Type': 'text/plain' }).end(`${text}\n`);
+/** Shows the first bytes of a connection, and leaves them unread. Closes it if it ends without any. */
+function peek(socket: TLSSocket, count: number, onStart: (start: string) => void): void {
+  const onEnd = (): void => void socket.destroy();
+  const onReadable = (): void => {
+    const bytes: Buffer | null = socket.read(count);
+    if (bytes === null || socket.destroyed) return;
+    socket.off('readable', onReadable).off('end', onEnd);
+    socket.unshift(bytes);
+    onStart(bytes.toString('latin1'));
+  };
+  if (socket.readableEnded) onEnd();
+  else socket.on('readable', onReadable).once('end', onEnd);
 }
