@@ -2,12 +2,14 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { isRefusal } from '@konsul/discovery';
 import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } from '@konsul/mesh';
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
 import { startAgent } from '../src/index.js';
 import { loadAgentConfig } from '../src/load-agent-config.js';
+import { unknownRights } from '../src/request/access-rule.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.27.1';
@@ -109,4 +111,27 @@ test('the writer of a config entry learns which of its parts have no effect', as
   expect(await noticeOn('service-resolver', 'x', { LoadBalancer: { Policy: 'random' } })).toBe(
     'in effect, but nothing here acts on LoadBalancer, Policy',
   );
+});
+
+test('rule 13: a service whose token was deleted admits no caller', async () => {
+  const created = await put('acl/token', { ServiceIdentities: [{ ServiceName: 'cache' }] });
+  const { AccessorID, SecretID } = (await created.json()) as Record<string, string>;
+  const cache = await serveAs('cache', {
+    ...{ agent, token: SecretID ?? '', host: HOST },
+    onConnection: (socket) => void socket.end('cache'),
+  });
+  afterAll(() => cache.stop());
+  const call = async (): Promise<string> => {
+    const socket = await connectService('cache', { as: 'web', agent, token: tokens['web'] ?? '' });
+    return await text(socket).catch(() => '');
+  };
+  await intend('web', 'cache', { Action: 'allow' });
+  await expect.poll(call).toBe('cache');
+  await put(`acl/token/${AccessorID}`, {}, 'DELETE');
+  await intend('web', 'cache', { Action: 'deny' });
+  await expect.poll(call).toBe('');
+});
+
+test('proxies do not take the 403 of an agent without servers for a refusal', () => {
+  expect(isRefusal({ status: 403, text: unknownRights('No known servers') })).toBe(false);
 });

@@ -6,6 +6,7 @@ export type { BreakerSettings } from './core/place-breaker.js';
 export { defaultBreakerSettings } from './core/place-breaker.js';
 export type { ServiceHost } from './core/service-host.js';
 export { parseServiceHost } from './core/service-host.js';
+export { weightedPick } from './core/weighted-pick.js';
 export type { DiscoveryErrorCode } from './errors.js';
 export { DiscoveryError, isDiscoveryError } from './errors.js';
 export type { AgentAnswer, AgentApi, AgentCall, AgentOptions } from './node/agent-client.js';
@@ -19,3 +20,4 @@ export type {
 export { discover } from './node/discover.js';
 export type { FollowedPath, FollowWorld } from './node/followed-value.js';
 export { FollowedValue } from './node/followed-value.js';
+export { isRefusal } from './node/refusal.js';

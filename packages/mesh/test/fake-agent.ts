@@ -13,6 +13,8 @@ export class FakeAgent implements AgentApi {
   readonly asked: string[] = [];
   /** True while the agent does not answer. */
   isAway = false;
+  /** The text with which paths answer 403, by the beginning of the path. */
+  readonly forbidden: Map<string, string> = new Map();
   readonly #values = new Map<string, { readonly index: number; readonly value: unknown }>();
   readonly #waiting = new Set<() => void>();
   #index = 1;
@@ -39,6 +41,8 @@ export class FakeAgent implements AgentApi {
     const key = `${url.pathname}${url.search}`.replace('/v1/', '');
     this.asked.push(key);
     if (this.isAway) throw new Error('the agent is away');
+    const refusal = [...this.forbidden].find(([start]) => key.startsWith(start))?.[1];
+    if (refusal !== undefined) return { status: 403, index: 0, hash: '', text: refusal };
     if (key === 'agent/connect/authorize') {
       const { ClientCertURI } = JSON.parse(body ?? '') as { readonly ClientCertURI: string };
       const verdict = this.mayConnect(ClientCertURI);

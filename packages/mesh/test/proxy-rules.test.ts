@@ -9,6 +9,7 @@ import {
   FakeMesh,
   HOST,
   startBehindProxy,
+  startCaller,
   upstreamTo,
   uriOf,
 } from './fake-mesh.js';
@@ -146,4 +147,38 @@ test('rule 10: renewed certificates and roots count for new connections, and non
   socket.on('error', () => undefined);
   await new Promise((resolve) => socket.resume().once('close', resolve));
   expect(db.callers).toHaveLength(2);
+});
+
+test.each(['connect/intentions/match', 'agent/connect/authorize'])(
+  'rule 13: no caller is allowed while %s refuses the token of the service',
+  async (path) => {
+    const mesh = await FakeMesh.create();
+    mesh.list('health/connect/db', [(await startBehindProxy(mesh, 'db')).port]);
+    const port = await startCaller(mesh);
+    const call = new Call(port);
+    expect(await call.ask('1')).toBe('db:1');
+    mesh.agent.forbidden.set(path, 'ACL not found');
+    mesh.agent.setIntentions(() => true);
+    await once(call.socket, 'end');
+    expect(await callOnce(port)).toBe('ended');
+    mesh.agent.forbidden.clear();
+    await expect.poll(() => callOnce(port)).toBe('db:hello');
+  },
+);
+
+test('rule 4: the 403 of an agent that reaches no server ends no traffic', async () => {
+  const mesh = await FakeMesh.create();
+  mesh.list('health/connect/db', [(await startBehindProxy(mesh, 'db')).port]);
+  const port = await startCaller(mesh);
+  const call = new Call(port);
+  const { agent } = mesh;
+  const path = 'connect/intentions/match';
+  const readCount = (): number => agent.asked.filter((asked) => asked.startsWith(path)).length;
+  expect(await call.ask('1')).toBe('db:1');
+  const before = readCount();
+  agent.forbidden.set(path, 'Permission denied: no server says what the token may do, and nothing');
+  agent.setIntentions(() => true);
+  await expect.poll(readCount).toBeGreaterThan(before + 1);
+  expect(await call.ask('2')).toBe('db:2');
+  expect(await callOnce(port)).toBe('db:hello');
 });

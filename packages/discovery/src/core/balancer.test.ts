@@ -109,3 +109,20 @@ property.prop([fc.array(step, { maxLength: 60 }), fc.nat()])(
     }
   },
 );
+
+test.each([1, 2, 1000])(
+  'weights of 9 and 1 divide calls 9 to 1, with %i open at a time',
+  (openCount) => {
+    const balancer = new Balancer(instanceKeys, settings, seededRng(1));
+    balancer.setInstances(
+      near.map((one) => ({ ...one, weight: one.id === 'a' ? 9 : 1 })),
+      0,
+    );
+    const chosen = Array.from({ length: 2000 / openCount }, () => {
+      const open = Array.from({ length: openCount }, () => balancer.choose(0)!);
+      for (const one of open) balancer.onEnded(one, false, 0);
+      return open;
+    }).flat();
+    expect(chosen.filter(({ id }) => id === 'a').length / 2000).toBeCloseTo(0.9, 1);
+  },
+);

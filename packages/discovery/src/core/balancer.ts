@@ -1,5 +1,6 @@
-import { pick, type Rng, randomRatio } from '@konsul/runtime/core';
+import { type Rng, randomRatio } from '@konsul/runtime/core';
 import { type BreakerSettings, PlaceBreaker } from './place-breaker.js';
+import { weightedPick } from './weighted-pick.js';
 
 /**
  * After a failure, an instance is avoided for this long: it only gets calls if there is no other
@@ -14,6 +15,8 @@ export interface InstanceKeys<Instance> {
   readonly keyOf: (instance: Instance) => string;
   /** The place of an instance, usually its datacenter. */
   readonly placeOf: (instance: Instance) => string;
+  /** The instance's share of the calls within its place, above 0. Default: 1 for all. */
+  readonly weightOf?: (instance: Instance) => number;
 }
 
 interface Load {
@@ -23,7 +26,7 @@ interface Load {
 
 /**
  * Chooses the instance for each call: the least busy instance of the first working place (usually a
- * datacenter).
+ * datacenter). An instance with nine times the weight gets nine times the calls.
  */
 export class Balancer<Instance> {
   readonly #keys: InstanceKeys<Instance>;
@@ -124,12 +127,15 @@ export class Balancer<Instance> {
   #leastBusy(instances: readonly Instance[], nowMs: number): Instance | undefined {
     const good = instances.filter((one) => (this.#loadOf(one)?.avoidUntilMs ?? 0) <= nowMs);
     const candidates = good.length > 0 ? good : instances;
-    const countOf = (instance: Instance): number => this.#loadOf(instance)?.openCallCount ?? 0;
-    const fewest = candidates.reduce((least, one) => Math.min(least, countOf(one)), Infinity);
-    return pick(
-      this.#rng,
-      candidates.filter((instance) => countOf(instance) === fewest),
-    );
+    const { weightOf = () => 1 } = this.#keys;
+    const lightest = candidates.reduce((least, one) => Math.min(least, weightOf(one)), Infinity);
+    // Count open calls in whole rounds, in which the lightest instance takes one call. An exact
+    // ratio would send the second of two concurrent calls to an idle instance, whatever its weight.
+    const roundsOf = (one: Instance): number =>
+      Math.floor(((this.#loadOf(one)?.openCallCount ?? 0) * lightest) / weightOf(one));
+    const fewest = candidates.reduce((least, one) => Math.min(least, roundsOf(one)), Infinity);
+    const leastBusy = candidates.filter((one) => roundsOf(one) === fewest);
+    return weightedPick(this.#rng, leastBusy, weightOf);
   }
 
   #loadOf(instance: Instance): Load | undefined {

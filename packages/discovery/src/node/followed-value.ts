@@ -2,6 +2,7 @@ import { type Cancel, type Clock, type Logger, systemClock } from '@konsul/runti
 import { type Rng, randomBetween } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
+import { isRefusal } from './refusal.js';
 
 /**
  * The dependencies needed to keep values of an agent's API current: the agent, a clock, randomness
@@ -31,6 +32,11 @@ export interface FollowedPath {
    * undefined if the path is not found (404).
    */
   readonly onValue: (text: string | undefined) => void;
+  /**
+   * Called each time that the token is refused, with the agent's reason. No change is reported
+   * until a later read is allowed, so the last value must not be used to grant access.
+   */
+  readonly onRefused?: (reason: string) => void;
 }
 
 const RETRY_MS_MIN = 500;
@@ -141,7 +147,7 @@ export class FollowedValue {
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const { path, query, isIndexUnordered = false, onValue } = this.#followed;
+    const { path, query, isIndexUnordered = false, onValue, onRefused } = this.#followed;
     const isPatient = this.#canWait;
     const parameters = new URLSearchParams(query);
     if (this.#hash !== '') parameters.set('hash', this.#hash);
@@ -155,6 +161,7 @@ export class FollowedValue {
     });
     if (status !== 200 && status !== 404) {
       const answer = `${status}: ${text.trim().slice(0, 200)}`;
+      if (isRefusal({ status, text })) onRefused?.(text.trim());
       throw new DiscoveryError(
         'AGENT_UNREACHABLE',
         `the agent at ${api.address} answers ${answer}`,

@@ -9,6 +9,7 @@ interface HealthEntry {
     readonly Port?: number;
     readonly Tags?: readonly string[] | null;
     readonly Meta?: Readonly<Record<string, string>> | null;
+    readonly Weights?: { readonly Passing?: number } | null;
   };
 }
 
@@ -23,5 +24,6 @@ export function readHealthEntries(text: string): Instance[] {
     port: Service.Port ?? 0,
     tags: Service.Tags ?? [],
     meta: Service.Meta ?? {},
+    weight: Service.Weights?.Passing || 1,
   }));
 }

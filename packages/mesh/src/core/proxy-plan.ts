@@ -41,6 +41,11 @@ export interface ProxyPlan {
   readonly service: string;
   /** Undefined: nobody can connect. */
   readonly inbound: Inbound | undefined;
+  /**
+   * The registered port of a proxy without `inbound`. The proxy accepts connections there and closes
+   * them, so that its health check shows whether it runs.
+   */
+  readonly healthPort?: Place;
   readonly upstreams: readonly Upstream[];
   /** Settings of the registration that have no effect in this proxy; it logs them. */
   readonly ignored?: readonly string[];

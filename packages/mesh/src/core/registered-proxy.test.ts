@@ -23,7 +23,6 @@ test("the keys of Consul's built-in proxy have their effect, and all others are 
 });
 
 test.each([
-  [{ ...db, DestinationPeer: 'other' }, 'names a peer'],
   [{ ...db, MeshGateway: { Mode: 'lokal' } }, 'needs local, remote or none'],
   [{ DestinationName: 'db' }, 'needs a LocalBindPort'],
 ])('the upstream %j is refused', (upstream, text) => {
@@ -38,4 +37,23 @@ test('the most exact gateway mode decides', () => {
   const ofService = { UpstreamConfig: { Overrides: [{ Name: 'db', ...mode('none') }] } };
   const modes = ['db', 'cache'].map((name) => defaultGatewayMode(name, ofService, mode('local')));
   expect(modes).toEqual(['none', 'local']);
+});
+
+test('an upstream of a peer, or one for transparent mode, is named and leaves the others open', () => {
+  const ofPeer = { DestinationName: 'far', LocalBindPort: 9192, DestinationPeer: 'other' };
+  const Upstreams = [ofPeer, { DestinationName: 'any' }, db];
+  expect(planOf({ Mode: 'transparent', Upstreams })).toMatchObject({
+    upstreams: [{ service: 'db' }],
+    ignored: [
+      'Mode',
+      'the upstream far (there is no peering: name its datacenter instead)',
+      'the upstream any (it has no LocalBindPort)',
+    ],
+  });
+});
+
+test('the proxy of a service without a port keeps its own port for the health check', () => {
+  const healthPort = { host: '::', port: 21_000 };
+  expect(planOf({ LocalServicePort: 0 })).toMatchObject({ inbound: undefined, healthPort });
+  expect(planOf({})).not.toHaveProperty('healthPort');
 });

@@ -1,7 +1,7 @@
 import { firstGatewayMode, type WithGatewayMode } from './gateway-mode.js';
 import {
-  type Inbound,
   type LocalPlace,
+  type Place,
   type ProxyPlan,
   parsePlace,
   type Upstream,
@@ -28,6 +28,7 @@ interface ProxySettings extends WithGatewayMode {
   readonly Config?: Config;
   readonly Upstreams?: readonly RegisteredUpstream[] | null;
   readonly Expose?: object | null;
+  readonly TransparentProxy?: object | null;
   readonly AccessLogs?: object | null;
   readonly EnvoyExtensions?: object | null;
 }
@@ -62,39 +63,61 @@ export function planOfRegistration(registration: RegisteredProxy): ProxyPlan | s
   }
   const upstreams: Upstream[] = [];
   for (const registered of proxy.Upstreams ?? []) {
+    if (reasonToSkip(registered, proxy) !== undefined) continue;
     const upstream = upstreamOf(registered, proxy);
     if (typeof upstream === 'string') return `upstream "${registered.DestinationName}" ${upstream}`;
     upstreams.push(upstream);
   }
-  const inbound = inboundOf(registration, proxy);
-  if (typeof inbound === 'string') return inbound;
-  return { service: proxy.DestinationServiceName, inbound, upstreams, ignored: ignoredIn(proxy) };
+  const listen = listenPlaceOf(registration);
+  if (typeof listen === 'string') return listen;
+  const local = listen && localPlaceOf(proxy);
+  if (typeof local === 'string') return local;
+  return {
+    ...{ service: proxy.DestinationServiceName, upstreams, ignored: ignoredIn(proxy) },
+    inbound: listen && local && { listen, local },
+    ...(listen && !local && { healthPort: listen }),
+  };
 }
 
-function inboundOf(
-  { Address, Port = 0 }: RegisteredProxy,
-  proxy: ProxySettings,
-): Inbound | string | undefined {
-  const { LocalServiceAddress, LocalServicePort, LocalServiceSocketPath: path, Config } = proxy;
-  const { bind_address: host, bind_port: port, local_service_address: address } = Config ?? {};
-  const listen = parsePlace(String(port || Port), String(host || Address || '::'));
+/** Where a proxy listens for other proxies. Undefined if it has no port; a text if that is invalid. */
+export function listenPlaceOf({
+  Address,
+  Port = 0,
+  Proxy: proxy,
+}: RegisteredProxy): Place | string | undefined {
+  const { bind_address: host, bind_port: port } = proxy?.Config ?? {};
+  const listen = parsePlace(
+    String(port || Port),
+    String(host || Address || '::').replace(/^\[(.*)\]$/, '$1'),
+  );
   if (listen === undefined) return `Config.bind_port must be a port, got "${port}"`;
-  if (listen.port === 0) return undefined;
-  if (path && !address) return { listen, local: { path } };
+  return listen.port === 0 ? undefined : listen;
+}
+
+function localPlaceOf(proxy: ProxySettings): LocalPlace | string | undefined {
+  const { LocalServiceAddress, LocalServicePort, LocalServiceSocketPath: path, Config } = proxy;
+  const address = Config?.['local_service_address'];
+  if (path && !address) return { path };
   const text = String(address || LocalServicePort || 0);
   const local = parsePlace(text, LocalServiceAddress || LOCAL_HOST);
   if (local === undefined) {
     return `Config.local_service_address must be like 127.0.0.1:8080, got "${text}"`;
   }
-  return local.port === 0 ? undefined : { listen, local };
+  return local.port === 0 ? undefined : local;
+}
+
+/** Why an upstream that is valid in Consul gets no port. The other upstreams work without it. */
+function reasonToSkip(upstream: RegisteredUpstream, proxy: ProxySettings): string | undefined {
+  if (upstream.DestinationPeer) return 'there is no peering: name its datacenter instead';
+  const hasPlace = upstream.LocalBindPort || upstream.LocalBindSocketPath;
+  return proxy.Mode === 'transparent' && !hasPlace ? 'it has no LocalBindPort' : undefined;
 }
 
 function upstreamOf(upstream: RegisteredUpstream, proxy: ProxySettings): Upstream | string {
-  const { DestinationType: type, DestinationName, DestinationPeer, Datacenter, Config } = upstream;
+  const { DestinationType: type, DestinationName, Datacenter, Config } = upstream;
   if (type && type !== 'service' && type !== 'prepared_query') {
     return `has the type "${type}", which is neither service nor prepared_query`;
   }
-  if (DestinationPeer) return 'names a peer: there is no peering, so name its datacenter instead';
   const gatewayMode = firstGatewayMode(upstream, proxy);
   if (gatewayMode === undefined) return 'needs local, remote or none as its MeshGateway.Mode';
   const listen = listenOf(upstream);
@@ -124,12 +147,15 @@ function ignoredIn(proxy: ProxySettings): readonly string[] {
     Object.keys(config ?? {}).filter((key) => !known.includes(key));
   return [
     ...(proxy.Mode === 'transparent' ? ['Mode'] : []),
-    ...(['Expose', 'AccessLogs', 'EnvoyExtensions'] as const).filter((name) =>
+    ...(['Expose', 'TransparentProxy', 'AccessLogs', 'EnvoyExtensions'] as const).filter((name) =>
       Object.values(proxy[name] ?? {}).some(Boolean),
     ),
     ...otherKeys(proxy.Config, PROXY_KEYS).map((key) => `Config.${key}`),
-    ...(proxy.Upstreams ?? []).flatMap(({ DestinationName, Config }) =>
-      otherKeys(Config, UPSTREAM_KEYS).map((key) => `Config.${key} of ${DestinationName}`),
-    ),
+    ...(proxy.Upstreams ?? []).flatMap((upstream) => {
+      const { DestinationName: name, Config } = upstream;
+      const reason = reasonToSkip(upstream, proxy);
+      if (reason !== undefined) return `the upstream ${name} (${reason})`;
+      return otherKeys(Config, UPSTREAM_KEYS).map((key) => `Config.${key} of ${name}`);
+    }),
   ];
 }

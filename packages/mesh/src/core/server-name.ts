@@ -13,12 +13,16 @@ export function serverNameOf(target: MeshTarget, trustDomain: string): string {
   return (subset === '' ? parts : [subset, ...parts]).join('.').toLowerCase();
 }
 
-/** Reads a server name. Undefined: it names no service of this trust domain. */
+/**
+ * Reads a server name. Undefined: it names no service of this trust domain. Of several labels, the
+ * first counts as the subset, although it may also belong to a service's name with a dot.
+ */
 export function parseServerName(name: string, trustDomain: string): MeshTarget | undefined {
   const end = `.internal.${trustDomain.toLowerCase()}`;
   if (trustDomain === '' || !name.endsWith(end)) return undefined;
-  const parts = name.slice(0, -end.length).split('.').reverse();
-  const [datacenter = '', namespace, service = '', subset = '', ...more] = parts;
-  const isWhole = namespace === 'default' && service !== '' && datacenter !== '';
-  return isWhole && more.length === 0 ? { service, subset, datacenter } : undefined;
+  const labels = name.slice(0, -end.length).split('.');
+  if (labels.includes('') || labels.length < 3) return undefined;
+  const [namespace, datacenter = ''] = labels.splice(-2);
+  const subset = labels.length > 1 ? (labels.shift() ?? '') : '';
+  return namespace === 'default' ? { service: labels.join('.'), subset, datacenter } : undefined;
 }

@@ -73,3 +73,17 @@ test('a server name can be read back', () => {
   expect(parseServerName(`internal.${trustDomain}`, trustDomain)).toBeUndefined();
   expect(parseServerName('', '')).toBeUndefined();
 });
+
+test.each([{ Peer: 'east' }, { Namespace: 'team' }, { Partition: 'p' }, { SamenessGroup: 'g' }])(
+  'a destination with %j is not the local service of that name',
+  (foreign) => {
+    const db = { Service: 'db', ...foreign };
+    expect(targetsOf({ web: { Redirect: db } })).toEqual([]);
+    expect(targetsOf({ web: { Failover: { '*': db } } })).toEqual([place('web')]);
+    const Targets = [db, { Service: 'spare', Namespace: 'default', Partition: 'default' }];
+    expect(targetsOf({ web: { Failover: { '*': { Targets } } } })).toEqual([
+      place('web'),
+      place('spare'),
+    ]);
+  },
+);

@@ -11,17 +11,20 @@ interface Subset {
   readonly Filter?: string;
 }
 
-interface Redirect {
+/** The fields by which a config entry points to other instances. */
+export interface Destination {
   readonly Service?: string;
   readonly ServiceSubset?: string;
   readonly Datacenter?: string;
+  readonly Peer?: string;
+  readonly SamenessGroup?: string;
+  readonly Namespace?: string;
+  readonly Partition?: string;
 }
 
-interface Failover {
-  readonly Service?: string;
-  readonly ServiceSubset?: string;
+interface Failover extends Destination {
   readonly Datacenters?: readonly string[];
-  readonly Targets?: readonly Redirect[];
+  readonly Targets?: readonly Destination[];
 }
 
 /** The parts of a config entry `service-resolver` that decide where connections go. */
@@ -29,21 +32,26 @@ export interface ResolverEntry {
   readonly ConnectTimeout?: string;
   readonly DefaultSubset?: string;
   readonly Subsets?: Readonly<Record<string, Subset>>;
-  readonly Redirect?: Redirect;
+  readonly Redirect?: Destination;
   readonly Failover?: Readonly<Record<string, Failover>>;
 }
 
 /**
- * Maximum number of consecutive redirects that are followed. The limit also breaks redirect loops.
+ * Whether a destination lies in a peer, a sameness group, or another namespace or partition. Konsul
+ * has none of these, so it has no instances. The local service of that name is another service.
  */
-const REDIRECT_COUNT_MAX = 8;
+export function isForeign({ Peer, SamenessGroup, Namespace, Partition }: Destination): boolean {
+  return (
+    Boolean(Peer || SamenessGroup) || [Namespace, Partition].some((one) => one && one !== 'default')
+  );
+}
 
 /**
  * Resolves a service to its targets: follows redirects, then lists the service itself, then its
  * failover targets. Source: Consul's `service-resolver`.
  *
  * @param entryOf - gives the entry of a service; undefined if there is none.
- * @returns the targets in the order in which they are tried.
+ * @returns the targets in the order in which they are tried, without those that are foreign.
  */
 export function resolveTargets(
   wanted: Omit<Target, 'filter'>,
@@ -55,19 +63,22 @@ export function resolveTargets(
     return { service, datacenter, subset: chosen, filter: entry.Subsets?.[chosen]?.Filter ?? '' };
   };
   let own = wanted;
-  for (let count = 0; count < REDIRECT_COUNT_MAX; count += 1) {
+  // Follow the redirect of each service once: it may lead to the service itself, or in a circle.
+  for (const followed = new Set<string>(); !followed.has(own.service.toLowerCase()); ) {
+    followed.add(own.service.toLowerCase());
     const next = entryOf(own.service)?.Redirect;
-    if (next === undefined) break;
+    if (!next) break;
+    if (isForeign(next)) return [];
     own = placeOf(next, own);
   }
   const first = resolve(own);
-  const { Failover: failovers = {} } = entryOf(own.service) ?? {};
+  const failovers = entryOf(own.service)?.Failover ?? {};
   const failover = failovers[first.subset] ?? failovers['*'];
-  const others = failover === undefined ? [] : failoverPlaces(failover, own).map(resolve);
+  const others = !failover || isForeign(failover) ? [] : failoverPlaces(failover, own).map(resolve);
   return [first, ...others];
 }
 
-function placeOf(next: Redirect, from: Omit<Target, 'filter'>): Omit<Target, 'filter'> {
+function placeOf(next: Destination, from: Omit<Target, 'filter'>): Omit<Target, 'filter'> {
   const service = next.Service || from.service;
   return {
     service,
@@ -78,15 +89,15 @@ function placeOf(next: Redirect, from: Omit<Target, 'filter'>): Omit<Target, 'fi
 }
 
 function failoverPlaces(
-  { Service, ServiceSubset, Datacenters = [], Targets = [] }: Failover,
+  { Service, ServiceSubset, Datacenters, Targets }: Failover,
   own: Omit<Target, 'filter'>,
 ): readonly Omit<Target, 'filter'>[] {
   const base = placeOf(
     { ...(Service && { Service }), ...(ServiceSubset && { ServiceSubset }) },
     own,
   );
-  if (Targets.length > 0) return Targets.map((target) => placeOf(target, own));
-  return Datacenters.length === 0
-    ? [base]
-    : Datacenters.map((datacenter) => ({ ...base, datacenter }));
+  if (Targets?.length) {
+    return Targets.filter((target) => !isForeign(target)).map((target) => placeOf(target, own));
+  }
+  return Datacenters?.length ? Datacenters.map((datacenter) => ({ ...base, datacenter })) : [base];
 }

@@ -8,8 +8,8 @@ interface Call {
   /** Path and query after `/v1/`. */
   readonly path: string;
   readonly body?: object;
-  /** A status besides 200 that the caller handles itself. */
-  readonly accepts?: number;
+  /** The statuses besides 200 that the caller handles itself. */
+  readonly accepts?: readonly number[];
 }
 
 const CALL_MS_MAX = 10_000;
@@ -28,13 +28,13 @@ export async function callAgent({ api }: MeshWorld, call: Call): Promise<AgentAn
     throw new MeshError('NOT_READY', text, { cause });
   });
   const { status, text } = answer;
-  if (status === 200 || status === accepts) return answer;
+  if (status === 200 || accepts?.includes(status)) return answer;
   throw new MeshError('NOT_READY', `the agent answers ${status}: ${text.trim().slice(0, 200)}`);
 }
 
 /** Reads the datacenter of the agent. The token needs no right for it. */
 export async function ownDatacenterOf(world: MeshWorld): Promise<string> {
-  const { status, text } = await callAgent(world, { path: 'agent/self', accepts: 403 });
+  const { status, text } = await callAgent(world, { path: 'agent/self', accepts: [403] });
   if (status === 200)
     return (JSON.parse(text) as { Config: { Datacenter: string } }).Config.Datacenter;
   // A service's token lacks `agent:read`, so fall back to the list of datacenters. That list needs

@@ -1,3 +1,5 @@
+import type { SplitterEntry } from '../core/index.js';
+import { ConfigEntries } from './config-entries.js';
 import { GatewayDefaults } from './gateway-defaults.js';
 import type { MeshWorld } from './mesh-world.js';
 import { ResolverEntries } from './resolver-entries.js';
@@ -12,6 +14,7 @@ export class CallingService {
   readonly datacenter: string;
   readonly identity: ServiceIdentity;
   readonly resolvers: ResolverEntries;
+  readonly splitters: ConfigEntries<SplitterEntry>;
   readonly defaults: GatewayDefaults;
 
   constructor(world: MeshWorld, service: string, datacenter: string) {
@@ -19,14 +22,15 @@ export class CallingService {
     this.datacenter = datacenter;
     this.identity = new ServiceIdentity(world, service);
     this.resolvers = new ResolverEntries(world);
+    this.splitters = new ConfigEntries(world, 'service-splitter');
     this.defaults = new GatewayDefaults(world, service);
   }
 
   async start(): Promise<void> {
-    await Promise.all([this.identity.start(), this.resolvers.start()]);
+    await Promise.all([this.identity.start(), this.resolvers.start(), this.splitters.start()]);
   }
 
   stop(): void {
-    for (const part of [this.identity, this.resolvers, this.defaults]) part.stop();
+    for (const part of [this.identity, this.resolvers, this.splitters, this.defaults]) part.stop();
   }
 }

@@ -1,4 +1,4 @@
-import { FollowedValue } from '@konsul/discovery';
+import { FollowedValue, isRefusal } from '@konsul/discovery';
 import type { Permission, Verdict } from '../core/index.js';
 import { callAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -8,6 +8,11 @@ interface Authorization {
   /** Present if the deciding intention has rules for single HTTP requests. */
   readonly Permissions?: readonly Permission[];
   readonly DefaultAllow?: boolean;
+}
+
+/** The agent refuses the service's own token. No caller is allowed then, since a denial would go unheard. */
+export class TokenRefusedError extends Error {
+  override readonly name = 'TokenRefusedError';
 }
 
 /**
@@ -26,19 +31,24 @@ export class GateKeeper {
   readonly #service: string;
   readonly #intentions: FollowedValue;
   #answers = new Map<string, Promise<Verdict>>();
+  /** Set from a refused read of the intentions until the next one that succeeds. */
+  #refusal: TokenRefusedError | undefined;
 
   /** @param onChange - called when connected callers must be authorised again. */
   constructor(world: MeshWorld, service: string, onChange: () => void) {
     this.#world = world;
     this.#service = service;
+    const forget = (refusal?: TokenRefusedError): void => {
+      this.#refusal = refusal;
+      this.#answers = new Map();
+      onChange();
+    };
     this.#intentions = new FollowedValue(world, {
       path: 'connect/intentions/match',
       query: { by: 'destination', name: service },
       retryMsMax: RETRY_MS_MAX,
-      onValue: () => {
-        this.#answers = new Map();
-        onChange();
-      },
+      onValue: () => forget(),
+      onRefused: (reason) => forget(new TokenRefusedError(reason)),
     });
   }
 
@@ -53,8 +63,11 @@ export class GateKeeper {
   /**
    * Decides whether the holder of a certificate may connect. Rejects if the agent does not answer.
    * In that case a new caller must be refused, but a caller that is already connected may stay.
+   *
+   * @throws TokenRefusedError if even connected callers must leave.
    */
   async judge(uri: string): Promise<Verdict> {
+    if (this.#refusal !== undefined) throw this.#refusal;
     const answers = this.#answers;
     let asked = answers.get(uri);
     if (asked === undefined) {
@@ -70,9 +83,11 @@ export class GateKeeper {
 
   async #ask(uri: string): Promise<Verdict> {
     const { status, text } = await callAgent(this.#world, {
-      ...{ method: 'POST', path: 'agent/connect/authorize', accepts: 400 },
+      ...{ method: 'POST', path: 'agent/connect/authorize', accepts: [400, 403] },
       body: { Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' },
     });
+    if (isRefusal({ status, text })) throw new TokenRefusedError(text.trim());
+    if (status === 403) throw new Error(text.trim());
     // Status 400 means that the certificate belongs to an agent or a gateway, and not to a service.
     if (status === 400) return false;
     const { Authorized, Permissions, DefaultAllow } = JSON.parse(text) as Authorization;

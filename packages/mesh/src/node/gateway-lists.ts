@@ -1,5 +1,4 @@
-import type { Place } from '../core/index.js';
-import { type AddressedEntry, placeOf } from './addressed-entry.js';
+import { type AddressedEntry, placeOf, type WeightedPlace } from './addressed-entry.js';
 import { callAgent } from './agent-call.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -35,8 +34,8 @@ const READ_COUNT_MAX = 8;
 export class GatewayLists {
   readonly #world: MeshWorld;
   readonly #warn: ReturnType<typeof limitedLog>;
-  readonly #known = new Map<string, { places: readonly Place[]; readAtMs: number }>();
-  readonly #reading = new Map<string, Promise<readonly Place[]>>();
+  readonly #known = new Map<string, { places: readonly WeightedPlace[]; readAtMs: number }>();
+  readonly #reading = new Map<string, Promise<readonly WeightedPlace[]>>();
   readonly #names = new Map<string, { names: Promise<Set<string>>; readAtMs: number }>();
 
   constructor(world: MeshWorld) {
@@ -50,7 +49,7 @@ export class GatewayLists {
    *
    * @throws MeshError NOT_READY if a list is not cached and cannot be read.
    */
-  async get(list: GatewayList): Promise<readonly Place[]> {
+  async get(list: GatewayList): Promise<readonly WeightedPlace[]> {
     const { clock } = this.#world;
     const path = pathOf(list);
     const known = this.#known.get(path);
@@ -71,9 +70,9 @@ export class GatewayLists {
     });
   }
 
-  #read(path: string, { type }: GatewayList): Promise<readonly Place[]> {
-    const read = async (): Promise<readonly Place[]> => {
-      const { status, text } = await callAgent(this.#world, { path, accepts: 404 });
+  #read(path: string, { type }: GatewayList): Promise<readonly WeightedPlace[]> {
+    const read = async (): Promise<readonly WeightedPlace[]> => {
+      const { status, text } = await callAgent(this.#world, { path, accepts: [404] });
       const entries = (status === 200 ? JSON.parse(text) : []) as readonly AddressedEntry[];
       const places = entries.map((entry) => placeOf(entry, type === 'gateways'));
       if (places.length === 0) this.#known.delete(path);

@@ -1,38 +1,11 @@
-import { FollowedValue } from '@konsul/discovery';
 import type { ResolverEntry } from '../core/index.js';
+import { ConfigEntries } from './config-entries.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/**
- * Keeps the `service-resolver` config entries current, with a single blocking query for all
- * services.
- */
-export class ResolverEntries {
-  readonly #followed: FollowedValue;
-  readonly #listeners = new Set<() => void>();
-  #entries: ReadonlyMap<string, ResolverEntry> = new Map();
-
+/** Keeps the `service-resolver` config entries current. */
+export class ResolverEntries extends ConfigEntries<ResolverEntry> {
   constructor(world: MeshWorld) {
-    this.#followed = new FollowedValue(world, {
-      path: 'config/service-resolver',
-      onValue: (text = '[]') => {
-        const entries = JSON.parse(text) as readonly (ResolverEntry & { readonly Name: string })[];
-        this.#entries = new Map(entries.map((entry) => [entry.Name.toLowerCase(), entry]));
-        for (const listener of this.#listeners) listener();
-      },
-    });
-  }
-
-  start(): Promise<void> {
-    return this.#followed.start();
-  }
-
-  stop(): void {
-    this.#followed.stop();
-  }
-
-  /** The entry of a service; undefined if there is none. */
-  get(service: string): ResolverEntry | undefined {
-    return this.#entries.get(service.toLowerCase());
+    super(world, 'service-resolver');
   }
 
   /**
@@ -44,11 +17,5 @@ export class ResolverEntries {
     const subsets = Object.entries(this.get(service)?.Subsets ?? {});
     const found = subsets.find(([name]) => name.toLowerCase() === subset.toLowerCase());
     return found && (found[1]?.Filter ?? '');
-  }
-
-  /** Calls back after each change. @returns a function that removes the listener. */
-  onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
   }
 }

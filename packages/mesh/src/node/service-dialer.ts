@@ -1,109 +1,104 @@
 import type { TLSSocket } from 'node:tls';
-import { Balancer, defaultBreakerSettings, type InstanceKeys } from '@konsul/discovery';
-import { parseGoDurationMs } from '@konsul/runtime';
-import { placeText, type Wanted } from '../core/index.js';
+import { weightedPick } from '@konsul/discovery';
+import { type Split, splitsOf } from '../core/index.js';
 import { MeshError } from '../errors.js';
 import type { CallingService } from './calling-service.js';
-import { dial } from './dial.js';
-import { limitedLog } from './limited-log.js';
-import { proveService } from './prove-service.js';
-import { QueryPlaces } from './query-places.js';
-import { TargetLists } from './target-lists.js';
-import type { PlaceSource, TargetPlace } from './target-place.js';
+import { TargetDialer, type TargetDialerOptions } from './target-dialer.js';
 
-/**
- * Maximum number of instances of one target that are tried for a connection, before moving on to
- * the next target.
- */
-const ATTEMPT_COUNT_MAX = 5;
-const KEYS: InstanceKeys<TargetPlace> = {
-  keyOf: ({ key }) => key,
-  placeOf: ({ targetKey }) => targetKey,
-};
+export type ServiceDialerOptions = Omit<TargetDialerOptions, 'upstream'>;
 
-export interface ServiceDialerOptions extends Wanted {
-  /**
-   * Whether a connection stays open for writing after the other end has closed its sending side.
-   */
-  readonly allowHalfOpen: boolean;
+interface StartedDialer {
+  readonly dialer: TargetDialer;
+  readonly started: Promise<void>;
 }
 
-/** Opens connections to a service: to the least busy healthy instance of the first target that works. */
+/** Opens connections to a service, and divides them as its `service-splitter` says. */
 export class ServiceDialer {
   readonly #caller: CallingService;
   readonly #options: ServiceDialerOptions;
-  readonly #balancer: Balancer<TargetPlace>;
-  readonly #source: PlaceSource;
-  readonly #log: ReturnType<typeof limitedLog>;
-  #places: readonly TargetPlace[] = [];
+  /** The dialers of the splits that are in use or about to be, by service and subset. */
+  readonly #dialers = new Map<string, StartedDialer>();
+  #splits: readonly Split[] = [];
+  /** Counts the runs of `#split`, so that a run can detect that a newer one has started. */
+  #round = 0;
+  #latest: Promise<void> = Promise.resolve();
+  #forgetEntries = (): void => undefined;
 
   constructor(caller: CallingService, options: ServiceDialerOptions) {
-    const { world } = caller;
     this.#caller = caller;
     this.#options = options;
-    this.#log = limitedLog(world, 'info', 'an instance could not be reached');
-    this.#balancer = new Balancer(KEYS, defaultBreakerSettings, world.rng);
-    this.#source = new (options.isQuery ? QueryPlaces : TargetLists)(caller, options, (places) => {
-      this.#places = places;
-      this.#balancer.setInstances(places, world.clock.nowMs());
-    });
   }
 
   /** Resolves once the first lists of instances have arrived. */
-  start(): Promise<void> {
-    return this.#source.start();
+  async start(): Promise<void> {
+    const split = (): void => {
+      this.#latest = this.#split();
+    };
+    this.#forgetEntries = this.#caller.splitters.onChange(split);
+    split();
+    for (let awaited: Promise<void> | undefined; awaited !== this.#latest; ) {
+      awaited = this.#latest;
+      await awaited;
+    }
   }
 
   stop(): void {
-    this.#source.stop();
+    this.#round += 1;
+    this.#forgetEntries();
+    this.#keepOnly([]);
   }
 
   /**
-   * Connects to an instance that has proven to be the service. If one cannot be reached, another one is tried.
+   * Connects to an instance that has proven to be the service. The connection stays within the split
+   * that was drawn for it: only the failover of a `service-resolver` leads to other instances.
    *
    * @throws MeshError NO_INSTANCE with the last reason.
    */
   async connect(): Promise<TLSSocket> {
-    const { clock } = this.#caller.world;
-    const { service } = this.#options;
-    await this.#source.refresh?.();
-    const tried: TargetPlace[] = [];
-    let reason: unknown;
-    for (;;) {
-      const place = this.#balancer.choose(clock.nowMs(), tried);
-      if (place === undefined) break;
-      try {
-        const socket = await this.#dial(place);
-        // Report success as soon as the handshake is done, which proves that the instance is alive.
-        // How the connection ends says nothing about its health, since a denial by an intention
-        // also closes it.
-        this.#balancer.onOutcome(place, false, clock.nowMs());
-        socket.once('close', () => this.#balancer.onReleased(place));
-        return socket;
-      } catch (error) {
-        reason = error;
-        this.#balancer.onEnded(place, true, clock.nowMs());
-        this.#log({ service, address: placeText(place), error });
-      }
-      tried.push(place);
-      const isOfTarget = ({ targetKey }: TargetPlace): boolean => targetKey === place.targetKey;
-      if (tried.filter(isOfTarget).length >= ATTEMPT_COUNT_MAX) {
-        tried.push(...this.#places.filter(isOfTarget));
-      }
-    }
-    reason ??= this.#source.problem;
-    const text = reason instanceof Error ? reason.message : String(reason);
-    throw new MeshError('NO_INSTANCE', `"${service}" cannot be reached: ${text}`, {
-      cause: reason,
-    });
+    const split = weightedPick(this.#caller.world.rng, this.#splits, ({ share }) => share);
+    if (split !== undefined && !split.isForeign)
+      return await this.#dialerOf(split).dialer.connect();
+    const reason = split
+      ? 'a split leads to another namespace or partition'
+      : 'the proxy has stopped';
+    throw new MeshError('NO_INSTANCE', `"${this.#options.service}" cannot be reached: ${reason}`);
   }
 
-  async #dial(place: TargetPlace): Promise<TLSSocket> {
-    const { world, resolvers } = this.#caller;
-    const { allowHalfOpen, connectTimeoutMs } = this.#options;
-    const ofResolver = String(resolvers.get(place.target.service)?.ConnectTimeout ?? '');
-    const timeoutMs = connectTimeoutMs ?? (parseGoDurationMs(ofResolver) || undefined);
-    const raw = await dial(place, world.clock, { allowHalfOpen, timeoutMs });
-    return await proveService(this.#caller, raw, place.target);
+  /** Reads the splits again. Calls keep using the old ones until the new ones know their instances. */
+  async #split(): Promise<void> {
+    this.#round += 1;
+    const round = this.#round;
+    const { isQuery } = this.#options;
+    const splits = splitsOf(this.#options, (name) =>
+      isQuery ? undefined : this.#caller.splitters.get(name),
+    );
+    const own = splits.filter(({ isForeign }) => !isForeign);
+    await Promise.all(own.map((split) => this.#dialerOf(split).started));
+    if (round === this.#round) this.#keepOnly(splits);
   }
+
+  #dialerOf(split: Split): StartedDialer {
+    const known = this.#dialers.get(keyOf(split));
+    if (known !== undefined) return known;
+    const { service, subset } = split;
+    const upstream = this.#options.service;
+    const dialer = new TargetDialer(this.#caller, { ...this.#options, service, subset, upstream });
+    const created = { dialer, started: dialer.start() };
+    this.#dialers.set(keyOf(split), created);
+    return created;
+  }
+
+  #keepOnly(splits: readonly Split[]): void {
+    this.#splits = splits;
+    const keys = new Set(splits.map(keyOf));
+    for (const [key, { dialer }] of this.#dialers) {
+      if (keys.has(key)) continue;
+      dialer.stop();
+      this.#dialers.delete(key);
+    }
+  }
+}
+
+function keyOf({ service, subset }: Split): string {
+  return JSON.stringify([service, subset]);
 }

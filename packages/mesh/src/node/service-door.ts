@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { FollowedValue } from '@konsul/discovery';
-import { shuffle } from '@konsul/runtime/core';
-import { type MeshTarget, type Place, parseServerName, placeText } from '../core/index.js';
+import { FollowedValue, weightedPick } from '@konsul/discovery';
+import { type MeshTarget, parseServerName, placeText } from '../core/index.js';
 import { type Refusal, refusal, UNKNOWN_CA, UNRECOGNIZED_NAME } from '../wire/tls-alert.js';
+import type { WeightedPlace } from './addressed-entry.js';
 import { dial } from './dial.js';
 import { type GatewayList, GatewayLists } from './gateway-lists.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -80,7 +80,7 @@ export class ServiceDoor {
     const isHere = wanted.datacenter === this.#datacenter.toLowerCase();
     try {
       const list: GatewayList = isHere
-        ? { type: 'service', name: wanted.service, filter: await this.#filterOf(wanted) }
+        ? await this.#instancesOf(wanted)
         : { type: 'gateways', name: wanted.datacenter };
       const target = await this.#connect(await this.#lists.get(list));
       return { target, datacenter: isHere ? this.#datacenter : wanted.datacenter };
@@ -89,28 +89,35 @@ export class ServiceDoor {
     }
   }
 
-  async #filterOf({ service, subset }: MeshTarget): Promise<string> {
-    if (subset === '') return '';
+  /**
+   * The instances that a server name asks for. `my.api` is the subset `my` of `api` if a
+   * `service-resolver` defines that subset, and otherwise the name of a service.
+   */
+  async #instancesOf({ service, subset }: MeshTarget): Promise<GatewayList> {
+    if (subset === '') return { type: 'service', name: service, filter: '' };
     this.#resolversRead ??= this.#resolvers.start().catch((error: unknown) => {
       this.#resolversRead = undefined;
       throw error;
     });
     await this.#resolversRead;
     const filter = this.#resolvers.filterOf(service, subset);
-    if (filter === undefined) throw new Error('no service-resolver defines this subset');
-    return filter;
+    const name = filter === undefined ? `${subset}.${service}` : service;
+    return { type: 'service', name, filter: filter ?? '' };
   }
 
   /**
-   * Connects to one of the addresses. They are tried in random order, with those that failed
-   * recently last. Rejects with the last error if no attempt succeeds.
+   * Connects to one of the addresses. They are tried in random order by their weights, with those
+   * that failed recently last. Rejects with the last error if no attempt succeeds.
    */
-  async #connect(places: readonly Place[]): Promise<Socket> {
+  async #connect(places: readonly WeightedPlace[]): Promise<Socket> {
     const { clock, rng } = this.#world;
-    const rank = (place: Place): number => Number(this.#avoided.has(placeText(place)));
-    const ordered = [...shuffle(rng, places)].sort((one, other) => rank(one) - rank(other));
+    let untried = places;
     let reason: unknown = new Error('nothing healthy has this name');
-    for (const place of ordered.slice(0, ATTEMPT_COUNT_MAX)) {
+    for (let count = 0; count < ATTEMPT_COUNT_MAX; count += 1) {
+      const good = untried.filter((one) => !this.#avoided.has(placeText(one)));
+      const place = weightedPick(rng, good.length > 0 ? good : untried, ({ weight }) => weight);
+      if (place === undefined) break;
+      untried = untried.filter((one) => one !== place);
       try {
         return await dial(place, clock, { timeoutMs: DIAL_MS_MAX });
       } catch (error) {

@@ -2,7 +2,7 @@ import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { type Place, parseIdentity, type Verdict } from '../core/index.js';
-import { GateKeeper } from './gate-keeper.js';
+import { GateKeeper, TokenRefusedError } from './gate-keeper.js';
 import type { HttpGuard } from './http-guard.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -35,6 +35,7 @@ export interface ServiceListenerOptions {
 
 /** The pause before the agent is asked again about connected callers. */
 const REPEAT_MS = 1000;
+const TOKEN_REFUSED = 'the token of this service is refused';
 
 /**
  * Accepts connections for a service. The caller must have a certificate of the mesh and be allowed
@@ -137,7 +138,8 @@ export class ServiceListener {
     const uri = peerUri(socket);
     const peer = parseIdentity(uri);
     const verdict = await this.#gate.judge(uri).catch((error: unknown) => {
-      this.#refuse(socket, 'no answer of the agent', { caller: uri, error });
+      const reason = error instanceof TokenRefusedError ? TOKEN_REFUSED : 'no answer of the agent';
+      this.#refuse(socket, reason, { caller: uri, error });
     });
     if (verdict === undefined || socket.destroyed) return;
     if (verdict === false || peer?.type !== 'service') {
@@ -180,9 +182,13 @@ export class ServiceListener {
     const again = (): void => {
       if (this.#inside.has(socket)) this.#judgeAgain(socket, uri);
     };
-    this.#gate
-      .judge(uri)
-      .then(apply, () => void world.clock.schedule(world.clock.nowMs() + REPEAT_MS, again));
+    this.#gate.judge(uri).then(apply, (error: unknown) => {
+      if (!(error instanceof TokenRefusedError)) {
+        world.clock.schedule(world.clock.nowMs() + REPEAT_MS, again);
+      } else if (!socket.destroyed) {
+        this.#refuse(socket, TOKEN_REFUSED, { caller: uri, wasConnected: true, error });
+      }
+    });
   }
 
   #refuse(socket: Socket, reason: string, fields: Readonly<Record<string, unknown>> = {}): void {

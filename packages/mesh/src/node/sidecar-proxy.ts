@@ -1,7 +1,8 @@
-import type { ProxyPlan } from '../core/index.js';
+import type { Place, ProxyPlan } from '../core/index.js';
 import { CallingService } from './calling-service.js';
 import { inboundPort } from './inbound-port.js';
 import type { MeshWorld } from './mesh-world.js';
+import { PortServer } from './port-server.js';
 import { stopIfFailed } from './stop-if-failed.js';
 import { TrafficMeter } from './traffic-meter.js';
 import { UpstreamPort } from './upstream-port.js';
@@ -83,7 +84,8 @@ export class SidecarProxy {
     this.#ports.clear();
   }
 
-  async #apply({ service, inbound, upstreams, ignored = [] }: ProxyPlan): Promise<void> {
+  async #apply(plan: ProxyPlan): Promise<void> {
+    const { service, inbound, healthPort, upstreams, ignored = [] } = plan;
     if (this.#isEnding) return;
     const caller = this.#caller;
     const { world, identity } = caller;
@@ -101,6 +103,9 @@ export class SidecarProxy {
     if (inbound !== undefined) {
       const create = (): Port => inboundPort({ ...inbound, world, identity, meter });
       wanted.set(INBOUND + JSON.stringify(inbound), create);
+    }
+    if (healthPort !== undefined) {
+      wanted.set(JSON.stringify(healthPort), () => healthPortAt(healthPort, world));
     }
     this.#close((key) => !wanted.has(key));
     const missing = [...wanted].filter(([key]) => !this.#ports.has(key));
@@ -137,4 +142,18 @@ export class SidecarProxy {
       return drained;
     });
   }
+}
+
+/** A port that closes each connection. If it is taken, the proxy's upstreams work nevertheless. */
+function healthPortAt(place: Place, { logger }: MeshWorld): Port {
+  const server = new PortServer({}, logger, (socket) => socket.destroy());
+  const onError = (error: unknown): number => {
+    logger.warn('the port for the health check of the proxy cannot be opened', { error });
+    return 0;
+  };
+  return {
+    start: () => server.listen(place).catch(onError),
+    drain: () => server.drain(),
+    stop: () => server.stop(),
+  };
 }

@@ -18,6 +18,12 @@ interface Way {
   readonly isFar: boolean;
 }
 
+/** A service or subset to connect to, after any split. */
+export interface WantedTargets extends Wanted {
+  /** The name by which the caller asked, to which its defaults for gateways refer. */
+  readonly upstream: string;
+}
+
 interface List {
   readonly followed: FollowedValue;
   places: readonly TargetPlace[];
@@ -41,7 +47,7 @@ interface Route {
  */
 export class TargetLists implements PlaceSource {
   readonly #caller: CallingService;
-  readonly #wanted: Wanted;
+  readonly #wanted: WantedTargets;
   readonly #onChange: (places: readonly TargetPlace[]) => void;
   /** All routes whose address lists are being watched, by target and gateway mode. */
   readonly #routes = new Map<string, Route>();
@@ -62,7 +68,7 @@ export class TargetLists implements PlaceSource {
 
   constructor(
     caller: CallingService,
-    wanted: Wanted,
+    wanted: WantedTargets,
     onChange: (places: readonly TargetPlace[]) => void,
   ) {
     this.#caller = caller;
@@ -97,6 +103,11 @@ export class TargetLists implements PlaceSource {
       const { service, subset } = this.#undefined;
       return new Error(`no service-resolver defines the subset "${subset}" of "${service}"`);
     }
+    if (this.#inUse.length === 0) {
+      return new Error(
+        'its service-resolver redirects to a peer, or to another namespace or partition',
+      );
+    }
     const problems = this.#inUse.flatMap(({ lists }) => lists.map(({ problem }) => problem));
     const places = [...new Set(this.#inUse.map(({ target }) => this.#describe(target)))].join(', ');
     const mode = this.#mode;
@@ -115,7 +126,7 @@ export class TargetLists implements PlaceSource {
   }
 
   get #mode(): GatewayMode {
-    return this.#wanted.gatewayMode || this.#caller.defaults.modeFor(this.#wanted.service);
+    return this.#wanted.gatewayMode || this.#caller.defaults.modeFor(this.#wanted.upstream);
   }
 
   #isFar({ datacenter }: Target): boolean {

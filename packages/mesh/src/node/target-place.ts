@@ -1,7 +1,8 @@
-import type { Place, Target } from '../core/index.js';
+import type { Target } from '../core/index.js';
+import type { WeightedPlace } from './addressed-entry.js';
 
 /** An address at which a target can be reached. */
-export interface TargetPlace extends Place {
+export interface TargetPlace extends WeightedPlace {
   readonly target: Target;
   /** Tells targets apart. */
   readonly targetKey: string;
@@ -31,7 +32,7 @@ export function keyOf({ service, datacenter, subset, filter }: Target): string {
 }
 
 /** Joins an address with the target that is expected there. */
-export function targetPlace({ host, port }: Place, target: Target): TargetPlace {
+export function targetPlace({ host, port, weight }: WeightedPlace, target: Target): TargetPlace {
   const targetKey = keyOf(target);
-  return { host, port, target, targetKey, key: `${host}:${port} ${targetKey}` };
+  return { host, port, weight, target, targetKey, key: `${host}:${port} ${targetKey}` };
 }
