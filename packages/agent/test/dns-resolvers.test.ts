@@ -1,8 +1,10 @@
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { catalogRegister } from '../src/features/catalog/endpoints.js';
+import { setEntry } from '../src/features/config-entries/commands.js';
 import { configApply } from '../src/features/config-entries/endpoints.js';
 import type { JsonObject } from '../src/features/config-entries/table.js';
+import { entryOf } from '../src/store/command-set.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
 import { parseDnsName } from '../src/surfaces/dns/name.js';
@@ -66,9 +68,23 @@ describe('a service-resolver entry in DNS', () => {
     expect(await find('tv2.sql.service')).toEqual(['db-v2-dc2']);
   });
 
-  test('ends a circle of redirects', async () => {
+  test('leads to no local service if it names a peer or another namespace', async () => {
+    await writeResolver('sql', { Redirect: { Service: 'db', Peer: 'east' } });
+    expect(await find('sql.service')).toBe('missing');
+    await writeResolver('sql', {
+      Failover: { '*': { Targets: [{ Service: 'db', Namespace: 'team' }] } },
+    });
+    expect(await find('sql.service')).toEqual([]);
+  });
+
+  test('ends a circle of redirects that an older release has stored', async () => {
     await writeResolver('a', { Redirect: { Service: 'b' } });
-    await writeResolver('b', { Redirect: { Service: 'a' } });
+    const entry = { kind: 'service-resolver', name: 'b', content: { Redirect: { Service: 'a' } } };
+    const holder = gateway.holderOf('dc1');
+    holder.apply(
+      entryOf(setEntry, { entry, isConditional: false, expectedIndex: 0 }),
+      holder.appliedIndex + 1,
+    );
     expect(await find('a.service')).toEqual([]);
   });
 

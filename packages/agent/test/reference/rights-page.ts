@@ -33,7 +33,8 @@ const NOTES = `## Rules that do not fit into the table
   the catalogue that creates the node or changes its data also needs \`node:write\`.
 - The rights for a config entry depend on its kind; the table shows those for \`service-defaults\`, \`service-resolver\`,
   \`service-router\` and \`service-splitter\`. \`service-intentions\` needs the \`intention\` rights. Writing any other kind
-  needs \`mesh:write\`, for which \`operator:write\` stands in if the token has no \`mesh\` rule.
+  needs \`mesh:write\`, for which \`operator:write\` stands in if the token has no \`mesh\` rule. Writing a
+  resolver, router or splitter also needs \`service:read\` on every service to which it sends traffic.
 - If a caller changes or deletes an intention by its id, and may read some intentions but not this one, the agent acts
   as if the intention did not exist: \`PUT\` answers 404, and \`DELETE\` answers \`true\` but deletes nothing.
 - Deleting all keys below a prefix needs \`key:write\` on the whole prefix. The request is refused if any rule of the

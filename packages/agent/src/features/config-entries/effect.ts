@@ -1,3 +1,5 @@
+import { isForeign } from '@konsul/mesh/core';
+import { destinationsOf } from './destinations.js';
 import { isForeignSource } from './foreign-source.js';
 import type { EntryDefinition, JsonObject } from './table.js';
 
@@ -6,6 +8,8 @@ const NO_EFFECT = 'kept and shown; nothing here acts on it';
 
 const FOREIGN_SOURCES =
   'sources with a Peer, a SamenessGroup, or another Partition or Namespace match no caller';
+const FOREIGN_DESTINATIONS =
+  'destinations with a Peer, a SamenessGroup, or another Partition or Namespace have no instances';
 
 /**
  * Lists, for each kind of config entry that Konsul acts on, the fields that are stored but have no
@@ -13,10 +17,8 @@ const FOREIGN_SOURCES =
  */
 const IDLE_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
   ['service-intentions', ['JWT']],
-  [
-    'service-resolver',
-    ['LoadBalancer', 'Peer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout', 'SamenessGroup'],
-  ],
+  ['service-resolver', ['LoadBalancer', 'Policy', 'PrioritizeByLocality', 'RequestTimeout']],
+  ['service-splitter', ['RequestHeaders', 'ResponseHeaders']],
 ]);
 
 /**
@@ -29,7 +31,8 @@ const DEFAULTS = ['proxy-defaults', 'service-defaults'];
  * Returns a notice that tells the writer of an entry which of its parts have no effect, or
  * undefined if all parts have an effect.
  */
-export function noEffectNotice({ kind, content }: EntryDefinition): string | undefined {
+export function noEffectNotice(entry: EntryDefinition): string | undefined {
+  const { kind, content } = entry;
   const used = fieldsIn(content);
   if (DEFAULTS.includes(kind) && used.includes('MeshGateway')) {
     const isAll = Object.keys(content).every((name) => name === 'MeshGateway' || name === 'Meta');
@@ -40,6 +43,7 @@ export function noEffectNotice({ kind, content }: EntryDefinition): string | und
   const notices = [
     ...(idle.length === 0 ? [] : [`nothing here acts on ${idle.join(', ')}`]),
     ...(hasForeignSource(content) ? [FOREIGN_SOURCES] : []),
+    ...(destinationsOf(entry).some(isForeign) ? [FOREIGN_DESTINATIONS] : []),
   ];
   return notices.length === 0 ? undefined : `in effect, but ${notices.join(', and ')}`;
 }

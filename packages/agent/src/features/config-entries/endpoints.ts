@@ -3,7 +3,7 @@ import { writeEndpoint } from '../../kit/write-endpoint.js';
 import { type AccessRule, type AclDemand, demandAll } from '../../request/access-rule.js';
 import type { GlobalOutcome, ReadEndpoint, WriteEndpoint } from '../../request/endpoint.js';
 import type { Codec } from '../../store/codec.js';
-import type { CommandFailure } from '../../store/command-failure.js';
+import { type CommandFailure, commandFailure } from '../../store/command-failure.js';
 import { listCodec, messageCodec, text } from '../../store/message.js';
 import { listValue, listValues } from '../../store/read-table.js';
 import type { Sifted } from '../../store/sifted.js';
@@ -18,8 +18,10 @@ import {
   type EntryRemoval,
   setEntry,
 } from './commands.js';
+import { destinationsOf } from './destinations.js';
 import { kindNamed } from './kinds.js';
 import { canonicalContent, entryProblem, kindProblem } from './read-entry.js';
+import { entriesIn, removalProblem, routingProblem } from './routing-problem.js';
 import { type ConfigEntry, configTable, entryKey } from './table.js';
 
 /** The request for one entry or for all entries of a kind. */
@@ -74,9 +76,27 @@ export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Sifted
   read: (state, { kind }, watch) => listValues(state, configTable, watch, entryKey(kind)),
 };
 
+/**
+ * The right to read each service to which an entry sends traffic. DNS and proxies follow the entry
+ * with their own tokens, and would otherwise show its writer a hidden service.
+ */
+function destinationDemands(change: EntryChange): readonly AclDemand[] {
+  const { entry } = spelled(change);
+  return destinationsOf(entry)
+    .filter(({ service }) => service !== entry.name)
+    .map(({ service: name }) => ({ resource: 'service', name, access: 'read' }));
+}
+
+function refusalOf(problem: string | undefined): CommandFailure | undefined {
+  return problem === undefined ? undefined : commandFailure('ENTRY_INVALID', problem);
+}
+
 const applyEntry = writeEndpoint(setEntry, {
   name: 'ConfigEntry.Apply',
-  rule: demandAll(({ entry }, state) => entryDemands(state, entry, 'write')),
+  rule: demandAll((change, state) => [
+    ...entryDemands(state, change.entry, 'write'),
+    ...destinationDemands(change),
+  ]),
   response: outcomeCodec,
 });
 
@@ -98,7 +118,11 @@ export const configApply: WriteEndpoint<EntryChange, boolean> = {
     const written = spelled(change);
     const { kind, name } = written.entry;
     const present = state && treeOf(state, configTable).get(entryKey(kind, name));
-    return entryProblem(written.entry, present) ?? applyEntry.command(written, facts, state);
+    return (
+      entryProblem(written.entry, present) ??
+      refusalOf(state && routingProblem(written.entry, entriesIn(state))) ??
+      applyEntry.command(written, facts, state)
+    );
   },
   global: (change, state) =>
     itemWritesOf(state, entryKey(change.entry.kind, change.entry.name), (transaction) =>
@@ -107,14 +131,19 @@ export const configApply: WriteEndpoint<EntryChange, boolean> = {
   answerGlobal: outcomeOfGlobal,
 };
 
+const removeEntry = writeEndpoint(deleteEntry, {
+  name: 'ConfigEntry.Delete',
+  rule: demandAll((removal, state) => entryDemands(state, removal, 'write')),
+  response: outcomeCodec,
+  check: ({ kind }) => kindProblem(kind),
+});
+
 /** Deletes an entry; answers whether the condition was met. */
 export const configDelete: WriteEndpoint<EntryRemoval, boolean> = {
-  ...writeEndpoint(deleteEntry, {
-    name: 'ConfigEntry.Delete',
-    rule: demandAll((removal, state) => entryDemands(state, removal, 'write')),
-    response: outcomeCodec,
-    check: ({ kind }) => kindProblem(kind),
-  }),
+  ...removeEntry,
+  command: (removal, facts, state) =>
+    refusalOf(state && removalProblem(removal.kind, removal.name, entriesIn(state))) ??
+    removeEntry.command(removal, facts, state),
   global: (removal, state) =>
     itemWritesOf(state, entryKey(removal.kind, removal.name), (transaction) =>
       applyRemoval(transaction, removal),

@@ -8,8 +8,7 @@ const SUBSET_NAME = /^[a-z0-9_-]{1,63}$/;
 
 /**
  * Validates a `service-resolver` entry. Returns why the entry would make its service unresolvable,
- * or undefined if it is fine. Subsets of other services are not checked, since their entries can be
- * written later.
+ * or undefined if it is fine. `routingProblem` checks what depends on other entries.
  */
 export function resolverProblem(name: string, content: JsonObject): string | undefined {
   const { DefaultSubset, Subsets, Redirect, Failover } = content as ResolverEntry;
