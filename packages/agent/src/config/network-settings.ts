@@ -16,6 +16,16 @@ export const portFields = {
     'Gossip between datacenters; -1 turns it off on this server.',
     { default: 8302, rule: 'port' },
   ],
+  sidecarMinPort: [
+    'count',
+    'First port for a `sidecar_service` that names none; 0: each must name its port.',
+    { default: 21_000, rule: 'port' },
+  ],
+  sidecarMaxPort: [
+    'count',
+    'Last port for a `sidecar_service` that names none.',
+    { default: 21_255, rule: 'port' },
+  ],
 } as const;
 
 export type PortSettings = SettingsOf<typeof portFields>;

@@ -17,3 +17,6 @@ export const serviceFields = {
 
 /** The part of a service that {@link serviceFields} describes. */
 export type ServiceFields = PlainPart<typeof serviceFields>;
+
+/** The one key of metadata with the prefix `consul-` that a mesh gateway may have. Source: Consul. */
+export const WAN_FEDERATION_KEY = 'consul-wan-federation';

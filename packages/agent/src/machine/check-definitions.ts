@@ -1,8 +1,13 @@
+import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { Findings } from '../config/findings.js';
+import { CONNECT_PROXY } from '../features/catalog/mesh.js';
+import type { ServiceDefinition } from '../features/catalog/model.js';
+import { agentServiceView } from '../features/catalog/service-view.js';
 import { configuredChecks, configuredServices, isServersOwn } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
+import { sidecarIdOf, sidecarPortProblem } from './sidecar.js';
 
 /**
  * Checks the services and checks in configuration files by the same rules as those from the API.
@@ -10,10 +15,18 @@ import { RecordMaker } from './record-maker.js';
 export function checkDefinitions(config: AgentConfig, findings: Findings): void {
   const maker = new RecordMaker(config);
   const serviceIds = new Set<string>();
+  const sidecarIds = new Set(
+    config.services.flatMap(({ id, name, connect }) =>
+      connect?.sidecar ? sidecarIdOf(id || name) : [],
+    ),
+  );
   for (const registration of configuredServices(config)) {
     const { service } = registration;
     serviceIds.add(service.id);
-    const records = maker.ofService(registration, 'file');
+    noteIgnoredSettings(service, findings);
+    const sidecar = sidecarIds.has(service.id) ? service : undefined;
+    const records =
+      sidecarPortProblem(sidecar, config.ports) ?? maker.ofService(registration, 'file');
     if (typeof records !== 'string') continue;
     findings.problem('services', `service ${JSON.stringify(service.service)}`, records);
   }
@@ -44,6 +57,16 @@ export function checkDefinitions(config: AgentConfig, findings: Findings): void 
     findings,
   );
   noteUnusedShells('checks', config.checks, findings);
+}
+
+/** Only warns, because another proxy than the built-in one may read the registration. */
+function noteIgnoredSettings(service: ServiceDefinition, findings: Findings): void {
+  if (service.kind !== CONNECT_PROXY) return;
+  const plan = planOfRegistration(agentServiceView(service, '') as unknown as RegisteredProxy);
+  const warn = (text: string): void =>
+    findings.warning('services', `service ${JSON.stringify(service.service)}`, text);
+  if (typeof plan === 'string') warn(`the built-in proxy cannot run: ${plan}`);
+  else if (plan.ignored?.length) warn(`the built-in proxy ignores ${plan.ignored.join(', ')}`);
 }
 
 function noteUnusedShells(

@@ -21,10 +21,12 @@ import { portsOf } from '../features/catalog/named-ports.js';
 import { proxyBody } from '../features/catalog/proxy-body.js';
 import { SERVER_SERVICE } from '../features/catalog/reserved-names.js';
 import { CONSUL_VERSION, VERSION } from '../version.js';
-import { withSidecar } from './sidecar.js';
+import { type SidecarPorts, withSidecar } from './sidecar.js';
 
 /** The settings that define services and checks. */
-export type ConfiguredDefinitions = Pick<AgentConfig, 'services' | 'checks' | 'acl'>;
+export type ConfiguredDefinitions = Pick<AgentConfig, 'services' | 'checks' | 'acl'> & {
+  readonly ports: SidecarPorts;
+};
 
 /** The settings for this machine's services, checks and node that a reload can change. */
 export type ReloadedDefinitions = ConfiguredDefinitions & Pick<AgentConfig, 'nodeMeta'>;
@@ -51,7 +53,7 @@ export function configuredServices(config: ConfiguredDefinitions): ServiceRegist
       replaceExistingChecks: true,
       ...(connect?.sidecar === undefined ? {} : { sidecar: sidecarOf(connect.sidecar) }),
     };
-    const both = withSidecar(registration, placed);
+    const both = withSidecar(registration, placed, config.ports);
     for (const one of both) placed.set(one.service.id, one.service);
     return both;
   });

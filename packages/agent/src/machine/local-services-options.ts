@@ -18,6 +18,7 @@ export type LocalServicesConfig = Pick<
   | 'services'
   | 'checks'
   | 'acl'
+  | 'ports'
   | 'enableScriptChecks'
   | 'enableLocalScriptChecks'
   | 'checkUpdateIntervalMs'

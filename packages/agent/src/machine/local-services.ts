@@ -38,7 +38,7 @@ import {
   unreadRecordOf,
 } from './records.js';
 import { isStatus } from './registration-rules.js';
-import { sidecarIdsOf, withSidecar } from './sidecar.js';
+import { sidecarIdsOf, sidecarPortProblem, withSidecar } from './sidecar.js';
 import { createSyncTiming } from './sync-timing.js';
 
 /** Time between two searches for services that have been critical for too long. */
@@ -161,11 +161,14 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   }
 
   async registerService(registration: ServiceRegistration): Promise<void> {
-    const wanted = withSidecar(registration, this.services());
+    const { ports } = this.#options.config;
+    const wanted = withSidecar(registration, this.services(), ports);
     // Check all registrations before adding the first one, so that an invalid one does not leave a
     // half-finished change.
     const records = wanted.map((one) => this.#maker.ofService(one, 'api'));
-    const problem = records.find((record) => typeof record === 'string');
+    const problem =
+      sidecarPortProblem(wanted[1]?.service, ports) ??
+      records.find((record) => typeof record === 'string');
     if (problem !== undefined) throw new RequestError('INVALID', problem);
     const writes = records.flatMap((record) =>
       typeof record === 'string' ? [] : this.#put(record, registration.replaceExistingChecks),

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { loadConfig } from '../config/load-config.js';
+import { loadAgentConfig } from '../load-agent-config.js';
 import { configuredServices } from './definitions.js';
 
 it('a file may describe the role of a service in the mesh', async () => {
@@ -46,4 +47,46 @@ it('a file may describe the role of a service in the mesh', async () => {
     Config: { protocol: 'http', nested: { a: [1, 2] } },
     Upstreams: [upstream('db', 9191), upstream('cache', 9192)],
   });
+});
+
+const load = (hcl: string) => loadAgentConfig({ isDev: true, hcl: [hcl] });
+const withProxy = (settings: string): string =>
+  `service { name = "web" port = 80 connect { sidecar_service { proxy { ${settings} } } } }`;
+
+it('a file takes the keys that the API takes, and names no other namespace', async () => {
+  const upstream = (namespace: string): string =>
+    `upstreams { destination_name = "db" local_bind_port = 9191
+      destination_namespace = "${namespace}" destination_partition = "default" }`;
+  expect((await load(withProxy(upstream('default')))).warnings.join()).not.toContain('web');
+  await expect(load(withProxy(upstream('team')))).rejects.toThrow('destination_namespace');
+  await load(
+    withProxy('envoy_extensions { name = "lua" } expose { paths { parsed_from_check = true } }'),
+  );
+  await load('check { name = "c" ttl = "1s" partition = "default" }');
+});
+
+it('only a mesh gateway may have the key consul-wan-federation', async () => {
+  const service = (kind: string): string =>
+    `service { name = "gate" kind = "${kind}" port = 8443 meta { consul-wan-federation = "1" } }`;
+  await load(service('mesh-gateway'));
+  await expect(load(service(''))).rejects.toThrow('reserved');
+});
+
+it('the settings that the built-in proxy ignores are named', async () => {
+  const { warnings } = await load(
+    withProxy(`mode = "transparent" expose { checks = true }
+      upstreams { destination_name = "db" local_bind_port = 9191 destination_peer = "east" }`),
+  );
+  expect(warnings.join()).toContain('ignores Mode, Expose, the upstream db (there is no peering');
+});
+
+it('sidecars get their ports from the configured range', async () => {
+  const ports = 'ports { sidecar_min_port = 22000 sidecar_max_port = 22001 }';
+  const services = (...names: readonly string[]): string =>
+    names.map((name) => `service { name = "${name}" connect { sidecar_service {} } }`).join('\n');
+  const found = configuredServices(await load(`${ports}\n${services('a', 'b')}`));
+  expect(found.map(({ service }) => service.port)).toEqual([0, 22_000, 0, 22_001]);
+  await expect(load(`${ports}\n${services('a', 'b', 'c')}`)).rejects.toThrow(
+    'none is free from ports.sidecar_min_port (22000) to ports.sidecar_max_port (22001)',
+  );
 });

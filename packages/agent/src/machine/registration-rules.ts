@@ -1,7 +1,8 @@
 import { type CheckRegistration, checkDefinitionProblem } from '../config/definitions.js';
+import { WAN_FEDERATION_KEY } from '../config/service-fields.js';
 import { failoverProblem } from '../features/catalog/failover-targets.js';
 import { meshProblem } from '../features/catalog/mesh.js';
-import type { CheckStatus, ServiceDefinition, TextMap } from '../features/catalog/model.js';
+import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.js';
 import { portsProblem } from '../features/catalog/named-ports.js';
 import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
@@ -54,7 +55,7 @@ export function serviceProblem(service: ServiceDefinition): string | undefined {
   if (names.includes('__proto__')) return 'Invalid tagged address "__proto__"';
   return (
     prefixed('Invalid Weights', weightsProblem(service.weights)) ??
-    prefixed('Invalid Service Meta', metaProblem(service.meta))
+    prefixed('Invalid Service Meta', metaProblem(service))
   );
 }
 
@@ -123,13 +124,13 @@ function weightsProblem({ passing, warning }: ServiceDefinition['weights']): str
   return undefined;
 }
 
-function metaProblem(meta: TextMap): string | undefined {
+function metaProblem({ kind, meta }: ServiceDefinition): string | undefined {
   const pairs = Object.entries(meta);
   if (pairs.length > META_PAIR_COUNT_MAX) {
     return `Node metadata cannot contain more than ${META_PAIR_COUNT_MAX} key/value pairs`;
   }
   for (const [key, value] of pairs) {
-    const problem = metaPairProblem(key, value);
+    const problem = metaPairProblem(key, value, kind);
     if (problem !== undefined) {
       return `Couldn't load metadata pair ('${key}', '${value}'): ${problem}`;
     }
@@ -137,14 +138,16 @@ function metaProblem(meta: TextMap): string | undefined {
   return undefined;
 }
 
-function metaPairProblem(key: string, value: string): string | undefined {
+function metaPairProblem(key: string, value: string, kind: string): string | undefined {
   if (key === '') return 'Key cannot be blank';
   if (!/^[A-Za-z0-9_-]+$/.test(key) || key === '__proto__')
     return 'Key contains invalid characters';
   if (key.length > META_KEY_LENGTH_MAX) {
     return `Key is too long (limit: ${META_KEY_LENGTH_MAX} characters)`;
   }
-  if (key.startsWith('consul-')) return "Key prefix 'consul-' is reserved for internal use";
+  if (key.startsWith('consul-') && !(key === WAN_FEDERATION_KEY && kind === 'mesh-gateway')) {
+    return "Key prefix 'consul-' is reserved for internal use";
+  }
   if (value.length > META_VALUE_LENGTH_MAX) {
     return `Value is too long (limit: ${META_VALUE_LENGTH_MAX} characters)`;
   }

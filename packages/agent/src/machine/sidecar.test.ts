@@ -3,6 +3,7 @@ import { serviceWith } from '../../test/support/definitions.js';
 import type { ServiceRegistration } from '../features/agent/local-agent.js';
 import { sidecarIdsOf, withSidecar } from './sidecar.js';
 
+const PORTS = { sidecarMinPort: 21_000, sidecarMaxPort: 21_255 };
 const web = serviceWith({ id: 'web-1', service: 'web', port: 80, tags: ['v1'], meta: { a: 'b' } });
 const empty = serviceWith({ id: '', service: '', port: 0 });
 
@@ -13,7 +14,7 @@ function registration(parts: Partial<ServiceRegistration> = {}): ServiceRegistra
 
 describe('the sidecar proxy of a service', () => {
   it('gets its settings from the service', () => {
-    const [own, proxy] = withSidecar(registration(), new Map());
+    const [own, proxy] = withSidecar(registration(), new Map(), PORTS);
     expect(own).toEqual({ service: web, checks: [], token: 't', replaceExistingChecks: false });
     expect(proxy).toEqual({
       token: 't',
@@ -44,6 +45,7 @@ describe('the sidecar proxy of a service', () => {
       withSidecar(
         registration(),
         new Map(services.map(([id, port]) => [id, serviceWith({ id, service: id, port })])),
+        PORTS,
       )[1]?.service.port;
     expect(
       portOf([
@@ -71,6 +73,7 @@ describe('the sidecar proxy of a service', () => {
     const both = withSidecar(
       registration({ sidecar: { service: told, checks, token: 's' } }),
       new Map(),
+      PORTS,
     );
     expect(both[1]).toMatchObject({
       token: 's',
@@ -83,8 +86,30 @@ describe('the sidecar proxy of a service', () => {
     });
   });
 
+  it('has the weights of the service', () => {
+    const weights = { passing: 9, warning: 2 };
+    const [, proxy] = withSidecar(registration({ service: { ...web, weights } }), new Map(), PORTS);
+    expect(proxy?.service.weights).toEqual(weights);
+  });
+
+  it.each([
+    [{ Config: { bind_address: '10.0.0.7', bind_port: 22_000 } }, '', '10.0.0.7:22000'],
+    [{ Config: { bind_address: '0.0.0.0' } }, '203.0.113.9', '127.0.0.1:21000'],
+    [{ Config: { bind_address: '::1' } }, '', '[::1]:21000'],
+    [{ LocalServiceAddress: '172.17.0.2' }, '', '127.0.0.1:21000'],
+    [{}, '10.0.0.9', '10.0.0.9:21000'],
+  ])('with %j and the address "%s" is checked at %s', (settings, address, tcp) => {
+    const proxy = {
+      destinationServiceName: '',
+      destinationServiceId: '',
+      settings: JSON.stringify(settings),
+    };
+    const sidecar = { service: { ...empty, address, proxy }, checks: [], token: '' };
+    expect(withSidecar(registration({ sidecar }), new Map(), PORTS)[1]?.checks[0]?.tcp).toBe(tcp);
+  });
+
   it('is removed with the service, unless it belongs to another one', () => {
-    const [, proxy] = withSidecar(registration(), new Map());
+    const [, proxy] = withSidecar(registration(), new Map(), PORTS);
     if (proxy === undefined) throw new Error('there is a proxy');
     const services = new Map([[proxy.service.id, proxy.service]]);
     expect(sidecarIdsOf('web-1', services)).toEqual(['web-1-sidecar-proxy']);

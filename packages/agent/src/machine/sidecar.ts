@@ -1,18 +1,18 @@
+import { listenPlaceOf, placeText } from '@konsul/mesh/core';
 import type { CheckRegistration } from '../config/definitions.js';
+import type { PortSettings } from '../config/network-settings.js';
 import type { ServiceRegistration } from '../features/agent/local-agent.js';
 import { CONNECT_PROXY } from '../features/catalog/mesh.js';
 import type { ServiceDefinition, ServiceProxy } from '../features/catalog/model.js';
 import { proxySettings } from '../features/catalog/proxy-view.js';
 
 const SUFFIX = '-sidecar-proxy';
-/**
- * Range of the ports for sidecar proxies whose port is not configured. Source: Consul's defaults.
- */
-const PORT_MIN = 21_000;
-const PORT_MAX = 21_255;
 const LISTENING_INTERVAL_MS = 10_000;
 /** The name of the default check that tests the port of a sidecar proxy. */
 export const SIDECAR_LISTENING = 'Connect Sidecar Listening';
+
+/** The range of the ports for sidecar proxies that name none. */
+export type SidecarPorts = Pick<PortSettings, 'sidecarMinPort' | 'sidecarMaxPort'>;
 
 type Services = ReadonlyMap<string, ServiceDefinition>;
 
@@ -25,10 +25,11 @@ type Services = ReadonlyMap<string, ServiceDefinition>;
 export function withSidecar(
   registration: ServiceRegistration,
   services: Services,
+  ports: SidecarPorts,
 ): readonly ServiceRegistration[] {
   const { sidecar: told, ...own } = registration;
   if (told === undefined) return [own];
-  const service = definitionOf(own.service, told.service, services);
+  const service = definitionOf(own.service, told.service, (id) => freePort(id, services, ports));
   return [
     own,
     {
@@ -40,9 +41,24 @@ export function withSidecar(
   ];
 }
 
+/** Why the sidecar proxy of a service has no port; undefined: it has one, or does not exist. */
+export function sidecarPortProblem(
+  sidecar: ServiceDefinition | undefined,
+  ports: SidecarPorts,
+): string | undefined {
+  if (sidecar?.port !== 0) return undefined;
+  const range = `ports.sidecar_min_port (${ports.sidecarMinPort}) to ports.sidecar_max_port (${ports.sidecarMaxPort})`;
+  return `the sidecar names no port, and none is free from ${range}`;
+}
+
+/** The id of the sidecar proxy of a service. */
+export function sidecarIdOf(serviceId: string): string {
+  return `${serviceId}${SUFFIX}`;
+}
+
 /** The sidecar proxies that must be removed together with a service. */
 export function sidecarIdsOf(id: string, services: Services): readonly string[] {
-  const found = services.get(`${id}${SUFFIX}`);
+  const found = services.get(sidecarIdOf(id));
   const isOwn = found?.kind === CONNECT_PROXY && found.proxy?.destinationServiceId === id;
   return isOwn ? [found.id] : [];
 }
@@ -50,10 +66,10 @@ export function sidecarIdsOf(id: string, services: Services): readonly string[] 
 function definitionOf(
   parent: ServiceDefinition,
   told: ServiceDefinition,
-  services: Services,
+  portFor: (id: string) => number,
 ): ServiceDefinition {
   const parentId = parent.id || parent.service;
-  const id = `${parentId}${SUFFIX}`;
+  const id = sidecarIdOf(parentId);
   return {
     ...told,
     id,
@@ -62,7 +78,10 @@ function definitionOf(
     tags: told.tags.length > 0 ? told.tags : parent.tags,
     meta: Object.keys(told.meta).length > 0 ? told.meta : parent.meta,
     address: told.address || parent.address,
-    port: told.port || freePort(id, services),
+    port: told.port || portFor(id),
+    // Callers choose among the proxies, so these must have the weights of their instances.
+    weights:
+      told.weights.passing === 1 && told.weights.warning === 1 ? parent.weights : told.weights,
     proxy: proxyOf({ ...parent, id: parentId }, told.proxy),
   };
 }
@@ -71,12 +90,13 @@ function definitionOf(
  * The port that the proxy already has, or else the lowest free one. Returns 0 if there is none; the
  * registration is then refused.
  */
-function freePort(id: string, services: Services): number {
-  const isInRange = (port: number): boolean => port >= PORT_MIN && port <= PORT_MAX;
+function freePort(id: string, services: Services, ports: SidecarPorts): number {
+  const { sidecarMinPort: min, sidecarMaxPort: max } = ports;
+  const isInRange = (port: number): boolean => min > 0 && port >= min && port <= max;
   const former = services.get(id)?.port ?? 0;
   if (isInRange(former)) return former;
   const taken = new Set(Array.from(services.values(), ({ port }) => port));
-  for (let port = PORT_MIN; isInRange(port); port += 1) if (!taken.has(port)) return port;
+  for (let port = min; isInRange(port); port += 1) if (!taken.has(port)) return port;
   return 0;
 }
 
@@ -95,17 +115,28 @@ function proxyOf(parent: ServiceDefinition, told: ServiceProxy | undefined): Ser
 }
 
 /**
- * The two default checks of a sidecar proxy: one tests that its port accepts connections, the other
+ * The two default checks of a sidecar proxy: one connects to where the proxy listens, the other
  * copies the health of its service.
  */
-function defaultChecks({ address, port, proxy }: ServiceDefinition): readonly CheckRegistration[] {
-  const local = proxySettings(proxy)['LocalServiceAddress'];
-  const host = address || (typeof local === 'string' ? local : '127.0.0.1');
+function defaultChecks({
+  id,
+  address,
+  port,
+  proxy,
+}: ServiceDefinition): readonly CheckRegistration[] {
+  const place = listenPlaceOf({
+    ID: id,
+    Address: address,
+    Port: port,
+    Proxy: proxySettings(proxy),
+  });
+  const listen = typeof place === 'object' ? place : { host: address, port };
+  const host = ['', '0.0.0.0', '::'].includes(listen.host) ? '127.0.0.1' : listen.host;
   const parentId = proxy?.destinationServiceId ?? '';
   return [
     {
       name: SIDECAR_LISTENING,
-      tcp: `${host.includes(':') ? `[${host}]` : host}:${port}`,
+      tcp: placeText({ host, port: listen.port }),
       intervalMs: LISTENING_INTERVAL_MS,
     },
     { name: `Connect Sidecar Aliasing ${parentId}`, aliasService: parentId },

@@ -55,7 +55,10 @@ const anyCheck: ValueKind<Fragment<CheckRegistration>> = section<CheckRegistrati
     meaning: 'A service of the operating system.',
     refused: 'services of the operating system are not looked at; run a program with args',
   },
-  ...idle('there is one namespace', { namespace: 'Where it belongs.' }),
+  ...idle('there is one namespace', {
+    namespace: 'Where it belongs.',
+    partition: 'Where it belongs.',
+  }),
 });
 
 /** A check inside a service. */

@@ -6,7 +6,7 @@ import type {
   ConfiguredService,
   ConfiguredServiceAddress,
 } from '../definitions.js';
-import { serviceFields } from '../service-fields.js';
+import { serviceFields, WAN_FEDERATION_KEY } from '../service-fields.js';
 import { check } from './check-keys.js';
 import { datacenterName } from './name-values.js';
 import { plainKeys } from './plain-keys.js';
@@ -37,26 +37,35 @@ const taggedAddress: ValueKind<ConfiguredServiceAddress> = refined(
 
 const META_PAIR_COUNT_MAX = 64;
 
+type Meta = ValueKind<Readonly<Record<string, string>>>;
+
 /** Validates metadata: at most 64 key-value pairs, with Consul's rules for keys. */
-export const meta: ValueKind<Readonly<Record<string, string>>> = refined(textMap(), (schema) =>
-  schema.superRefine((pairs, context) => {
-    const entries = Object.entries(pairs);
-    if (entries.length > META_PAIR_COUNT_MAX) {
-      const message = `must have at most ${META_PAIR_COUNT_MAX} pairs, got ${entries.length}`;
-      context.addIssue({ code: 'custom', message });
-    }
-    for (const [key, entry] of entries) {
-      if (!/^[A-Za-z0-9_-]{1,128}$/.test(key) || key.startsWith('consul-')) {
-        const message = `key ${JSON.stringify(key)} must be 1 to 128 of A-Z a-z 0-9 _ - and not begin with consul-`;
+const metaAllowing = (reservedKey?: string): Meta =>
+  refined(textMap(), (schema) =>
+    schema.superRefine((pairs, context) => {
+      const entries = Object.entries(pairs);
+      if (entries.length > META_PAIR_COUNT_MAX) {
+        const message = `must have at most ${META_PAIR_COUNT_MAX} pairs, got ${entries.length}`;
         context.addIssue({ code: 'custom', message });
       }
-      if (entry.length > 512) {
-        const message = `value of ${JSON.stringify(key)} must have at most 512 characters, got ${entry.length}`;
-        context.addIssue({ code: 'custom', message });
+      for (const [key, entry] of entries) {
+        if (
+          !/^[A-Za-z0-9_-]{1,128}$/.test(key) ||
+          (key.startsWith('consul-') && key !== reservedKey)
+        ) {
+          const message = `key ${JSON.stringify(key)} must be 1 to 128 of A-Z a-z 0-9 _ - and not begin with consul-`;
+          context.addIssue({ code: 'custom', message });
+        }
+        if (entry.length > 512) {
+          const message = `value of ${JSON.stringify(key)} must have at most 512 characters, got ${entry.length}`;
+          context.addIssue({ code: 'custom', message });
+        }
       }
-    }
-  }),
-);
+    }),
+  );
+
+/** The metadata of a node. */
+export const meta: Meta = metaAllowing();
 
 type Weights = NonNullable<ConfiguredService['weights']>;
 
@@ -104,8 +113,16 @@ const commonKeys: KeyTable<Omit<ConfiguredService, 'connect'>> = {
   address: ['address', text(), 'Address of the service.', { otherwise: 'the address of the node' }],
   port: ['port', whole(0, 65_535), 'Port of the service.'],
   tagged_addresses: ['taggedAddresses', mapOf(taggedAddress), 'Further addresses, such as `wan`.'],
-  meta: ['meta', meta, 'Names and values shown in the catalogue, at most 64.'],
-  weights: ['weights', weights, 'Weights of the instance in the SRV records of DNS answers.'],
+  meta: [
+    'meta',
+    metaAllowing(WAN_FEDERATION_KEY),
+    'Names and values shown in the catalogue, at most 64.',
+  ],
+  weights: [
+    'weights',
+    weights,
+    'Weights of the instance in the SRV records of DNS answers. Proxies, gateways and `@konsul/discovery` divide new connections by `passing`.',
+  ],
   ...plainKeys(serviceFields),
   token: ['token', secret(), 'Token that registers it.', { otherwise: 'that of the agent' }],
   check: ['checks', blocks(check), 'A health check.'],

@@ -37,8 +37,6 @@ import {
 
 const NO_COMMAND_PORT = 'commands use the HTTP API';
 const NO_GRPC = 'nothing is served by gRPC';
-const FIXED_SIDECAR_PORTS =
-  'the agent chooses from 21000 to 21255; set `port` in `sidecar_service` for another one';
 const NO_MESH = 'the built-in proxy has no such setting';
 
 /**
@@ -52,10 +50,6 @@ export const ports: ValueKind<Fragment<PortSettings>> = section<PortSettings>({
   ...plainKeys(portFields),
   ...idle(NO_GRPC, { grpc: 'gRPC.', grpc_tls: 'gRPC with TLS.' }),
   ...idle(NO_COMMAND_PORT, { rpc: 'Port for the command line of Consul before 0.8.' }),
-  ...idle(FIXED_SIDECAR_PORTS, {
-    sidecar_min_port: 'First port of proxies.',
-    sidecar_max_port: 'Last port of proxies.',
-  }),
   ...idle(NO_MESH, {
     expose_min_port: 'First port of exposed checks.',
     expose_max_port: 'Last port of exposed checks.',

@@ -1,8 +1,11 @@
 import type { ProxyDocument } from '../definitions.js';
 import { type Fragment, section } from './section.js';
-import { blocks, flag, freeMap, text, type ValueKind, whole } from './values.js';
+import { blocks, flag, freeMap, text, textLike, type ValueKind, whole } from './values.js';
 
 const port = (): ValueKind<number> => whole(0, 65_535);
+
+const onlyDefault = (): ValueKind<string> =>
+  textLike(/^(default)?$/, '"default", since there is no other');
 
 const meshGateway: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   mode: [
@@ -15,10 +18,12 @@ const meshGateway: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
 const upstream: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   destination_type: ['DestinationType', text(), '`service` or `prepared_query`.'],
   destination_name: ['DestinationName', text(), 'Name of the service or query.'],
+  destination_namespace: ['DestinationNamespace', onlyDefault(), 'May only be `default`.'],
+  destination_partition: ['DestinationPartition', onlyDefault(), 'May only be `default`.'],
   destination_peer: [
     'DestinationPeer',
     text(),
-    'A peered cluster. Konsul has no peering, so the built-in proxy refuses such an upstream.',
+    'A peered cluster. Konsul has no peering, so the built-in proxy opens no port for such an upstream.',
   ],
   datacenter: ['Datacenter', text(), 'Datacenter of the upstream service.'],
   local_bind_address: [
@@ -50,6 +55,7 @@ const exposedPath: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
   path: ['Path', text(), 'The path of the calls.'],
   local_path_port: ['LocalPathPort', port(), 'Port on which the service serves the path.'],
   protocol: ['Protocol', text(), '`http` or `http2`.'],
+  parsed_from_check: ['ParsedFromCheck', flag(), 'The path is that of a health check.'],
 });
 
 const expose: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocument>({
@@ -111,5 +117,10 @@ export const proxyKeys: ValueKind<Fragment<ProxyDocument>> = section<ProxyDocume
     'AccessLogs',
     freeMap(),
     'Settings for access logs. The built-in proxy ignores them.',
+  ],
+  envoy_extensions: [
+    'EnvoyExtensions',
+    blocks(freeMap()),
+    'Extensions of Envoy. The built-in proxy ignores them.',
   ],
 });
