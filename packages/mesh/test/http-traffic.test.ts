@@ -69,6 +69,17 @@ describe('HTTP/1 under an intention with permissions', () => {
     );
   });
 
+  test('a large request is read while a large answer is still being sent', async () => {
+    const large = 'x'.repeat(300_000);
+    const service = createServer(async (request, response) => {
+      response.end((await text(request)) === '' ? large : '');
+    });
+    const { port } = await guarded(service);
+    const upload = get('/public', `Content-Length: ${large.length}\r\n`) + large;
+    const answer = await exchange(port, (get('/public') + upload).repeat(20));
+    expect(answer.match(/(?<=HTTP\/1\.1 )\d+/g)).toEqual(Array(40).fill('200'));
+  });
+
   const upgrade = (path: string, to = 'websocket'): string =>
     get(path, `Connection: Upgrade\r\nUpgrade: ${to}\r\n`);
   /** A service that echoes after a 101, which it gives unless the path ends in `refused`. */

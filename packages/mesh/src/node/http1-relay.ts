@@ -94,6 +94,9 @@ export class Http1Relay {
       agent.destroy();
     });
     this.#server.emit('connection', socket);
+    // A listener makes Node feed its parser from the stream. Read directly, TLS delivers further
+    // records to a parser that waits for the previous answer to be sent, which fails the request.
+    socket.on('data', () => undefined);
   }
 
   /**

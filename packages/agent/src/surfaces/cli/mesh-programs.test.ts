@@ -58,6 +58,7 @@ function hostWithLeaves(leaves: readonly object[], onLast = (_: FakeHost): void 
   const host: FakeHost = new FakeHost({
     ...ANSWERS,
     'GET /v1/config/service-resolver': [],
+    'GET /v1/config/service-splitter': [],
     get 'GET /v1/agent/connect/ca/leaf/me'() {
       if (left.length === 1) onLast(host);
       return left.shift() ?? { status: 403, text: 'asked too often' };
