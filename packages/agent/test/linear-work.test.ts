@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { instancesOfService, withChecks } from '../src/features/catalog/services.js';
 import { explainService } from '../src/features/explain/explain-service.js';
+import { intentionMatch } from '../src/features/intentions/endpoints.js';
 import { sessionTable } from '../src/features/sessions/table.js';
 import { countServices } from '../src/features/ui/counted-services.js';
 import { allOf } from '../src/store/sifted.js';
@@ -90,4 +91,21 @@ test.each<[string, number, (id: string) => Command]>([
   });
   expect(visits).toBeLessThan(VISITS_MAX);
   expect(treeOf(log.state, sessionTable).size).toBe(sessionCount);
+});
+
+test('the work is linear when the proxy of each service reads its intentions', () => {
+  const log = new StateLog();
+  for (const name of [...ids, '*']) {
+    const content = { Sources: [{ Name: 'shop', Action: 'allow' }] };
+    const entry = { kind: 'service-intentions', name, content };
+    log.apply({ type: 'config-set', entry, isConditional: false, expectedIndex: 0 });
+  }
+  const visits = countVisitedRows(() => {
+    for (const id of ids) {
+      const query = { by: 'destination', names: [id.toUpperCase()] };
+      const { value } = intentionMatch.read(log.state, query, ignoredWatches);
+      expect(value.map(({ destination }) => destination)).toEqual([id, '*']);
+    }
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
 });

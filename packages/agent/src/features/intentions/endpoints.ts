@@ -85,6 +85,22 @@ function allIntentions(
   return { index, value: inOrder(value.flatMap(intentionsOf)) };
 }
 
+/**
+ * The intentions for some destinations and for `*`. It watches only their entries: every proxy waits
+ * on such a read, and would otherwise wake at each change of any intention.
+ */
+function intentionsTo(
+  state: State,
+  names: readonly string[],
+  watch: WatchSet,
+): { readonly index: number; readonly value: readonly Intention[] } {
+  const keys = new Set([...names, WILDCARD].map((name) => entryKey(INTENTIONS_KIND, name)));
+  const entries = [...keys].flatMap(
+    (key) => treeOf(state, configTable).getWatched(key, watch) ?? [],
+  );
+  return { index: tablesIndex(state, configTable), value: inOrder(entries.flatMap(intentionsOf)) };
+}
+
 /** Every intention that the caller may see, in order of precedence. */
 export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
   name: 'Intention.List',
@@ -115,9 +131,9 @@ export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = 
   request: matchCodec,
   response: intentionsCodec,
   read(state, { by, names }, watch) {
+    if (by !== 'source') return intentionsTo(state, names, watch);
     const { index, value } = allIntentions(state, watch);
-    const end = by === 'source' ? 'source' : 'destination';
-    return { index, value: value.filter((one) => names.some((name) => concerns(one, end, name))) };
+    return { index, value: value.filter((one) => names.some((name) => concerns(one, by, name))) };
   },
 };
 
@@ -149,14 +165,9 @@ export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = 
   }),
   response: intentionsCodec,
   read(state, { source, destination }, watch) {
-    // Watch only the two config entries that can affect the result: the destination's and the
-    // wildcard's. Watching more would wake blocking queries at every change.
-    const entries = [destination, WILDCARD].map((name) =>
-      treeOf(state, configTable).getWatched(entryKey(INTENTIONS_KIND, name), watch),
-    );
-    const known = entries.flatMap((entry) => (entry === undefined ? [] : intentionsOf(entry)));
-    const first = inOrder(known).find((one) => concerns(one, 'source', source));
-    return { index: tablesIndex(state, configTable), value: first === undefined ? [] : [first] };
+    const { index, value } = intentionsTo(state, [destination], watch);
+    const first = value.find((one) => concerns(one, 'source', source));
+    return { index, value: first === undefined ? [] : [first] };
   },
 };
 
