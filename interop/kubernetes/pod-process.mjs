@@ -25,7 +25,8 @@ export async function startPodProcess(pod, network, { api, directory, hostsPath 
     const folder = join(root, basename(mount.mountPath));
     mkdirSync(folder, { recursive: true });
     for (const [file, text] of await filesOf(volume, read)) {
-      writeFileSync(join(folder, file), text.replaceAll(`"${MOUNT_ROOT}`, `"${root}`));
+      const moved = text.replaceAll(`"${MOUNT_ROOT}`, `"${root}`);
+      writeFileSync(join(folder, file), moved, { mode: 0o640 });
     }
   }
   const fields = { 'status.podIP': network.address, 'spec.nodeName': pod.spec.nodeName };

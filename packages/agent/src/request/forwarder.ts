@@ -213,10 +213,7 @@ export class Forwarder {
       news.listen();
       if (found.leader === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
       const server = { ...found.leader, datacenter: this.#options.datacenter };
-      if (!isRepeatable(call.endpoint)) return await this.#send(call, server);
-      return await whileLeading(found.leader, source, call.signal, (signal) =>
-        this.#send(call, server, { signal }),
-      );
+      return await whileLeading(found.leader, source, call, (how) => this.#send(call, server, how));
     };
     try {
       return await this.#writes.outcome(call, this.#retrying(call, attempt, news));

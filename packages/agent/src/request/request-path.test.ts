@@ -82,7 +82,10 @@ class FakeRole implements ServerRole {
   }
 }
 
-type Reply = (envelope: RequestEnvelope, peer: Peer) => Uint8Array | Error | 'silence';
+type Reply = (
+  envelope: RequestEnvelope,
+  peer: Peer,
+) => Uint8Array | Error | 'silence' | 'no-connection';
 
 class FakePool {
   readonly calls: { peer: Peer; envelope: RequestEnvelope; deadlineMs: number }[] = [];
@@ -93,7 +96,8 @@ class FakePool {
     if (isMalformed(envelope)) return Promise.reject(new Error(envelope.reason));
     this.calls.push({ peer, envelope, deadlineMs: options.deadlineMs ?? 0 });
     const reply = this.reply(envelope, peer);
-    if (reply === 'silence') {
+    if (reply === 'silence') options.onSent?.();
+    if (reply === 'silence' || reply === 'no-connection') {
       return new Promise((_, reject) => {
         options.signal?.addEventListener('abort', () => reject(new RpcError('CANCELLED', '')));
       });
@@ -344,6 +348,20 @@ describe('on a follower', () => {
     expect(pool.calls.map(({ peer }) => peer.host)).toEqual(['127.0.0.1', '127.0.0.2']);
     expect(role.leaderListeners.size).toBe(0);
   });
+
+  test.each([
+    ['no-connection', ['127.0.0.1', '127.0.0.2']],
+    ['silence', ['127.0.0.1']],
+  ] as const)(
+    'a write moves to the next leader only if it was not sent: %s',
+    async (reply, hosts) => {
+      pool.reply = () => reply;
+      void createPath({ isServer: true }).write(kvApply, put('k', 'v'));
+      role.lead({ leaderEndpoint: { host: '127.0.0.2', port: 8300 } });
+      await new Promise((resolve) => setImmediate(resolve));
+      expect(pool.calls.map(({ peer }) => peer.host)).toEqual(hosts);
+    },
+  );
 
   test('a stale read works without a leader if the server has ever heard from one', async () => {
     role.leaderEndpoint = undefined;

@@ -1,4 +1,6 @@
+import type { Attempt } from '@konsul/federation-router';
 import type { Endpoint } from '@konsul/runtime';
+import { type Call, isRepeatable } from './call.js';
 import { RequestError } from './request-error.js';
 
 /** Tells a server where its leader is. */
@@ -13,29 +15,35 @@ export interface LeaderWatch {
 }
 
 /**
- * Runs a repeatable call to a leader, and cancels it when another server takes over. A leader that
- * is frozen or cut off closes no connection, so the call would wait until the keep-alive fails.
+ * Runs a call to a leader, and cancels it when another server takes over, unless it was sent and
+ * must not run twice. A leader that is frozen, cut off or gone neither closes nor refuses
+ * connections, so the call would wait until the keep-alive or the dial times out.
  *
  * Rejects with RequestError NO_LEADER in that case, after which the caller tries again.
  */
 export async function whileLeading<Result>(
   leader: Endpoint,
   { address, onChanged }: LeaderWatch,
-  signal: AbortSignal | undefined,
-  send: (signal: AbortSignal) => Promise<Result>,
+  { endpoint, signal }: Call,
+  send: (attempt: Attempt) => Promise<Result>,
 ): Promise<Result> {
   const attempt = new AbortController();
   const cancel = (): void => attempt.abort();
+  let mayCancel = true;
+  const onSent = (): void => {
+    mayCancel = isRepeatable(endpoint);
+  };
   const stopListening = onChanged(() => {
+    if (!mayCancel) return;
     const present = address();
     if (present?.host !== leader.host || present.port !== leader.port) cancel();
   });
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
   try {
-    return await send(attempt.signal);
+    return await send({ signal: attempt.signal, onSent });
   } catch (cause) {
-    if (!attempt.signal.aborted || signal?.aborted === true) throw cause;
+    if (!attempt.signal.aborted || !mayCancel || signal?.aborted === true) throw cause;
     throw new RequestError('NO_LEADER', 'No cluster leader', { cause });
   } finally {
     stopListening();
