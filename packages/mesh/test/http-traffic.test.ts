@@ -69,6 +69,12 @@ describe('HTTP/1 under an intention with permissions', () => {
     );
   });
 
+  test('the answer to HEAD may announce trailers', async () => {
+    const head = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nTrailer: X-Sum\r\n\r\n';
+    const { port } = await guarded(createServer(({ socket }) => socket.write(head)));
+    expect(await exchange(port, get('/public').replace('GET', 'HEAD'))).toContain(' 200 ');
+  });
+
   test('a large request is read while a large answer is still being sent', async () => {
     const large = 'x'.repeat(300_000);
     const service = createServer(async (request, response) => {

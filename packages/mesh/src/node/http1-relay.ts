@@ -188,7 +188,7 @@ function respond(given: IncomingMessage, response: ServerResponse, sent: ClientR
     // Drop `Transfer-Encoding: chunked` and let Node choose the framing, since an HTTP/1.0 caller
     // can read neither chunks nor trailers.
     const isChunked = given.headers['transfer-encoding'] === 'chunked';
-    const hasTrailers = isChunked && response.useChunkedEncodingByDefault;
+    const hasTrailers = isChunked && response.useChunkedEncodingByDefault && sent.method !== 'HEAD';
     const without = [
       ...(isChunked ? ['transfer-encoding'] : []),
       ...(hasTrailers ? [] : ['trailer']),
