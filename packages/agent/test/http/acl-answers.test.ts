@@ -307,3 +307,13 @@ test('an intention may have the empty fields that older clients send, and no oth
     body: 'Request decode failed: DefaultPort is not supported',
   });
 });
+
+test('deleting an intention that is hidden from the token is refused, not reported as done', async () => {
+  const intention = { SourceName: 'web', DestinationName: 'db', Action: 'allow' };
+  const created = await call('POST', '/v1/connect/intentions', 'root', intention);
+  const path = `/v1/connect/intentions/${(parse(created) as { ID: string }).ID}`;
+  const secret = closed.tokenWith('service "api" { policy = "write" }');
+  expect(await call('DELETE', path, secret)).toMatchObject({ status: 403 });
+  expect(await call('DELETE', path, 'root')).toMatchObject({ status: 200 });
+  expect(await call('DELETE', path, secret)).toMatchObject({ status: 200 });
+});

@@ -3,6 +3,7 @@ import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import { uuidObjection } from '../../kit/http/uuid.js';
+import type { RequestOptions } from '../../request/gateway.js';
 import type { ConfigEntry } from '../config-entries/table.js';
 import type { RouteContext } from '../route-context.js';
 import { readDefinition } from './body.js';
@@ -104,26 +105,35 @@ function refuseDuplicate(
 async function findById(
   { gateway }: RouteContext,
   request: ApiRequest,
+  options: RequestOptions = request.options,
 ): Promise<Intention | undefined> {
   const id = request.parameter('id').toLowerCase();
   const objection = uuidObjection(id);
   if (objection !== undefined) {
     throw new HttpError(400, `failed intention lookup: index error: ${objection}`);
   }
-  const { value } = await gateway.read(intentionList, EVERY_INTENTION, request.options);
+  const { value } = await gateway.read(intentionList, EVERY_INTENTION, options);
   return value.find((one) => one.id !== '' && one.id.toLowerCase() === id);
 }
 
 /**
- * Finds the intention to change. Refuses a caller who may not read any intentions. To such a caller
- * every intention looks missing, so a deletion would wrongly report success.
+ * Finds the intention to change. Refuses a caller from whom it may be hidden: to such a caller it
+ * looks missing, so a deletion would wrongly report success.
  */
 async function findToChange(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<Intention | undefined> {
-  const found = await findById(context, request);
+  let isAnyHidden = false;
+  const onTrimmed = (): void => {
+    isAnyHidden = true;
+  };
+  const found = await findById(context, request, { ...request.options, onTrimmed });
   if (found !== undefined) return found;
+  if (isAnyHidden) {
+    throw new HttpError(403, 'Permission denied: no intention that the token may read has this id');
+  }
+  // Callers without a token are not told of hidden items.
   const anyOfThem = { by: 'destination', names: [WILDCARD] };
   await context.gateway.read(intentionMatch, anyOfThem, request.options);
   return undefined;
