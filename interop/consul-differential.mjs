@@ -68,6 +68,8 @@ async function compare(sides, count) {
       tally.succeeded += 1;
       choices.remember(Object.values(operation.creates ?? {}));
     }
+    const isRemoval = /(delete|destroy)$/.test(operation.kind) && operation.path !== undefined;
+    if (isRemoval && consul.status !== 403) choices.forget(operation.path);
     for (const found of differencesOf(consul, konsul, operation)) {
       const difference = { ...found, operation, answers: { consul, konsul } };
       const known = knownDifferences.find(

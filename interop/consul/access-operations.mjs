@@ -73,7 +73,7 @@ function intention(c) {
 
 /** Entries name services of their own, because DNS follows resolvers here and not in Consul. */
 const meshService = (c) => c.pick('cart', 'shop');
-const ENTRY_KINDS = ['service-defaults', 'proxy-defaults', 'service-resolver', 'service-splitter'];
+const ENTRY_KINDS = ['service-defaults', 'proxy-defaults', 'service-resolver'];
 
 function entryPath(c) {
   const kind = c.pick(...ENTRY_KINDS);
@@ -125,7 +125,7 @@ export const accessOperations = {
       return get(`connect/intentions/check?source=${source}&destination=${destination}`);
     },
   ],
-  'config write': [25, (c) => put(`config${c.pick('', '', '?cas=0', '?cas=1')}`, entry(c))],
+  'config write': [25, (c) => put(`config${c.pick('', '', '', '', '?cas=0', '?cas=1')}`, entry(c))],
   'config delete': [8, (c) => remove(entryPath(c))],
   'config read': [20, (c) => get(entryPath(c))],
   'config list': [12, (c) => get(`config/${c.pick(...ENTRY_KINDS)}`)],

@@ -10,7 +10,8 @@ export const service = (c) => c.pick('web', 'web', 'db', 'api', 'none');
 export const tag = (c) => c.pick('v1', 'v2', 'a.b');
 const status = (c) => c.pick('passing', 'passing', 'passing', 'warning', 'critical');
 const instance = (c) => c.pick(...Object.keys(INSTANCES));
-const checkId = (c) => c.pick('disk', 'serfHealth', `${instance(c)}-up`);
+// No check is named `serfHealth`: leaders remove such nodes, each at its own time.
+const checkId = (c) => c.pick('disk', 'load', `${instance(c)}-up`);
 
 export function nodeFields(c, Node, metaField) {
   return {
@@ -20,9 +21,10 @@ export function nodeFields(c, Node, metaField) {
   };
 }
 
-function serviceFields(c) {
+function serviceFields(c, id) {
+  // Two instances on one node have different ports, or chance would choose their SRV record.
   return {
-    ...{ Port: c.pick(80, 8080), Tags: c.some('v1', 'v2', 'a.b') },
+    ...{ Port: c.pick(80, 8080) + Number(id.endsWith('2')), Tags: c.some('v1', 'v2', 'a.b') },
     ...c.maybe(40, { Address: c.pick('10.1.0.1', '10.1.0.2', 'fd00::11', 'db.example.com') }),
     ...c.maybe(30, { Meta: { version: c.pick('1', '2') } }),
     ...c.maybe(30, { Weights: { Passing: c.pick(1, 9), Warning: c.pick(0, 1, 3) } }),
@@ -32,19 +34,20 @@ function serviceFields(c) {
 
 export function catalogService(c) {
   const ID = instance(c);
-  return { ID, Service: INSTANCES[ID], ...serviceFields(c) };
+  return { ID, Service: INSTANCES[ID], ...serviceFields(c, ID) };
 }
 
 export function catalogCheck(c, CheckID = checkId(c)) {
+  const ServiceID = CheckID.replace(/-up$/, '');
   return {
     ...{ CheckID, Name: CheckID, Status: status(c) },
-    ...(CheckID.endsWith('-up') ? { ServiceID: CheckID.slice(0, -3) } : {}),
+    ...(ServiceID in INSTANCES ? { ServiceID, ServiceName: INSTANCES[ServiceID] } : {}),
     ...c.maybe(30, { Output: c.pick('fine', 'slow'), Notes: 'a note' }),
   };
 }
 
 function registration(c) {
-  const Service = catalogService(c);
+  const Service = { ...catalogService(c), ...c.maybe(30, { Connect: { Native: true } }) };
   return {
     ...nodeFields(c, node(c), 'NodeMeta'),
     ...c.maybe(10, { SkipNodeUpdate: true }),
@@ -52,7 +55,7 @@ function registration(c) {
       {},
       { Service },
       { Service, Check: catalogCheck(c, `${Service.ID}-up`) },
-      { Service, Checks: [catalogCheck(c, 'serfHealth'), catalogCheck(c, 'disk')] },
+      { Service, Checks: [catalogCheck(c, 'load'), catalogCheck(c, 'disk')] },
       { Check: catalogCheck(c) },
     ),
   };
@@ -80,8 +83,8 @@ function ownCheckBody(c) {
 function query(c, Name) {
   const Service = {
     Service: Name === 'any-' ? `\${${c.pick('match(1)', 'name.suffix')}}` : service(c),
-    ...c.maybe(40, { OnlyPassing: true }),
-    ...c.maybe(40, { Tags: [c.pick('v1', '!v1', 'V2')] }),
+    ...c.maybe(25, { OnlyPassing: true }),
+    ...c.maybe(25, { Tags: [c.pick('v1', '!v1', 'V2')] }),
     ...c.maybe(15, { NodeMeta: { rack: 'a' } }),
     ...c.maybe(15, { ServiceMeta: { version: '1' } }),
     ...c.maybe(15, { IgnoreCheckIDs: ['disk'] }),
@@ -95,7 +98,7 @@ function query(c, Name) {
   };
 }
 
-const queryName = (c) => c.pick('', 'near', 'best', 'any-');
+const queryName = (c) => c.pick('', '', 'near', 'best', 'any-');
 export const askedQuery = (c) => c.pick('near', 'best', 'any-web', 'any-db', c.recent('query'));
 const byInstance = (list) => sortedBy(list, ({ Node, Service }) => `${Node.Node} ${Service.ID}`);
 const withSortedNodes = (body) => ({ ...body, Nodes: byInstance(body.Nodes) });
@@ -136,7 +139,8 @@ export const catalogOperations = {
     20,
     (c) => {
       const check = c.maybe(50, { Check: { TTL: '24h', Status: status(c) } });
-      const body = { ID: ownService(c), Name: 'own', ...serviceFields(c), ...check };
+      const ID = ownService(c);
+      const body = { ID, Name: 'own', ...serviceFields(c, ID), ...check };
       return put('agent/service/register', { ...body, EnableTagOverride: false }, asRoot);
     },
   ],
@@ -174,7 +178,7 @@ export const catalogOperations = {
     (c) => post('query', query(c, queryName(c)), { creates: { ID: c.fresh('query') } }),
   ],
   'query update': [10, (c) => put(`query/${c.recent('query')}`, query(c, queryName(c)))],
-  'query delete': [12, (c) => remove(`query/${c.surplus('query')}`)],
+  'query delete': [16, (c) => remove(`query/${c.surplus('query')}`)],
   'query read': [20, (c) => get(c.pick('query', `query/${c.recent('query')}`), byId)],
   'query execute': [40, (c) => get(`query/${askedQuery(c)}/execute`, { sorted: withSortedNodes })],
   'query explain': [10, (c) => get(`query/${askedQuery(c)}/explain`)],

@@ -72,8 +72,15 @@ export class Choices {
   /** An object to delete: mostly the oldest, so that the state stays small. */
   surplus(type) {
     const symbols = this.#symbolsOf(type);
-    if (symbols.length > IN_USE_COUNT) return symbols.shift();
-    return this.chance(20) ? this.recent(type) : UNKNOWN_ID;
+    if (symbols.length > IN_USE_COUNT) return symbols[0];
+    return this.chance(50) ? this.recent(type) : UNKNOWN_ID;
+  }
+
+  /** Stops choosing the object that a path names. */
+  forget(path) {
+    for (const [type, symbols] of this.#symbols) {
+      this.#symbols.set(type, symbols.filter((symbol) => !path.includes(symbol)));
+    }
   }
 
   /** The caller's token: mostly the one that may do everything. */

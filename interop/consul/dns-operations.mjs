@@ -7,10 +7,12 @@ const REVERSE_OF_N3 = `3.${'0.'.repeat(29)}d.f.ip6.arpa`;
 function asking(share, nameOf, ...types) {
   return [
     share,
-    (c) => ({
-      question: { name: nameOf(c), type: c.pick(...types) },
-      transport: c.pick('tcp', 'edns', 'edns', 'udp'),
-    }),
+    (c) => {
+      const type = c.pick(...types);
+      // Chance decides how many SRV records fit into a plain datagram.
+      const transport = c.pick('tcp', 'edns', type === 'SRV' ? 'edns' : 'udp');
+      return { question: { name: nameOf(c), type }, transport };
+    },
   ];
 }
 

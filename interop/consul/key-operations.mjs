@@ -54,6 +54,7 @@ function session(c) {
   const checks = c.pick(
     {},
     { Checks: [] },
+    { Checks: ['beat'] },
     { Node: node(c), NodeChecks: [] },
     { Node: node(c), Checks: [] },
     { Node: node(c), NodeChecks: ['disk'] },

@@ -13,6 +13,8 @@ const isAdded = ({ consul }) => consul === undefined;
 const isDropped = ({ konsul }) => konsul === undefined;
 const isPair = (one, other) => (found) =>
   isDeepStrictEqual([found.consul, found.konsul], [one, other]);
+const isNarrow = ({ operation }) => operation.token !== ROOT_TOKEN;
+const withoutWeight = (line) => line.replace(/^(SRV \S+ \d+ 1) \d+/, '$1 0');
 const isRecord = (line, type) => line?.startsWith(`${type} `) === true;
 const typeAsked = ({ operation }) => operation.question.type;
 const nameAsked = ({ operation }) => operation.question.name;
@@ -60,17 +62,17 @@ const laterReleases = [
         : answers.consul.error === 'ACL not found'),
   },
   {
-    reason: 'later releases say which permission is missing',
-    kind: /^txn /,
-    path: /^body\.Errors\.\*\.What$/,
-    when: ({ consul, konsul }) => consul === 'Permission denied' && konsul.startsWith(consul),
-  },
-  {
     reason: 'later releases list the secrets of tokens',
     kind: /^token list$/,
     path: /^body\.\*\.SecretID$/,
     when: (found) =>
       isAdded(found) && (found.konsul === '<hidden>') !== (found.operation.token === ROOT_TOKEN),
+  },
+  {
+    reason: 'later releases hide keys before they cut them at the separator, not afterwards',
+    kind: /^kv keys$/,
+    path: /^(body|status|index)$/,
+    when: (found) => isNarrow(found) && found.operation.path.includes('separator='),
   },
   {
     reason: 'later releases renamed the master token',
@@ -135,13 +137,6 @@ const forms = [
     when: ({ consul, konsul }) => konsul === undefined || consul === 0 || consul === '',
   },
   {
-    reason: "the error of a transaction names the server's own index",
-    kind: /^txn /,
-    path: /^body\.Errors\.\*\.What$/,
-    when: ({ consul, konsul }) =>
-      consul.replace(/index \d+ != \d+$/, '') === konsul.replace(/index \d+ != \d+$/, ''),
-  },
-  {
     reason: 'the built-in policy is described in other words',
     kind: /^policy list$/,
     path: /\.Description$/,
@@ -154,22 +149,28 @@ const forms = [
     when: isPair('1m30s', '90s'),
   },
   {
-    reason: 'a request with two faults is refused for the other one',
-    kind: /^(config write|query (ex|create|update)|session create|intention (create|read)|catalog deregister)/,
+    reason: 'an unknown token is refused first; Consul first finds another fault of the request',
+    kind: /^(config write|query |intention read)/,
     path: STATUS,
-    when: ({ consul, konsul }) => [consul, konsul].includes(403) && Math.min(consul, konsul) >= 400,
+    when: ({ consul, answers }) => consul >= 400 && answers.konsul.error === 'ACL not found',
+  },
+  {
+    reason: 'an invalid request of a caller without the right is refused for the other fault',
+    kind: /^(session create|query (create|update)|intention create|catalog deregister|config write)$/,
+    path: STATUS,
+    when: (found) => isPair(403, 500)(found) || isPair(500, 403)(found) || isPair(400, 403)(found),
+  },
+  {
+    reason: "Consul's index stays or falls although the answer has changed",
+    kind: /^(catalog node|(intention|token|role) \w+|query explain)$/,
+    path: /^index$/,
+    when: ({ konsul, answers }) => konsul === 'rose' && !answers.konsul.isRepeated,
   },
   {
     reason: 'the index of an unchanged answer rises in one server only',
-    kind: ANY,
+    kind: /^(?!kv )/,
     path: /^index$/,
     when: ({ konsul, answers }) => konsul !== 'fell' && answers.konsul.isRepeated,
-  },
-  {
-    reason: "Consul's index stays or falls where Konsul's rises with a changed answer",
-    kind: /^(catalog node|intention (match|check)|query explain)$/,
-    path: /^index$/,
-    when: ({ konsul }) => konsul === 'rose',
   },
 ];
 
@@ -190,7 +191,7 @@ const noticed = [
   },
   {
     reason: 'checks follow the tags of their service; Consul keeps the old ones',
-    kind: /^(health |agent (read|health)|query execute|txn catalog)/,
+    kind: /^(health |agent (read|health)|query execute|txn catalog|unusual)/,
     path: /\.(ServiceTags|ModifyIndex)$/,
     when: ({ parents: { konsul: check }, answers }) => {
       const { body } = answers.konsul;
@@ -243,6 +244,29 @@ const noticed = [
     when: ({ konsul, answers, operation }) =>
       /^session\/(info|renew)\/malformed$/.test(operation.path) &&
       (konsul === 404 || isDeepStrictEqual(answers.konsul.body, [])),
+  },
+  {
+    reason: 'the list of services leaves out instances on nodes that the token may not read',
+    kind: /^catalog services$/,
+    path: /^body\.\w+$/,
+    when: (found) => isDropped(found) && isNarrow(found),
+  },
+  {
+    reason: 'the source `*` does not make an intention readable',
+    kind: /^intention (list|match|read)$/,
+    path: /^(status|body\.\*|body\.\w+\.\*)$/,
+    when: (found) => {
+      const { consul, konsul, answers, operation } = found;
+      if (operation.path.endsWith('by=source&name=*')) return isPair(200, 403)(found);
+      const shown = konsul === 404 ? answers.consul.body : konsul === undefined && consul;
+      return isNarrow(found) && shown?.SourceName === '*';
+    },
+  },
+  {
+    reason: 'an intention that the token may not read is missing',
+    kind: /^intention read$/,
+    path: STATUS,
+    when: isPair(403, 404),
   },
   {
     reason: 'deleting a missing intention is no error',
@@ -356,11 +380,18 @@ const noticed = [
     kind: /^dns query$/,
     path: /^answers$/,
     when: ({ consul, konsul, parents }) => {
-      const withoutWeight = (line) => line.replace(/^(SRV \S+ \d+ 1) \d+/, '$1 0');
       return konsul === undefined
         ? parents.konsul.answers.map(withoutWeight).includes(consul)
         : parents.consul.answers.includes(withoutWeight(konsul));
     },
+  },
+  {
+    reason: 'instances with one address and port get one SRV record',
+    kind: /^dns (service|tag|query|rfc 2782)$/,
+    path: /^answers$/,
+    when: ({ consul, parents }) =>
+      isRecord(consul, 'SRV') &&
+      parents.konsul.answers.some((line) => withoutWeight(line) === withoutWeight(consul) && parents.consul.answers.includes(line)),
   },
   {
     reason: 'an unknown reverse name gets NXDOMAIN, not SERVFAIL',

@@ -68,16 +68,22 @@ export class Side {
     await this.#noteWrite(0);
   }
 
-  /** Runs an operation. @returns the facts of its answer that are compared. */
+  /**
+   * Runs an operation: a DNS `question`, the `words` of a command, or a request. The requests in
+   * `before` and `undo` surround it, and their answers are not compared.
+   *
+   * @returns the facts of its answer that are compared.
+   */
   async run(operation, number) {
     if (operation.question !== undefined) {
       return JSON.parse(this.#toSymbols(JSON.stringify(await askDns(this.host, operation))));
     }
+    for (const request of operation.before ?? []) await this.#runRequest(request);
     const isCommand = operation.words !== undefined;
     const facts = await (isCommand ? this.#runCommand(operation) : this.#runRequest(operation));
-    if (operation.undo !== undefined) await this.#runRequest(operation.undo);
-    const isRefused = facts.status >= 400 && operation.undo === undefined;
-    if (operation.method !== 'GET' && !isRefused) await this.#noteWrite(number);
+    for (const request of operation.undo ?? []) await this.#runRequest(request);
+    const isWrite = operation.method !== 'GET' && (isCommand || facts.status < 400);
+    if (isWrite || operation.undo !== undefined) await this.#noteWrite(number);
     if (facts.text === undefined) return facts;
     const { text, ...rest } = facts;
     return { ...rest, body: this.#bodyOf(this.#toSymbols(text), operation) };
@@ -116,7 +122,7 @@ export class Side {
       const child = execFile(command, all, options, (error, stdout, stderr) => {
         const exitCode = error === null ? 0 : (error.code ?? error.signal);
         const isShown = isOutputCompared && exitCode === 0;
-        resolve({ exitCode, error: stderr.trim(), ...(isShown ? { output: stdout } : {}) });
+        resolve({ exitCode, error: stderr.trim(), ...(isShown ? { output: stdout.replaceAll(/ +/g, ' ') } : {}) });
       });
       // A command may end before it reads its input.
       child.stdin.on('error', () => undefined).end(input);
@@ -137,7 +143,7 @@ export class Side {
     if (isRaw || text === '') return text;
     const body = JSON.parse(text, (key, value) => {
       if (/^(Create|Modify)Index$/.test(key) && value > 0) return this.#writeOf(value);
-      const isOwnValue = /^(CreateTime|CreatedAt|UpdatedAt|Hash|ContentHash)$/.test(key);
+      const isOwnValue = /^(CreateTime|CreatedAt|UpdatedAt|Hash|ContentHash|What)$/.test(key);
       return isOwnValue && value ? `<${key}>` : value;
     });
     return sorted(body);

@@ -13,8 +13,19 @@ const registerBriefly = (fields) =>
   put(
     'catalog/register',
     { Node: 'brief', Address: '10.0.0.9', ...fields },
-    { undo: put('catalog/deregister', { Node: 'brief' }) },
+    { undo: [put('catalog/deregister', { Node: 'brief' })] },
   );
+
+const http = { Kind: 'service-defaults', Name: 'brief', Protocol: 'http' };
+
+/** Writes an entry for a service that speaks HTTP, reads it back, and removes both. */
+function readBack(Kind, fields) {
+  const path = `config/${Kind}/brief`;
+  return get(path, {
+    before: [put('config', http), put('config', { Kind, Name: 'brief', ...fields })],
+    undo: [remove(path), remove('config/service-defaults/brief')],
+  });
+}
 
 const REQUESTS = [
   ...['kv/', 'kv/app?index=1&wait=1s', 'kv/app?wait=soon', 'kv/app?index=x', 'kv/app?dc=dc9'].map(
@@ -23,7 +34,7 @@ const REQUESTS = [
   get('kv/app?stale&consistent'),
   get('kv/app?keys&recurse'),
   put('kv/', 'one'),
-  put('kv/a%C2%A0b', 'one', { undo: put('txn', [{ KV: { Verb: 'delete', Key: 'a\u00a0b' } }]) }),
+  put('kv/a%C2%A0b', 'one', { undo: [put('txn', [{ KV: { Verb: 'delete', Key: 'a\u00a0b' } }])] }),
   put('kv/app?cas=0&acquire=x', 'one'),
   put('kv/lock/a?acquire=malformed', 'one'),
   put('kv/lock/a?acquire=', 'one'),
@@ -125,8 +136,17 @@ const REQUESTS = [
   put(
     'config',
     { Kind: 'proxy-defaults', Name: 'local' },
-    { undo: remove('config/proxy-defaults/global') },
+    { undo: [remove('config/proxy-defaults/global')] },
   ),
+  readBack('service-splitter', { Splits: [{ Weight: 100 }] }),
+  readBack('service-splitter', { Splits: [{ Weight: 140 }] }),
+  readBack('service-splitter', { Splits: [] }),
+  readBack('service-resolver', { Redirect: { Service: 'brief', Datacenter: 'dc2' } }),
+  readBack('service-resolver', { Redirect: { Service: 'other', ServiceSubset: 'none' } }),
+  readBack('service-resolver', { Subsets: { 'No Name': {} } }),
+  readBack('service-router', { Routes: [{ Match: { HTTP: { PathPrefix: '/a' } } }] }),
+  readBack('service-router', { Routes: [{ Match: { HTTP: { PathPrefix: 'a' } } }] }),
+  put('operator/autopilot/configuration?cas=0', {}),
   put('event/fire/'),
   get('status/peers'),
   get('no/route'),
