@@ -79,7 +79,10 @@ export class Choices {
   /** Stops choosing the object that a path names. */
   forget(path) {
     for (const [type, symbols] of this.#symbols) {
-      this.#symbols.set(type, symbols.filter((symbol) => !path.includes(symbol)));
+      this.#symbols.set(
+        type,
+        symbols.filter((symbol) => !path.includes(symbol)),
+      );
     }
   }
 

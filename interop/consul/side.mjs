@@ -122,7 +122,11 @@ export class Side {
       const child = execFile(command, all, options, (error, stdout, stderr) => {
         const exitCode = error === null ? 0 : (error.code ?? error.signal);
         const isShown = isOutputCompared && exitCode === 0;
-        resolve({ exitCode, error: stderr.trim(), ...(isShown ? { output: stdout.replaceAll(/ +/g, ' ') } : {}) });
+        resolve({
+          exitCode,
+          error: stderr.trim(),
+          ...(isShown ? { output: stdout.replaceAll(/ +/g, ' ') } : {}),
+        });
       });
       // A command may end before it reads its input.
       child.stdin.on('error', () => undefined).end(input);
