@@ -106,7 +106,7 @@ const forms = [
   {
     reason: 'an empty list or map is null or missing in one answer',
     kind: ANY,
-    path: /(Meta|TaggedAddresses|ServiceTags|Checks|Datacenters|MeshGateway|Expose)$|^body\.(Services|web|db|api|\*)$/,
+    path: /(Meta|TaggedAddresses|Tags|Checks|Datacenters|MeshGateway|Expose)$|^body\.(Services|web|db|api|\*)$/,
     when: ({ consul, konsul }) =>
       [consul, konsul].every((one) => typeof (one ?? null) === 'object' && isEmpty(one)),
   },
@@ -145,11 +145,12 @@ const forms = [
     reason: 'an invalid request of a caller without the right is refused for the other fault',
     kind: /^(session create|query (create|update)|intention create|catalog deregister|config write)$/,
     path: STATUS,
-    when: (found) => isPair(403, 500)(found) || isPair(500, 403)(found) || isPair(400, 403)(found),
+    when: ({ consul, konsul }) =>
+ [consul, konsul].includes(403) && [consul, konsul].some((one) => [400, 500].includes(one)),
   },
   {
     reason: "Consul's index stays or falls although the answer has changed",
-    kind: /^(catalog node|(intention|token|role) \w+|query explain)$/,
+    kind: /^(catalog node|(intention|token|role) \w+|query explain|unusual)$/,
     path: /^index$/,
     when: ({ konsul, answers }) => konsul === 'rose' && !answers.konsul.isRepeated,
   },
@@ -237,6 +238,12 @@ const noticed = [
     kind: /^catalog services$/,
     path: /^body\.\w+$/,
     when: (found) => isDropped(found) && isNarrow(found),
+  },
+  {
+    reason: "the instances of a node are hidden by their service's name; Consul judges their id",
+    kind: /^catalog node$/,
+    path: /^body\.Services\.(web|db)-\d$/,
+    when: (found) => isNarrow(found) && (isAdded(found) || isDropped(found)),
   },
   {
     reason: 'the source `*` does not make an intention readable',

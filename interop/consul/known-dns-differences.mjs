@@ -96,7 +96,7 @@ const noticed = [
   },
   {
     reason: 'a service gets an alias only if no instance has an IP address of any family',
-    kind: /^dns (service|tag|query|rfc 2782)$/,
+    kind: /^dns (service|tag|query|rfc 2782|connect)$/,
     path: DNS_PART,
     when: (found) => {
       const { answers = [], answerCount = answers.length } = found.answers.consul;
@@ -122,7 +122,7 @@ const noticed = [
   },
   {
     reason: 'instances with one address and port get one SRV record',
-    kind: /^dns (service|tag|query|rfc 2782)$/,
+    kind: /^dns (service|tag|query|rfc 2782|connect)$/,
     path: /^answers$/,
     when: ({ consul, parents }) =>
       isRecord(consul, 'SRV') &&
@@ -153,7 +153,7 @@ const noticed = [
 const chance = [
   {
     reason: 'one of several host names becomes the alias of a service',
-    kind: /^dns (service|tag|query|rfc 2782)$/,
+    kind: /^dns (service|tag|query|rfc 2782|connect)$/,
     path: /^answers$/,
     when: ({ parents: { consul, konsul } }) =>
       [consul, konsul].every(
