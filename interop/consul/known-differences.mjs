@@ -146,7 +146,7 @@ const forms = [
     kind: /^(session create|query (create|update)|intention create|catalog deregister|config write)$/,
     path: STATUS,
     when: ({ consul, konsul }) =>
- [consul, konsul].includes(403) && [consul, konsul].some((one) => [400, 500].includes(one)),
+      [consul, konsul].includes(403) && [consul, konsul].some((one) => [400, 500].includes(one)),
   },
   {
     reason: "Consul's index stays or falls although the answer has changed",
