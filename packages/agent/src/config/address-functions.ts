@@ -68,6 +68,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
  * The addresses that an agent on a wildcard address could advertise, with their description. These
  * are the private IPv4 addresses, unless the wildcard is `::` or the machine has no IPv4. Of IPv6
  * addresses, private ones are preferred; global ones count too, as many networks have no others.
+ * If that leaves several, as temporary addresses do, a single private IPv4 address is the choice.
  */
 export function advertisableAddresses(
   host: ConfigHost,
@@ -76,10 +77,12 @@ export function advertisableAddresses(
   const ipv4 = routed(host).filter(({ isIpv6 }) => !isIpv6);
   const ipv6 = routed(host).filter(({ isIpv6 }) => isIpv6);
   const texts = (entries: readonly HostAddress[]): string[] => entries.map((one) => one.address);
-  if (ipv6.length === 0 || (wildcard !== '::' && ipv4.length > 0)) {
-    return { kind: 'private IPv4', addresses: texts(ipv4.filter(isPrivate)) };
-  }
-  return { kind: 'IPv6', addresses: texts(ipv6.some(isPrivate) ? ipv6.filter(isPrivate) : ipv6) };
+  const four = texts(ipv4.filter(isPrivate));
+  const six = texts(ipv6.some(isPrivate) ? ipv6.filter(isPrivate) : ipv6);
+  const wantsIpv6 = six.length > 0 && (wildcard === '::' || ipv4.length === 0);
+  return wantsIpv6 && (six.length === 1 || four.length !== 1)
+    ? { kind: 'IPv6', addresses: six }
+    : { kind: 'private IPv4', addresses: four };
 }
 
 /** Lists the machine's addresses, for an error about a template that matches none of them. */
