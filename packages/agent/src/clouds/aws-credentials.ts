@@ -117,8 +117,8 @@ async function ofProfile(client: CloudClient, region: string): Promise<Found> {
     const profile = profiles.get(name) ?? {};
     // A profile may be its own source, and then uses its stored keys.
     if (profile['role_arn'] === undefined || chain.includes(name)) {
-      const { aws_access_key_id: id, aws_secret_access_key: secret } = profile;
-      if (id || (!named && chain.length === 0)) return [id, secret, profile['aws_session_token']];
+      const stored = storedKeys(profile);
+      if (stored[0] || (!named && chain.length === 0)) return stored;
       throw new Error(`the profile "${name}" has no keys; ${UNSUPPORTED_LOGINS}`);
     }
     const { source_profile: source, web_identity_token_file: path } = profile;
@@ -141,8 +141,14 @@ async function ofSource(profile: AwsProfile, client: CloudClient): Promise<Found
     case 'Ec2InstanceMetadata':
       return await ofInstance(client);
     default:
-      return [];
+      return storedKeys(profile);
   }
+}
+
+function storedKeys(profile: AwsProfile): Found {
+  return ['aws_access_key_id', 'aws_secret_access_key', 'aws_session_token'].map(
+    (name) => profile[name],
+  );
 }
 
 /**

@@ -42,6 +42,7 @@ describe('aws', () => {
     [`[default]\r\n${ROLE}source_profile = user`, ''],
     [`[profile ops]\n${ROLE}credential_source = Ec2InstanceMetadata`, 'ops'],
     [`[profile user]\n${ROLE}source_profile = user`, 'user'],
+    [`[profile user]\n${ROLE}`, 'user'],
   ])('assumes the role of %j', async (config, AWS_PROFILE) => {
     expect(await findWith(config, { AWS_PROFILE })).toEqual(['10.0.0.1']);
   });
