@@ -134,6 +134,7 @@ function createRecursor(
     return server === undefined ? [] : [{ ...server, host: ipaddr.parse(server.host).toString() }];
   });
   if (servers.length === 0) return undefined;
+  const streams = createTcpTransport({ host: '0.0.0.0', port: 0, metrics });
   return new DnsRecursor({
     servers,
     strategy: dns.recursorStrategy,
@@ -141,7 +142,7 @@ function createRecursor(
     rng,
     clock,
     openDatagrams: ({ host }) => {
-      if (!hasDescriptorFor('peer')) throw new Error('too many open files');
+      requireDescriptor();
       return createUdpTransport({
         host: isIPv6(host) ? '::' : '0.0.0.0',
         port: 0,
@@ -149,6 +150,16 @@ function createRecursor(
         metrics,
       });
     },
-    streams: createTcpTransport({ host: '0.0.0.0', port: 0, metrics }),
+    streams: {
+      connect(server, options) {
+        requireDescriptor();
+        return streams.connect(server, options);
+      },
+    },
   });
+}
+
+/** Each forwarded query opens a socket, so a silent recursor could use up the descriptors. */
+function requireDescriptor(): void {
+  if (!hasDescriptorFor('peer')) throw new Error('too many open files');
 }

@@ -1,0 +1,61 @@
+import type { Buffer } from 'node:buffer';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { hasDescriptorFor } from '@konsul/runtime';
+import { decode, encode, streamDecode, streamEncode } from 'dns-packet';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { loadConfig } from '../src/config/load-config.js';
+import { startAgent } from '../src/index.js';
+
+// The transports call the original function, so only the agent's own guards see the shortage.
+vi.mock('@konsul/runtime', async (original) => ({
+  ...(await original<object>()),
+  hasDescriptorFor: vi.fn(() => true),
+}));
+
+const HOST = '127.0.5.47';
+const RECURSOR_PORT = 8653;
+const QUERY = { id: 1, flags: 256, questions: [{ type: 'A' as const, name: 'example.test' }] };
+
+/** Starts a name server that answers every query without records. */
+async function startRecursor(): Promise<void> {
+  const udp = createSocket('udp4').on('message', (bytes, { address, port }) =>
+    udp.send(encode({ ...decode(bytes), type: 'response' }), port, address),
+  );
+  const tcp = createServer((socket) =>
+    socket.once('data', (bytes: Buffer) =>
+      socket.end(streamEncode({ ...streamDecode(bytes), type: 'response' })),
+    ),
+  );
+  onTestFinished(() => void [udp.close(), tcp.close()]);
+  await once(udp.bind(RECURSOR_PORT, HOST), 'listening');
+  await once(tcp.listen(RECURSOR_PORT, HOST), 'listening');
+}
+
+/** The response codes of one query by UDP and one by TCP. */
+async function responseCodes(): Promise<number[]> {
+  const udp = createSocket('udp4');
+  const tcp = connect(8600, HOST);
+  onTestFinished(() => void [udp.close(), tcp.destroy()]);
+  udp.send(encode(QUERY), 8600, HOST);
+  tcp.write(streamEncode(QUERY));
+  const [[datagram], [chunk]] = await Promise.all([once(udp, 'message'), once(tcp, 'data')]);
+  return [decode(datagram), streamDecode(chunk)].map(({ flags = 0 }) => flags & 0xf);
+}
+
+test('queries for other domains fail near the limit of open files, and then work again', async () => {
+  await startRecursor();
+  const hcl = `bind_addr = "${HOST}"\nclient_addr = "${HOST}"\nrecursors = ["${HOST}:${RECURSOR_PORT}"]`;
+  const config = await loadConfig({
+    isDev: true,
+    flags: new Map(),
+    hcl: [hcl, 'log_level = "error"'],
+  });
+  const agent = await startAgent(config);
+  onTestFinished(() => agent.stop());
+  vi.mocked(hasDescriptorFor).mockReturnValue(false);
+  expect(await responseCodes()).toEqual([2, 2]);
+  vi.mocked(hasDescriptorFor).mockReturnValue(true);
+  expect(await responseCodes()).toEqual([0, 0]);
+});
