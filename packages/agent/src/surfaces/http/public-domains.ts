@@ -76,11 +76,14 @@ wales walmart walter wang wanggou watch watches weather weatherchannel webcam we
 wedding weibo weir whoswho wien wiki williamhill win windows wine winners wme wolterskluwer
 woodside work works world wow wtc wtf xbox xerox xihuan xin xxx xyz yachts yahoo yamaxun yandex
 yodobashi yoga yokohama you youtube yun zappos zara zero zip zone zuerich
-`.split(/\s+/),
+`
+    .trim()
+    .split(/\s+/),
 );
 
 /** Whether a host name in lower-case ASCII ends in a domain under which names can be registered. */
 export function isPublicName(name: string): boolean {
   const ending = name.slice(name.lastIndexOf('.') + 1);
-  return /^(?:[a-z]{2}|xn--.*)$/.test(ending) || LISTED.has(ending);
+  // A further final dot must not hide the real ending.
+  return ending === '' || /^(?:[a-z]{2}|xn--.*)$/.test(ending) || LISTED.has(ending);
 }

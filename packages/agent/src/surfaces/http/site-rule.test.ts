@@ -44,6 +44,7 @@ test.each([
   'other.de:8500',
   'a.xn--p1ai',
   'A.COM.',
+  'a.com..',
   'notcorp.example.com',
   'consul.evil.com',
   'a b',
