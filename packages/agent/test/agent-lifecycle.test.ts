@@ -94,7 +94,7 @@ test('a leave over HTTP ends the agent with code 0', async () => {
   await expect(ask('/status/peers')).rejects.toThrow();
 });
 
-test('a server that has left over HTTP answers until a stop ends its drain time', async () => {
+test('a server that has left answers, but updates no catalogue, until a stop ends its drain time', async () => {
   const lines: string[] = [];
   const write = (line: string): void => void lines.push(line);
   agent = await startAgent(await config('performance { leave_drain_time = "1h" }'), {
@@ -107,6 +107,9 @@ test('a server that has left over HTTP answers until a stop ends its drain time'
   await expect.poll(() => outcome ?? lines.some((line) => line.includes('draining'))).toBeTruthy();
   expect(outcome).toBeUndefined();
   expect((await ask('/status/peers')).status).toBe(200);
+  const late = { method: 'PUT', body: '{"Name":"late"}', headers: { connection: 'close' } };
+  expect((await fetch(`${API}/agent/service/register`, late)).status).toBe(200);
+  expect(await (await ask('/catalog/service/late?stale')).json()).toEqual([]);
   await agent.stop();
   await leaving;
   expect(outcome).toBe(200);
