@@ -188,7 +188,8 @@ describe('requests that the HTTP API refuses', () => {
     { path: '/v1/kv/x?index=1&wait=long', status: 400, text: 'Invalid wait time' },
     { path: '/v1/kv/x?stale&consistent', status: 400, text: 'conflicting semantics' },
     { path: '/v1/kv/', status: 400, text: 'Missing key name' },
-    { path: '/v1/kv/%00', status: 400, text: '' },
+    { path: '/v1/kv/%00', status: 404, text: '' },
+    { path: '/v1/catalog/node/%00', status: 400, text: 'a name cannot contain U+0000' },
     { path: '/v1/kv/%E0%A4%A', status: 400, text: '' },
   ])('$path', async ({ path, status, text }) => {
     const answer = await server.http(path);
