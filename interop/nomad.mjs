@@ -23,11 +23,12 @@ require('node:http').createServer((request, response) => {
 const jobOf = (release, servicePath) => `
 job "web" {
   update {
-    max_parallel     = ${INSTANCE_COUNT}
-    health_check     = "checks"
-    min_healthy_time = "1s"
-    healthy_deadline = "${release === 'broken' ? '10s' : '2m'}"
-    auto_revert      = true
+    max_parallel      = ${INSTANCE_COUNT}
+    health_check      = "checks"
+    min_healthy_time  = "1s"
+    healthy_deadline  = "${release === 'broken' ? '10s' : '2m'}"
+    progress_deadline = "${release === 'broken' ? '11s' : '3m'}"
+    auto_revert       = true
   }
   group "web" {
     count = ${INSTANCE_COUNT}
