@@ -24,6 +24,12 @@ const RECONCILE_INTERVAL_MS = 60_000;
  */
 const MEETING_TIME_MS = 60_000;
 
+/**
+ * A new leader announces a restore that is at most this old, since its predecessor may have failed
+ * to. After this time, the agents have found the restore by their regular comparison.
+ */
+const RECENT_RESTORE_MS = 10 * 60_000;
+
 /** The parts of a server that the keeper uses. */
 export type CatalogKeeperParts = Pick<ServerParts, 'lanMembers' | 'pruned' | 'isBelieved'> & {
   readonly context: Pick<
@@ -48,6 +54,7 @@ export class CatalogKeeper {
   readonly #startedAtMs: number;
   readonly #stopListening: () => void;
   #announcedBackupCount = 0;
+  #replacedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: CatalogKeeperParts) {
     this.#parts = parts;
@@ -63,11 +70,16 @@ export class CatalogKeeper {
     // `touched` is undefined when the whole state was replaced. A restored backup may list dead
     // members as alive, so compare the catalogue with gossip again.
     this.#stopListening = parts.holder.onChanged((touched) => {
-      if (touched === undefined) this.membersChanged();
+      if (touched !== undefined) return;
+      this.#replacedAtMs = clock.nowMs();
+      this.membersChanged();
     });
   }
 
   begin(): void {
+    const { context, backupCount } = this.#parts;
+    const isRecent = context.clock.nowMs() - this.#replacedAtMs <= RECENT_RESTORE_MS;
+    if (!isRecent) this.#announcedBackupCount = backupCount();
     this.#work.begin();
   }
 

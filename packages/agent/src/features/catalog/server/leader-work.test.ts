@@ -72,6 +72,7 @@ let turns: Turns;
 let consensus: FakeConsensus;
 let members: PoolMember[];
 let pruned: PrunedMembers;
+let restores: { count: number; announcedCount: number };
 let duties: Record<'begin' | 'end' | 'stop' | 'memberChanged', () => void>;
 
 beforeEach(() => {
@@ -80,6 +81,7 @@ beforeEach(() => {
   consensus = new FakeConsensus();
   members = [server(LEADER, '10.0.0.1')];
   pruned = new PrunedMembers(clock);
+  restores = { count: 0, announcedCount: 0 };
   const config = { datacenter: 'dc1', nodeName: LEADER, tombstoneTtlMs: 60_000 };
   const context = {
     ...{ config, turns, clock, rng: seededRng(1) },
@@ -97,8 +99,10 @@ beforeEach(() => {
   const raft = consensus.raft as unknown as RaftMembersOptions['raft'];
   const keeper = new CatalogKeeper({
     ...parts,
-    backupCount: () => 0,
-    announceRestore: async () => undefined,
+    backupCount: () => restores.count,
+    async announceRestore() {
+      restores.announcedCount += 1;
+    },
   });
   const servers = new RaftMembers({ ...parts, raft, isProbationWanted: () => false });
   const reaper = new TombstoneReaper({ ...parts, onExpired: () => undefined });
@@ -246,6 +250,20 @@ describe('a leader', () => {
     duties.memberChanged();
     await settled();
     expect(consensus.holder.appliedIndex).toBe(before);
+  });
+
+  test.each([
+    [5000, 1],
+    [3_600_000, 0],
+  ])('that takes over %d ms after a restore announces it %d times', async (laterMs, count) => {
+    restores.count += 1;
+    consensus.holder.abandon(consensus.holder.state, 1);
+    clock.advanceBy(laterMs);
+    duties.begin();
+    await settled();
+    duties.memberChanged();
+    await settled();
+    expect(restores.announcedCount).toBe(count);
   });
 
   test('leaves turns of the event loop to others while it compares thousands of members', async () => {
