@@ -54,6 +54,8 @@ export interface ServerParts {
    * be written.
    */
   readonly objectionToFormat: (format: number) => string | undefined;
+  /** Returns why full disks allow no writes, or undefined if they do. */
+  readonly whyNoSpace: () => string | undefined;
   /**
    * Sends requests to leaders and other datacenters. @throws RequestError `NOT_READY` while the
    * agent starts.

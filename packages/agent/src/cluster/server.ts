@@ -146,6 +146,7 @@ export class Server {
       isBelieved: (member) => isGone(member) || isCredible(member),
       clusterId: () => this.#cluster.id,
       objectionToFormat: (format) => formatObjection(format, this.#logReaders),
+      whyNoSpace: () => this.#fullDisks.objection,
       gateway: () => {
         if (this.#requests !== undefined) return this.#requests;
         throw new RequestError('NOT_READY', 'the agent is starting');

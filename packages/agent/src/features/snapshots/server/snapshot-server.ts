@@ -1,5 +1,6 @@
 import { drawId } from '@konsul/replicator/core';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
+import { RequestError } from '../../../request/request-error.js';
 import { type ImagePiece, snapshotCheck, snapshotRestore, snapshotSave } from '../endpoints.js';
 import { StateImages } from './state-images.js';
 
@@ -24,7 +25,12 @@ export function snapshotServer(server: ServerParts): ServerHalf {
       // list that the endpoint's type describes.
       bind(snapshotSave, () => images.save() as unknown as readonly ImagePiece[]),
       bind(snapshotCheck, () => ({})),
-      bind(snapshotRestore, (piece) => images.take(piece)),
+      bind(snapshotRestore, (piece) => {
+        // A backup goes through the log, where it would use up the space that is left for elections.
+        const reason = server.whyNoSpace();
+        if (reason !== undefined) throw new RequestError('INTERNAL', reason);
+        return images.take(piece);
+      }),
     ],
   };
 }
