@@ -225,7 +225,7 @@ export class Autopilot {
       this.#log.warn('kept', 'dead servers keep their vote, since too few would be left', {
         servers: plan.kept.map(({ id, name }) => name || id).join(' '),
         minQuorum: settings.minQuorum,
-        advice: 'start a replacement, or remove them with "konsul force-leave"',
+        advice: 'start a replacement, or remove them with "konsul operator raft remove-peer"',
       });
     }
     for (const { id, name, address } of plan.removed) {
