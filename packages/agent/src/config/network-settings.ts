@@ -108,7 +108,7 @@ export const dnsFields = {
   ],
   maxStaleMs: [
     'duration',
-    'With `allow_stale`, a follower answers a DNS query only if it has heard from the leader within this time.',
+    'With `allow_stale`, a follower answers a DNS query only if its data is at most this old. Otherwise the leader answers, and without a leader the query fails.',
     { default: '87600h' },
   ],
   nodeTtlMs: ['duration', 'TTL of answers about nodes.'],

@@ -124,8 +124,8 @@ export interface ServerEndpoint<Request, Response> {
    */
   freshness?(request: Request): {
     /**
-     * The consistency mode. With `stale`, any server may answer, provided that it has heard from
-     * the leader within `maxStaleMs`. A `maxStaleMs` of 0 means no limit.
+     * The consistency mode. With `stale`, any server may answer, provided that its state is at
+     * most `maxStaleMs` old. A `maxStaleMs` of 0 means no limit.
      */
     readonly consistency: string;
     readonly maxStaleMs: number;

@@ -30,7 +30,7 @@ export class Validity {
 
 /** The age of the state that an answer was made from. */
 export interface Freshness {
-  /** Time since the answering server heard from the leader; 0 on the leader. */
+  /** The age of the answering server's state; 0 on the leader. */
   readonly lastContactMs: number;
   readonly isLeaderKnown: boolean;
 }
