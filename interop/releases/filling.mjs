@@ -61,7 +61,7 @@ export const externalNode = {
   ],
 };
 
-/** Services of a client agent, each with its checks. None of the checks runs soon. */
+/** Services of a client agent, each with its checks. None of the checks runs soon, unless the agent restarts. */
 export const services = [
   {
     ID: 'web-1',

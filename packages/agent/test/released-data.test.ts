@@ -7,6 +7,7 @@ import {
   createRaft,
   createWalLogStore,
 } from '@konsul/raft';
+import { nodeDisk } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
@@ -14,12 +15,14 @@ import { defaultSettings } from '../src/config/defaults.js';
 import { aclAuthorizer } from '../src/features/acl/authorizer.js';
 import { autopilotSettings } from '../src/features/autopilot/endpoints.js';
 import { type StoredSettings, settingsInForce } from '../src/features/autopilot/settings.js';
+import { checkView } from '../src/features/catalog/check-view.js';
 import { openImage } from '../src/features/snapshots/archive.js';
 import { stateRules } from '../src/features/state-machine.js';
 import { Turns } from '../src/request/turns.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';
 import { defaultConfig, type HarnessOptions, HttpHarness } from './http/http-harness.js';
-import { type Contents, contentsOf } from './support/contents.js';
+import { LocalRig, localConfig } from './local/local-rig.js';
+import { type Contents, contentsOf, withoutEmpty } from './support/contents.js';
 
 let directory = '';
 
@@ -86,6 +89,35 @@ test.each(['release-0.0', 'release-0.1', 'release-0.1-format-3'])(
     await recordings.unpack('server-data.json.gz', directory);
     const recorded = await recordings.readJson<Contents>('contents.json');
     await expectContents(await openState(directory), recorded);
+  },
+);
+
+test.each([
+  ['release-0.0', '', 'client-1'],
+  ['release-0.1', 'federation/', 'first-client'],
+  ['release-0.1-format-3', 'federation/', 'first-client'],
+])(
+  'the data directory of %s gives a client agent all checks, with their status and output',
+  async (release, folder, nodeName) => {
+    const recordings = new ReleaseRecordings('agent', release);
+    await recordings.unpack(`${folder}client-data.json.gz`, directory);
+    const { checks: recorded } = await recordings.readJson<{ checks: { alias: object } }>(
+      `${folder}client.json`,
+    );
+    const rig = new LocalRig();
+    const local = rig.create({
+      config: { ...localConfig, nodeName, enableScriptChecks: true },
+      dataDirectory: { path: directory, disk: nodeDisk },
+    });
+    await local.start();
+    // No time passes, so no probe runs and replaces a result.
+    await rig.pass(0);
+    const checks = Array.from(local.checks(), ([id, check]) => [id, checkView(check)]);
+    await local.stop();
+    expect(checks).toHaveLength(Object.keys(recorded).length);
+    // The output of an alias is not stored: it follows from the results of the probes.
+    const stored = withoutEmpty({ ...recorded, alias: { ...recorded.alias, Output: '' } });
+    expect(Object.fromEntries(checks)).toMatchObject(stored as object);
   },
 );
 

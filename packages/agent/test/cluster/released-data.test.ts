@@ -1,4 +1,5 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { ReleaseRecordings } from '../../../../test-support/release-recordings.js';
@@ -9,15 +10,49 @@ import { type AgentProcess, clusterOfThisFile, leaderKnownBy } from './cluster-h
 // `interop/record-release.mjs`.
 const cluster = await clusterOfThisFile();
 
-/** Expects that a client agent has the recorded services and checks. */
-async function expectOwn(
+interface Own {
+  readonly services: Readonly<Record<string, object>>;
+  readonly checks: Readonly<Record<string, { readonly Type: string }>>;
+}
+
+/**
+ * Points the recorded checks at a loopback address where nothing listens. An agent runs its probes
+ * as soon as it starts, and they must not leave the machine.
+ */
+function aimedAtLoopback(text: string): string {
+  return text.replaceAll('10.1.0.5:', '127.0.8.5:');
+}
+
+async function unpackClient(
+  recordings: ReleaseRecordings,
+  name: string,
   client: AgentProcess,
-  recorded: Readonly<Record<string, object>>,
 ): Promise<void> {
-  for (const [kind, things] of Object.entries(recorded)) {
-    const present = withoutEmpty(await client.get(`/v1/agent/${kind}`)) as object;
-    expect(Object.keys(present).sort()).toEqual(Object.keys(things).sort());
-    expect(present).toMatchObject(withoutEmpty(things) as object);
+  await recordings.unpack(name, client.dataDirectory);
+  const folder = join(client.dataDirectory, 'checks');
+  for (const path of (await readdir(folder)).map((file) => join(folder, file))) {
+    await writeFile(path, aimedAtLoopback(await readFile(path, 'utf8')));
+  }
+}
+
+/**
+ * Expects that a client agent has the recorded services and checks, and has run the probes.
+ * `../released-data.test.ts` compares the results that the checks have before that.
+ */
+async function expectOwn(client: AgentProcess, path: string): Promise<void> {
+  const { services, checks } = JSON.parse(aimedAtLoopback(await readFile(path, 'utf8'))) as Own;
+  const refused = { Status: 'critical', Output: expect.stringContaining('127.0.8.5') };
+  const probed = Object.entries(checks).map(([id, check]) => {
+    const isRefused = ['http', 'tcp', 'udp', 'grpc', 'h2ping', 'alias'].includes(check.Type);
+    return [id, { ...(withoutEmpty(check) as object), ...(isRefused ? refused : {}) }];
+  });
+  const expected = { services: withoutEmpty(services), checks: Object.fromEntries(probed) };
+  for (const [kind, things] of Object.entries(expected)) {
+    await eventually(async () => {
+      const present = withoutEmpty(await client.get(`/v1/agent/${kind}`)) as object;
+      expect(Object.keys(present).sort()).toEqual(Object.keys(things).sort());
+      expect(present).toMatchObject(things);
+    });
   }
 }
 
@@ -45,13 +80,13 @@ describe('with the data directories of release-0.0', () => {
 
   beforeAll(async () => {
     await recordings.unpack('server-data.json.gz', server.dataDirectory);
-    await recordings.unpack('client-data.json.gz', client.dataDirectory);
+    await unpackClient(recordings, 'client-data.json.gz', client);
     await Promise.all([server.start(), client.start()]);
     await leaderKnownBy(client);
   });
 
-  test('a client agent has its services and checks, with their last output', async () => {
-    await expectOwn(client, await recordings.readJson('client.json'));
+  test('a client agent has its services and checks, and runs their probes', async () => {
+    await expectOwn(client, recordings.pathOf('client.json'));
   });
 
   test('a server has all keys and areas, and every service stays in the catalogue', async () => {
@@ -118,13 +153,13 @@ describe('with the data directories of a federation of release-0.1', () => {
   beforeAll(async () => {
     await recordings.unpack('federation/dc1-data.json.gz', primary.dataDirectory);
     await recordings.unpack('federation/dc2-data.json.gz', secondary.dataDirectory);
-    await recordings.unpack('federation/client-data.json.gz', client.dataDirectory);
+    await unpackClient(recordings, 'federation/client-data.json.gz', client);
     await Promise.all([primary, secondary, client].map((agent) => agent.start()));
     await leaderKnownBy(client);
   });
 
   test('a client agent has its services, its checks and the token that it was given', async () => {
-    await expectOwn(client, await recordings.readJson('federation/client.json'));
+    await expectOwn(client, recordings.pathOf('federation/client.json'));
     expect((await client.http('/v1/kv/before/app/url?raw')).text).toBe('https://example.com/');
   });
 
