@@ -8,12 +8,17 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { Server } from 'node:net';
+import { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
+import type { Permission } from '../src/core/index.js';
 import { allOf, Call, FakeMesh, HOST, listen, openTo, startCaller } from './fake-mesh.js';
 
 /** Puts a service behind a proxy whose intention allows the paths below `/public`. */
-async function guarded(server: Server): Promise<{ port: number; allow: (path: string) => void }> {
+async function guarded(
+  server: Server,
+  earlier: readonly Permission[] = [],
+): Promise<{ port: number; allow: (path: string) => void }> {
   const local = { host: HOST, port: await listen(server) };
   afterAll(() => void server.close());
   const mesh = await FakeMesh.create();
@@ -21,7 +26,7 @@ async function guarded(server: Server): Promise<{ port: number; allow: (path: st
   mesh.list('health/connect/db', [db.inboundPort ?? 0]);
   const allow = (PathPrefix: string): void =>
     mesh.agent.setIntentions(() => ({
-      permissions: [{ Action: 'allow', HTTP: { PathPrefix } }],
+      permissions: [...earlier, { Action: 'allow', HTTP: { PathPrefix } }],
       isAllowedByDefault: false,
     }));
   allow('/public');
@@ -197,6 +202,49 @@ describe('HTTP/2 under an intention with permissions', () => {
     );
     allow('/other');
     await new Promise((resolve) => session.once('close', resolve));
+  });
+
+  const answering = () =>
+    createHttp2Server().on('stream', (stream: ServerHttp2Stream) =>
+      stream.on('error', () => undefined).respond({}, { endStream: true }),
+    );
+
+  test('a denial of a method holds for every spelling of it', async () => {
+    const { port } = await guarded(answering(), [
+      { Action: 'deny', HTTP: { Methods: ['DELETE'] } },
+    ]);
+    const session = sessionTo(port);
+    const statuses = ['GET', 'DELETE', 'delete'].map((method) =>
+      statusOf(session, { ':path': '/public', ':method': method }),
+    );
+    expect(await Promise.all(statuses)).toEqual([200, 403, 403]);
+  });
+
+  test('rules see the parts of a cookie header as one line', async () => {
+    const Header = [{ Name: 'Cookie', Contains: 'a=1; b=2' }];
+    const { port } = await guarded(answering(), [{ Action: 'deny', HTTP: { Header } }]);
+    const cookie = ['a=1', 'b=2'];
+    expect(await statusOf(sessionTo(port), { ':path': '/public', cookie })).toBe(403);
+  });
+
+  test('the calls of a caller that goes away end at the service', async () => {
+    const server = createHttp2Server();
+    const socket = openTo((await guarded(server)).port);
+    const wire = new Duplex({
+      read: () => undefined,
+      write: (bytes, _, done) => void socket.write(bytes, done),
+    });
+    socket.on('data', (bytes) => wire.push(bytes));
+    const session = connect('http://db', { createConnection: () => wire });
+    afterAll(() => session.destroy());
+    session.on('error', () => undefined);
+    const call = session.request({ ':path': '/public' }).on('error', () => undefined);
+    const [stream] = await once(server, 'stream');
+    stream.on('error', () => undefined).respond();
+    await once(call, 'response');
+    wire.cork();
+    socket.end();
+    await new Promise((resolve) => stream.once('close', resolve));
   });
 
   test('a service that speaks only HTTP/1 gets no request', async () => {

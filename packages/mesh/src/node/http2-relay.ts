@@ -9,6 +9,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import { connect as connectTcp, type Socket } from 'node:net';
+import type { RequestHead } from '../core/index.js';
 import { TCP_OPTIONS } from './dial.js';
 import {
   DENIED,
@@ -34,6 +35,8 @@ type HeaderBlock = [joined: unknown, flags: number, raw?: readonly string[]];
 export function relayHttp2(socket: Socket, caller: GuardedCaller): void {
   const service = new ServiceSessions(caller);
   socket.once('close', () => service.close());
+  // HTTP/2 has no half-closed connections: a caller that sends nothing more is gone.
+  socket.once('end', () => socket.destroy());
   // This server never listens: it only reads the one connection.
   const server = createServer(OPTIONS);
   server.on('session', (session) => session.setTimeout(IDLE_MS_MAX, () => session.close()));
@@ -41,10 +44,8 @@ export function relayHttp2(socket: Socket, caller: GuardedCaller): void {
     stream.on('error', () => undefined);
     const headers = headersOf(raw);
     const hosts = [...new Set([...(headers[':authority'] ?? []), ...(headers['host'] ?? [])])];
-    const [method = '', target = ''] = [headers[':method']?.[0], headers[':path']?.[0]];
-    const head = { method, target, headers: { ...headers, host: hosts } };
     if (hosts.length > 1) answer(stream, 400, 'Host and :authority must not differ');
-    else if (!caller.admit([head], stream)) answer(stream, 403, DENIED);
+    else if (!caller.admit(formsOf(headers, hosts), stream)) answer(stream, 403, DENIED);
     else {
       const authority = hosts.length > 0 && { ':authority': hosts };
       const sent = { ...headers, ...authority };
@@ -56,6 +57,17 @@ export function relayHttp2(socket: Socket, caller: GuardedCaller): void {
   });
   // Node's server takes a TLS socket only if the handshake has named the protocol.
   server.emit('connection', Object.assign(socket, { alpnProtocol: 'h2' }));
+}
+
+/**
+ * The request as it was sent, and with its method in upper case: many services take `delete` for
+ * `DELETE`. The parts of `Cookie` are one line. Source: RFC 9113, section 8.2.3.
+ */
+function formsOf(sent: Headers, host: readonly string[]): readonly RequestHead[] {
+  const [method = '', target = ''] = [sent[':method']?.[0], sent[':path']?.[0]];
+  const headers = { ...sent, host, cookie: sent['cookie'] && [sent['cookie'].join('; ')] };
+  const methods = new Set([method, method.toUpperCase()]);
+  return Array.from(methods, (spelled) => ({ method: spelled, target, headers }));
 }
 
 /** The connections of one caller to the service: one for new requests, and those that drain. */
