@@ -18,7 +18,7 @@ export const portFields = {
   ],
   sidecarMinPort: [
     'count',
-    'First port for a `sidecar_service` that names none; 0: each must name its port.',
+    'First port for a `sidecar_service` that names none; 0: there is no range. If no port is free, the API refuses the sidecar, and one from a file gets a port of the default range, with a warning.',
     { default: 21_000, rule: 'port' },
   ],
   sidecarMaxPort: [

@@ -7,7 +7,7 @@ import type { ServiceDefinition } from '../features/catalog/model.js';
 import { agentServiceView } from '../features/catalog/service-view.js';
 import { configuredChecks, configuredServices, isServersOwn } from './definitions.js';
 import { RecordMaker } from './record-maker.js';
-import { sidecarIdOf, sidecarPortProblem } from './sidecar.js';
+import { sidecarIdOf, sidecarPortNotice, sidecarPortProblem } from './sidecar.js';
 
 /**
  * Checks the services and checks in configuration files by the same rules as those from the API.
@@ -15,20 +15,24 @@ import { sidecarIdOf, sidecarPortProblem } from './sidecar.js';
 export function checkDefinitions(config: AgentConfig, findings: Findings): void {
   const maker = new RecordMaker(config);
   const serviceIds = new Set<string>();
-  const sidecarIds = new Set(
+  const portlessSidecars = new Set(
     config.services.flatMap(({ id, name, connect }) =>
-      connect?.sidecar ? sidecarIdOf(id || name) : [],
+      connect?.sidecar && !connect.sidecar.port && !connect.sidecar.ports?.length
+        ? sidecarIdOf(id || name)
+        : [],
     ),
   );
   for (const registration of configuredServices(config)) {
     const { service } = registration;
     serviceIds.add(service.id);
     noteIgnoredSettings(service, findings);
-    const sidecar = sidecarIds.has(service.id) ? service : undefined;
+    const sidecar = portlessSidecars.has(service.id) ? service : undefined;
+    const subject = `service ${JSON.stringify(service.service)}`;
+    const notice = sidecar && sidecarPortNotice(sidecar.port, config.ports);
+    if (notice) findings.warning('services', subject, notice);
     const records =
       sidecarPortProblem(sidecar, config.ports) ?? maker.ofService(registration, 'file');
-    if (typeof records !== 'string') continue;
-    findings.problem('services', `service ${JSON.stringify(service.service)}`, records);
+    if (typeof records === 'string') findings.problem('services', subject, records);
   }
   for (const { name } of config.services.filter(isServersOwn)) {
     const text = 'is left out, because servers register it themselves';

@@ -6,8 +6,10 @@ import type {
   ConfiguredService,
   ProxyDocument,
 } from '../config/definitions.js';
+import { portFields } from '../config/network-settings.js';
 import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
+import { defaultsOf } from '../config/setting-fields.js';
 import type { ServiceRegistration } from '../features/agent/local-agent.js';
 import { failoverOf } from '../features/catalog/failover-targets.js';
 import {
@@ -53,7 +55,8 @@ export function configuredServices(config: ConfiguredDefinitions): ServiceRegist
       replaceExistingChecks: true,
       ...(connect?.sidecar === undefined ? {} : { sidecar: sidecarOf(connect.sidecar) }),
     };
-    const both = withSidecar(registration, placed, config.ports);
+    // A range that is too small must not stop the agent's start. `checkDefinitions` warns of it.
+    const both = withSidecar(registration, placed, config.ports, defaultsOf(portFields));
     for (const one of both) placed.set(one.service.id, one.service);
     return both;
   });

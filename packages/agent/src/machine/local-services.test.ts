@@ -354,6 +354,13 @@ describe('services and checks in the configuration', () => {
     expect(rig.gateway.services('n1')).toHaveLength(3);
   });
 
+  test('keep the range of sidecar ports over a reload, as the API does', async () => {
+    const config = { ...localConfig, services: [{ ...web, connect: { sidecar: {} } }] };
+    const local = await rig.start({ config });
+    await local.reload({ ...config, ports: { sidecarMinPort: 22_000, sidecarMaxPort: 22_255 } });
+    expect(local.services().get('web-sidecar-proxy')?.port).toBe(21_000);
+  });
+
   test('wait if they are checks of a service that the API registers later', async () => {
     const checks = [{ id: 'late', name: 'late', ttlMs: 60_000, serviceId: 'api' }];
     const local = await rig.start({ config: { ...localConfig, checks } });

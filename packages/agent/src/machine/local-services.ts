@@ -106,7 +106,8 @@ class LocalServicesOfAgent implements LocalServicesRuntime {
   async reload(config: ReloadedDefinitions): Promise<void> {
     await reloadDefinitions({
       ...this.#options,
-      config,
+      // A change of `ports` takes effect at the next start.
+      config: { ...config, ports: this.#options.config.ports },
       maker: this.#maker,
       registry: this.#registry,
       store: this.#store,

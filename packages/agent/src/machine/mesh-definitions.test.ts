@@ -80,13 +80,27 @@ it('the settings that the built-in proxy ignores are named', async () => {
   expect(warnings.join()).toContain('ignores Mode, Expose, the upstream db (there is no peering');
 });
 
-it('sidecars get their ports from the configured range', async () => {
-  const ports = 'ports { sidecar_min_port = 22000 sidecar_max_port = 22001 }';
-  const services = (...names: readonly string[]): string =>
-    names.map((name) => `service { name = "${name}" connect { sidecar_service {} } }`).join('\n');
-  const found = configuredServices(await load(`${ports}\n${services('a', 'b')}`));
-  expect(found.map(({ service }) => service.port)).toEqual([0, 22_000, 0, 22_001]);
-  await expect(load(`${ports}\n${services('a', 'b', 'c')}`)).rejects.toThrow(
-    'none is free from ports.sidecar_min_port (22000) to ports.sidecar_max_port (22001)',
+const sidecars = (count: number): string =>
+  Array.from(
+    { length: count },
+    (_, at) => `service { name = "s${at}" connect { sidecar_service {} } }`,
+  ).join('\n');
+
+it.each([
+  ['sidecar_min_port = 22000 sidecar_max_port = 22001', [22_000, 22_001], 0],
+  ['sidecar_min_port = 22000 sidecar_max_port = 22000', [22_000, 21_000], 1],
+  ['sidecar_min_port = 22000', [21_000, 21_001], 2],
+  ['sidecar_min_port = 0 sidecar_max_port = 0', [21_000, 21_001], 2],
+])('with %s the sidecars of files get the ports %j', async (range, ports, warningCount) => {
+  const config = await load(`ports { ${range} }\n${sidecars(2)}`);
+  const proxies = configuredServices(config).filter(({ service }) => service.kind !== '');
+  expect(proxies.map(({ service }) => service.port)).toEqual(ports);
+  const warnings = config.warnings.filter((text) => text.includes('none is free from'));
+  expect(warnings).toHaveLength(warningCount);
+});
+
+it('a sidecar for which no port is left is refused', async () => {
+  await expect(load(sidecars(257))).rejects.toThrow(
+    'none is free from ports.sidecar_min_port (21000) to ports.sidecar_max_port (21255)',
   );
 });

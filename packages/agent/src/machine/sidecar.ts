@@ -21,15 +21,19 @@ type Services = ReadonlyMap<string, ServiceDefinition>;
  * Missing settings of the proxy are derived from the service.
  *
  * Source: Consul's defaults for sidecar services.
+ *
+ * @param ranges - the first one with a free port gives the port of a proxy that names none.
  */
 export function withSidecar(
   registration: ServiceRegistration,
   services: Services,
-  ports: SidecarPorts,
+  ...ranges: readonly SidecarPorts[]
 ): readonly ServiceRegistration[] {
   const { sidecar: told, ...own } = registration;
   if (told === undefined) return [own];
-  const service = definitionOf(own.service, told.service, (id) => freePort(id, services, ports));
+  const portFor = (id: string): number =>
+    ranges.reduce((port, range) => port || freePort(id, services, range), 0);
+  const service = definitionOf(own.service, told.service, portFor);
   return [
     own,
     {
@@ -46,7 +50,15 @@ export function sidecarPortProblem(
   sidecar: ServiceDefinition | undefined,
   ports: SidecarPorts,
 ): string | undefined {
-  if (sidecar?.port !== 0) return undefined;
+  return sidecar?.port === 0 ? noFreePort(ports) : undefined;
+}
+
+/** The warning for a sidecar proxy that got its port from another range; undefined: it did not. */
+export function sidecarPortNotice(port: number, ports: SidecarPorts): string | undefined {
+  return port === 0 || isInRange(port, ports) ? undefined : `${noFreePort(ports)}; it gets ${port}`;
+}
+
+function noFreePort(ports: SidecarPorts): string {
   const range = `ports.sidecar_min_port (${ports.sidecarMinPort}) to ports.sidecar_max_port (${ports.sidecarMaxPort})`;
   return `the sidecar names no port, and none is free from ${range}`;
 }
@@ -91,13 +103,20 @@ function definitionOf(
  * registration is then refused.
  */
 function freePort(id: string, services: Services, ports: SidecarPorts): number {
-  const { sidecarMinPort: min, sidecarMaxPort: max } = ports;
-  const isInRange = (port: number): boolean => min > 0 && port >= min && port <= max;
   const former = services.get(id)?.port ?? 0;
-  if (isInRange(former)) return former;
+  if (isInRange(former, ports)) return former;
   const taken = new Set(Array.from(services.values(), ({ port }) => port));
-  for (let port = min; isInRange(port); port += 1) if (!taken.has(port)) return port;
+  for (let port = ports.sidecarMinPort; isInRange(port, ports); port += 1) {
+    if (!taken.has(port)) return port;
+  }
   return 0;
+}
+
+function isInRange(
+  port: number,
+  { sidecarMinPort: min, sidecarMaxPort: max }: SidecarPorts,
+): boolean {
+  return min > 0 && port >= min && port <= max;
 }
 
 function proxyOf(parent: ServiceDefinition, told: ServiceProxy | undefined): ServiceProxy {
