@@ -1,10 +1,17 @@
+import type { WriteOperation } from '@konsul/replicator/core';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { noEffectNotice } from '../src/features/config-entries/effect.js';
 import { configApply, configDelete } from '../src/features/config-entries/endpoints.js';
-import type { JsonObject } from '../src/features/config-entries/table.js';
+import {
+  entryDefinitionCodec,
+  entryKey,
+  type JsonObject,
+} from '../src/features/config-entries/table.js';
+import { demandsOf } from '../src/features/federation/write-rights.js';
 import { MemoryGateway } from './http/memory-gateway.js';
 import { ClosedDatacenter } from './support/closed-datacenter.js';
+import { StateLog } from './support/state-log.js';
 
 const always = { isConditional: false, expectedIndex: 0 };
 const Subsets = { v1: {}, v2: {} };
@@ -40,6 +47,17 @@ test.each([
   };
   expect(refusalFor('')).toContain(`'service:read' on "vault"`);
   expect(refusalFor('service "vault" { policy = "read" }')).toBeUndefined();
+});
+
+test('an undo, or a write from another datacenter, needs the right to read its destination', () => {
+  const entry = change('resolver', 'web', { Redirect: { Service: 'vault' } }).entry;
+  const [key, value] = [entryKey(entry.kind, entry.name), entryDefinitionCodec.encode(entry)];
+  const log = new StateLog();
+  const namesFor = (operation: WriteOperation): readonly string[] =>
+    demandsOf(operation, log.state, () => true).map(({ name, access }) => `${access} ${name}`);
+  expect(namesFor({ type: 'set', key, kind: 0, value })).toEqual(['write web', 'read vault']);
+  log.apply({ type: 'config-set', entry, ...always });
+  expect(namesFor({ type: 'delete', key })).toEqual(['write web']);
 });
 
 test('a circle of redirects or splits is refused and named', async () => {

@@ -18,7 +18,7 @@ import {
   type EntryRemoval,
   setEntry,
 } from './commands.js';
-import { destinationsOf } from './destinations.js';
+import { destinationDemands } from './destination-demands.js';
 import { kindNamed } from './kinds.js';
 import { canonicalContent, entryProblem, kindProblem } from './read-entry.js';
 import { entriesIn, removalProblem, routingProblem } from './routing-problem.js';
@@ -76,17 +76,6 @@ export const configList: ReadEndpoint<EntryQuery, readonly ConfigEntry[], Sifted
   read: (state, { kind }, watch) => listValues(state, configTable, watch, entryKey(kind)),
 };
 
-/**
- * The right to read each service to which an entry sends traffic. DNS and proxies follow the entry
- * with their own tokens, and would otherwise show its writer a hidden service.
- */
-function destinationDemands(change: EntryChange): readonly AclDemand[] {
-  const { entry } = spelled(change);
-  return destinationsOf(entry)
-    .filter(({ service }) => service !== entry.name)
-    .map(({ service: name }) => ({ resource: 'service', name, access: 'read' }));
-}
-
 function refusalOf(problem: string | undefined): CommandFailure | undefined {
   return problem === undefined ? undefined : commandFailure('ENTRY_INVALID', problem);
 }
@@ -95,7 +84,7 @@ const applyEntry = writeEndpoint(setEntry, {
   name: 'ConfigEntry.Apply',
   rule: demandAll((change, state) => [
     ...entryDemands(state, change.entry, 'write'),
-    ...destinationDemands(change),
+    ...destinationDemands(change.entry),
   ]),
   response: outcomeCodec,
 });

@@ -1,6 +1,7 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { GlobalKind } from '../federation/global-kind.js';
 import { recordKind } from '../federation/record-kind.js';
+import { destinationDemands } from './destination-demands.js';
 import { kindNamed } from './kinds.js';
 import { type ConfigEntry, configTable, ENTRY_PREFIX, entryDefinitionCodec } from './table.js';
 
@@ -12,5 +13,6 @@ export const globalEntries: GlobalKind<ConfigEntry> = recordKind({
   table: configTable,
   content: entryDefinitionCodec,
   demands: ({ kind, name }) => kindNamed(kind)?.write(name),
+  referenceDemands: destinationDemands,
   view: ({ kind, name, content }) => ({ Kind: kind, Name: name, ...content }),
 });

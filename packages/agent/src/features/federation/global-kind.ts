@@ -53,6 +53,8 @@ export interface GlobalKind<Value = unknown> {
    * absent or returns undefined, writing and deleting need `acl:write`.
    */
   writeDemands?(key: string, bytes: Uint8Array | undefined): readonly AclDemand[] | undefined;
+  /** The rights on what a valid value refers to. Writing the value needs them; removing it does not. */
+  referenceDemands?(bytes: Uint8Array): readonly AclDemand[];
   /** The rights needed to delete everything below a prefix. */
   treeDemands?(prefix: string): readonly AclDemand[];
   /**

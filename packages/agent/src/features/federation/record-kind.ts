@@ -26,6 +26,8 @@ export interface RecordKindOptions<Content, Further extends string>
    * caller needs `acl:write`.
    */
   demands?(content: Content): readonly AclDemand[] | undefined;
+  /** See {@link GlobalKind.referenceDemands}. */
+  referenceDemands?(content: Content): readonly AclDemand[];
   /** Converts a row to the JSON that is shown to users. */
   view(content: Content): unknown;
 }
@@ -57,6 +59,7 @@ export function recordKind<Content extends object, Further extends string>(
       return options.objectionTo?.(content);
     },
     writeDemands: (_key, bytes) => bytes && options.demands?.(contentOf(bytes)),
+    referenceDemands: (bytes) => options.referenceDemands?.(contentOf(bytes)) ?? [],
     contentOf: (bytes) => ({
       value: bytesOf(toByteString(JSON.stringify(options.view(contentOf(bytes))))),
     }),

@@ -49,7 +49,7 @@ export function demandsOf(
   const held = new GlobalItems(globalKinds, stateReader(state)).get(key)?.value;
   if (operation.type === 'set') {
     const before = held === undefined ? [] : itemDemands(key, held);
-    return [...before, ...itemDemands(key, operation.value)];
+    return [...before, ...itemDemands(key, operation.value, true)];
   }
   if (held !== undefined) return isOwnLogin(key, state, may) ? [] : itemDemands(key, held);
   // If the item is missing, a deletion that expects a certain version is refused as a conflict
@@ -61,10 +61,16 @@ export function demandsOf(
  * The rights needed to write one item. An item that this release cannot decode may contain
  * anything, so writing it needs `acl:write`.
  */
-function itemDemands(key: string, value: Uint8Array | undefined): readonly AclDemand[] {
+function itemDemands(
+  key: string,
+  value: Uint8Array | undefined,
+  isNew = false,
+): readonly AclDemand[] {
   const kind = kindOf(globalKinds, key);
   const isRead = value === undefined || kind?.objectionTo(key, value) === undefined;
-  return (isRead ? kind?.writeDemands?.(key, value) : undefined) ?? [managing];
+  const own = isRead ? kind?.writeDemands?.(key, value) : undefined;
+  if (own === undefined) return [managing];
+  return isNew && value ? [...own, ...(kind?.referenceDemands?.(value) ?? [])] : own;
 }
 
 /** Whether the caller wants to delete the token of its own login, which is a logout. */
