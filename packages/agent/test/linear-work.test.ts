@@ -3,7 +3,10 @@ import { instancesOfService, withChecks } from '../src/features/catalog/services
 import { explainService } from '../src/features/explain/explain-service.js';
 import { intentionMatch } from '../src/features/intentions/endpoints.js';
 import { sessionTable } from '../src/features/sessions/table.js';
+import { showCauses, singleCauses } from '../src/features/ui/causes.js';
 import { countServices } from '../src/features/ui/counted-services.js';
+import { uiNode } from '../src/features/ui/nodes.js';
+import { shortInstances } from '../src/features/ui/short-instances.js';
 import { allOf } from '../src/store/sifted.js';
 import { treeOf } from '../src/store/state.js';
 import { ignoredWatches } from '../src/store/watch-set.js';
@@ -61,6 +64,32 @@ test('counting the instances on a node with many failing checks takes linear wor
   log.apply({ ...register, checks });
   const visits = countVisitedRows(() => {
     expect(countServices(log.state, ignoredWatches).value).toMatchObject([{ warning: COUNT }]);
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test('the causes of a node with many failing checks take linear work', () => {
+  const log = crowdedNode();
+  const checks = ids.map((id) => checkWith({ checkId: `disk-${id}`, status: 'critical' }));
+  log.apply({ ...register, checks });
+  const visits = countVisitedRows(() => {
+    const { value } = singleCauses(log.state, ignoredWatches);
+    expect(value.causes.flatMap(({ services }) => services).length).toBeLessThan(VISITS_MAX);
+    const { causes } = showCauses(value, () => true).value;
+    expect(causes[0]).toMatchObject({ services: ['web'], instanceCount: COUNT });
+  });
+  expect(visits).toBeLessThan(VISITS_MAX);
+});
+
+test('the page of a node with many checks of its own takes linear work', () => {
+  const log = crowdedNode();
+  const checks = ids.map((id) => checkWith({ checkId: `disk-${id}`, name: id, status: 'warning' }));
+  log.apply({ ...register, checks });
+  const visits = countVisitedRows(() => {
+    const ofNode = uiNode.read(log.state, { name: 'a' }, ignoredWatches).value?.instances;
+    const ofService = allOf(shortInstances(log.state, 'web', ignoredWatches).value);
+    const expected = Array(COUNT).fill({ status: 'warning', checkName: 'web-0', isOfNode: true });
+    expect([ofNode, ofService]).toMatchObject([expected, expected]);
   });
   expect(visits).toBeLessThan(VISITS_MAX);
 });

@@ -130,11 +130,14 @@ export function checksInStatus(
 
 /** The checks that decide the health of a service instance: first those of its node, then its own. */
 export function checksBearingOn(state: State, service: NodeService): readonly HealthCheck[] {
-  const byInstance = treeOf(state, checkTable, 'instance');
+  return ownChecks(state, service.node).concat(ownChecks(state, service.node, service.id));
+}
+
+/** The checks of one service instance, or without an id those of the node itself. */
+export function ownChecks(state: State, node: string, serviceId = ''): readonly HealthCheck[] {
   const checks: HealthCheck[] = [];
-  for (const id of ['', service.id]) {
-    for (const { value } of byInstance.entries(tableKey(service.node, id))) checks.push(value);
-  }
+  const entries = treeOf(state, checkTable, 'instance').entries(tableKey(node, serviceId));
+  for (const { value } of entries) checks.push(value);
   return checks;
 }
 

@@ -26,7 +26,7 @@ interface Group {
 /**
  * Returns one cause for each check that is critical or has a warning; {@link showCauses} groups
  * them. If a node fails, the services on it are listed under the node's cause instead of getting
- * their own.
+ * their own. Only its first cause lists them, since a node may have many failing checks.
  */
 export function singleCauses(state: State, watch: WatchSet): QueryAnswer<Causes> {
   const critical = checksIn(state, 'critical', watch);
@@ -34,7 +34,10 @@ export function singleCauses(state: State, watch: WatchSet): QueryAnswer<Causes>
   const failedNodes = new Set(ofNodes.map(({ node }) => foldCase(node)));
   const others = critical.filter(({ node }) => !failedNodes.has(foldCase(node)));
   const causes = [
-    ...ofNodes.map((check) => ({ ...causeOf(check), services: servicesOn(state, check.node) })),
+    ...ofNodes.map((check, at) => ({
+      ...causeOf(check),
+      services: check.node === ofNodes[at - 1]?.node ? [] : servicesOn(state, check.node),
+    })),
     ...oncePerInstance(others).map(causeOf),
     ...oncePerInstance(checksIn(state, 'warning', watch)).map(causeOf),
   ];
@@ -57,14 +60,17 @@ export function showCauses({ causes: all }: Causes, may: AclVerdict): Visible<Ca
   const visible = all.filter(
     ({ nodes, service }) => nodes.every(maySeeNode) && (service === '' || maySeeService(service)),
   );
-  const ofNodes = visible.filter(isOfFailedNode).map((cause) => {
-    const services = cause.services.filter(maySeeService);
-    return {
-      ...cause,
-      services: [...new Set(services)].slice(0, NAME_COUNT_MAX),
-      instanceCount: services.length,
-    };
-  });
+  const byNode = new Map<string, Pick<CriticalCause, 'services' | 'instanceCount'>>();
+  const ofNodes = visible.filter(isOfFailedNode).map((cause) => ({
+    ...cause,
+    ...obtain(byNode, cause.nodes.join(), () => {
+      const services = cause.services.filter(maySeeService);
+      return {
+        services: [...new Set(services)].slice(0, NAME_COUNT_MAX),
+        instanceCount: services.length,
+      };
+    }),
+  }));
   const ofServices = visible.filter(
     ({ status, service }) => status === 'critical' && service !== '',
   );

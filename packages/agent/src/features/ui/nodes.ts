@@ -7,12 +7,11 @@ import { listValues } from '../../store/read-table.js';
 import { type Sifted, sift } from '../../store/sifted.js';
 import { type State, tablesIndex, treeOf } from '../../store/state.js';
 import type { WatchSet } from '../../store/watch-set.js';
-import { checksBearingOn } from '../catalog/checks.js';
+import { ownChecks } from '../catalog/checks.js';
 import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
-import type { HealthCheck } from '../catalog/model.js';
 import { checkTable, nodeTable, serviceTable } from '../catalog/table.js';
 import { type ShortInstance, shortInstanceCodec } from './messages.js';
-import { decidingCheck, outputOf, shortInstance } from './short-instances.js';
+import { decidingCheck, instanceShortener, outputOf } from './short-instances.js';
 
 /** A node as a row of a table. */
 export interface ShortNode {
@@ -112,6 +111,7 @@ function watchNodes(state: State, prefix: string, watch: WatchSet): number {
 function nodeDetail(state: State, name: string): NodeDetail | undefined {
   const node = treeOf(state, nodeTable).get(tableKey(name));
   if (node === undefined) return undefined;
+  const shorten = instanceShortener(state);
   return {
     node: node.node,
     address: node.address,
@@ -122,13 +122,7 @@ function nodeDetail(state: State, name: string): NodeDetail | undefined {
       output: outputOf(check),
     })),
     instances: Array.from(treeOf(state, serviceTable).entries(tableKey(name)), ({ value }) =>
-      shortInstance({ node, service: value, checks: checksBearingOn(state, value) }),
+      shorten({ node, service: value }),
     ),
   };
-}
-
-/** The checks that test the node and none of its services. They are indexed under the empty service name. */
-function ownChecks(state: State, node: string): readonly HealthCheck[] {
-  const entries = treeOf(state, checkTable, 'service').entries(tableKey('', node));
-  return Array.from(entries, ({ value }) => value);
 }

@@ -2,9 +2,10 @@ import type { Sifted } from '../../store/sifted.js';
 import { sift } from '../../store/sifted.js';
 import type { QueryAnswer, State } from '../../store/state.js';
 import type { WatchSet } from '../../store/watch-set.js';
+import { ownChecks } from '../catalog/checks.js';
 import type { HealthCheck } from '../catalog/model.js';
-import { type ServiceHealth, worstOf } from '../catalog/service-health.js';
-import { instancesOfService, withChecks } from '../catalog/services.js';
+import { worstOf } from '../catalog/service-health.js';
+import { instancesOfService, type ServiceInstance } from '../catalog/services.js';
 import type { ShortInstance } from './messages.js';
 
 const OUTPUT_LENGTH_MAX = 400;
@@ -16,7 +17,7 @@ export function shortInstances(
   watch: WatchSet,
 ): QueryAnswer<Sifted<ShortInstance>> {
   const { index, value } = instancesOfService(state, { service }, watch);
-  return { index, value: sift(withChecks(state, value), shortInstance) };
+  return { index, value: sift(value, instanceShortener(state)) };
 }
 
 /** The first check with the worst status; undefined if all pass. */
@@ -30,9 +31,26 @@ export function outputOf({ output, notes }: HealthCheck): string {
   return (output || notes).slice(0, OUTPUT_LENGTH_MAX);
 }
 
-/** An instance with only the check that decides its health. */
-export function shortInstance({ node, service, checks }: ServiceHealth): ShortInstance {
-  const worst = decidingCheck(checks);
+/**
+ * Returns a function that gives an instance with only the check that decides its health. It reads the
+ * checks of a node once for consecutive instances on that node.
+ */
+export function instanceShortener(state: State): (instance: ServiceInstance) => ShortInstance {
+  let last: { readonly node: string; readonly checks: readonly HealthCheck[] } | undefined;
+  return (instance) => {
+    const { node, id } = instance.service;
+    if (last?.node !== node) {
+      const worst = decidingCheck(ownChecks(state, node));
+      last = { node, checks: worst ? [worst] : [] };
+    }
+    return shortInstance(instance, decidingCheck([...last.checks, ...ownChecks(state, node, id)]));
+  };
+}
+
+function shortInstance(
+  { node, service }: ServiceInstance,
+  worst: HealthCheck | undefined,
+): ShortInstance {
   return {
     service: service.service,
     node: node.node,
