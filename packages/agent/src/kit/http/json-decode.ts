@@ -9,6 +9,8 @@ export interface JsonReader<T> {
   read(value: unknown, field: string): T;
   /** Other names by which clients may send the field. */
   readonly aliases?: readonly string[];
+  /** The fields of the object that it reads, or of each object in its list or map. */
+  readonly fields?: Fields | undefined;
 }
 
 type Fields = Readonly<Record<string, JsonReader<unknown>>>;
@@ -198,6 +200,7 @@ export const onlyDefault: JsonReader<undefined> = {
 export function converted<T, U>(reader: JsonReader<T>, convert: (value: T) => U): JsonReader<U> {
   return {
     zero: convert(reader.zero),
+    fields: reader.fields,
     read: (value, field) => convert(reader.read(value, field)),
   };
 }
@@ -207,13 +210,18 @@ export const datacenterName: JsonReader<string> = converted(text, (name) => name
 
 /** Returns undefined for a missing value, instead of the reader's empty value. */
 export function optional<T>(reader: JsonReader<T>): JsonReader<T | undefined> {
-  return { zero: undefined, read: (value, field) => reader.read(value, field) };
+  return {
+    zero: undefined,
+    fields: reader.fields,
+    read: (value, field) => reader.read(value, field),
+  };
 }
 
 /** Reads an object that may be missing. An object whose values are all empty counts as missing. */
 export function optionalObject<T>(reader: JsonReader<T>): JsonReader<T | undefined> {
   return {
     zero: undefined,
+    fields: reader.fields,
     read(value, field) {
       const isNone = typeof value === 'object' && saysNothing(value);
       return isNone ? undefined : reader.read(value, field);
@@ -235,6 +243,7 @@ export function alias<T>(reader: JsonReader<T>, ...aliases: readonly string[]): 
 export function list<T>(item: JsonReader<T>): JsonReader<readonly T[]> {
   return {
     zero: [],
+    fields: item.fields,
     read(value, field) {
       if (!Array.isArray(value)) throw mismatch(value, field, 'array');
       return value.map((element) => readField(item, element, field));
@@ -246,6 +255,7 @@ export function list<T>(item: JsonReader<T>): JsonReader<readonly T[]> {
 export function mapOf<T>(item: JsonReader<T>): JsonReader<Readonly<Record<string, T>>> {
   return {
     zero: {},
+    fields: item.fields,
     read(value, field) {
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw mismatch(value, field, 'map');
@@ -282,6 +292,7 @@ export function record<const F extends Fields>(fields: F): JsonReader<RecordOf<F
   const zero = Object.fromEntries(zeros) as RecordOf<F>;
   return {
     zero,
+    fields,
     read(value, field) {
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
         throw mismatch(value, field, 'object');
