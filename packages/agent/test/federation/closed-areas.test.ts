@@ -172,6 +172,7 @@ test('explain, the list of services and an export show only what a token may rea
   expect(partly).not.toContain('hidden-1');
   const unknown = await explained('no-such-name', operator.SecretID);
   expect(unknown).toContain('lacks service:read');
+  expect(unknown).toContain('give a token that may read');
   for (const name of ['hidden-db', 'hidden-1']) {
     expect(await explained(name, operator.SecretID)).toBe(unknown);
   }

@@ -273,7 +273,7 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
+    cure: 'Correct the name, give a token that may read a service or node of that name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
   },
 };
 
