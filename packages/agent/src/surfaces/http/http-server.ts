@@ -211,6 +211,11 @@ class NodeHttpServer implements HttpServer {
         onTimeout: () =>
           this.#metrics.increment('http.requests_malformed', 1, { reason: 'timeout' }),
       });
+      // A listener makes Node feed its parser from the stream. Read directly, TLS delivers further
+      // records to a parser that waits for the previous answer to be sent, which fails the request.
+      server.on('secureConnection', (socket) => {
+        if (socket.alpnProtocol !== 'h2') socket.on('data', () => undefined);
+      });
     }
     return server
       .on('connection', (socket: Socket) => this.#onConnection(socket))
