@@ -32,6 +32,7 @@ import type { DatacenterReport } from './reports.js';
 import { deniedWrite } from './requested-writes.js';
 import { mayRead, operatorRead, operatorWrite, steerDemands } from './rights.js';
 import { prefixTable, rolloutKey, rolloutRecordCodec, rolloutTable } from './table.js';
+import { visibleOverview, withVisibleReason } from './visible-reason.js';
 
 /** Operators see all rollouts. Other callers see those whose items they may read. */
 const mayLook: AccessRule<string, never> = demandAll((id, state, may) => {
@@ -43,7 +44,14 @@ const mayLook: AccessRule<string, never> = demandAll((id, state, may) => {
 export const rolloutList: ReadEndpoint<NoRequest, readonly Rollout[]> = {
   name: 'Rollout.List',
   kind: 'read',
-  rule: listOf<Rollout>((rollout, may) => may(operatorRead) || mayRead(rollout, may)),
+  rule: {
+    authorise: () => undefined,
+    show(rollouts, may) {
+      const visible = rollouts.filter((rollout) => may(operatorRead) || mayRead(rollout, may));
+      const value = visible.map((rollout) => withVisibleReason(rollout, may));
+      return { value, isTrimmed: value.length < rollouts.length };
+    },
+  },
   request: noRequestCodec,
   response: rolloutsCodec,
   read(state, _request, watch) {
@@ -60,7 +68,9 @@ export const rolloutGet: ReadEndpoint<string, readonly Rollout[]> = {
   rule: {
     authorise: mayLook.authorise,
     show(rollouts, may) {
-      const value = rollouts.map((one) => (mayRead(one, may) ? one : withoutValues(one)));
+      const value = rollouts.map((one) =>
+        withVisibleReason(mayRead(one, may) ? one : withoutValues(one), may),
+      );
       return { value, isTrimmed: value.some((one, at) => one !== rollouts[at]) };
     },
   },
@@ -73,7 +83,10 @@ export const rolloutGet: ReadEndpoint<string, readonly Rollout[]> = {
 export const rolloutOverview: ServerEndpoint<string, Overview> = {
   name: 'Rollout.Overview',
   kind: 'server',
-  rule: mayLook,
+  rule: {
+    authorise: mayLook.authorise,
+    show: (overview, may) => ({ value: visibleOverview(overview, may), isTrimmed: false }),
+  },
   request: textCodec,
   response: overviewCodec,
   isLeaderOnly: true,
@@ -88,7 +101,7 @@ export const rolloutStart: ServerEndpoint<StartRequest, Overview> = {
     authorise: ({ writes }, state, may) => deniedWrite(writes, state, globalVerdict(may)),
     show({ rollout, reports }, may) {
       const shown = mayRead(rollout, may) ? rollout : withoutValues(rollout);
-      return { value: { rollout: shown, reports }, isTrimmed: false };
+      return { value: visibleOverview({ rollout: shown, reports }, may), isTrimmed: false };
     },
   },
   request: startRequestCodec,
@@ -107,7 +120,7 @@ export const rolloutSteer: ServerEndpoint<SteerRequest, RolloutRecord> = {
       const rollout = findRollout(state, id);
       return refusalFor(rollout === undefined ? [operatorWrite] : steerDemands(rollout, may), may);
     },
-    show: (value) => ({ value, isTrimmed: false }),
+    show: (rollout, may) => ({ value: withVisibleReason(rollout, may), isTrimmed: false }),
   },
   request: steerRequestCodec,
   response: rolloutRecordCodec,

@@ -6,6 +6,7 @@ import { listCodec } from '../../store/message.js';
 import type { Sifted } from '../../store/sifted.js';
 import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
 import { kindNamed } from '../config-entries/kinds.js';
+import { visibleReason } from '../rollouts/visible-reason.js';
 import { showCauses, singleCauses } from './causes.js';
 import { countServices } from './counted-services.js';
 import {
@@ -68,7 +69,17 @@ export const uiCauses: ReadEndpoint<NoRequest, Causes> = {
 export const uiChanges: ServerEndpoint<NoRequest, readonly Change[]> = {
   name: 'Ui.Changes',
   kind: 'server',
-  rule: listOf((change, may) => demandsFor(change).every((demand) => may(demand))),
+  rule: {
+    authorise: () => undefined,
+    show(changes, may) {
+      const value = changes
+        .filter((change) => demandsFor(change).every((demand) => may(demand)))
+        .map((one) =>
+          one.kind === 'rollout' ? { ...one, detail: visibleReason(one.detail, may) } : one,
+        );
+      return { value, isTrimmed: value.length < changes.length };
+    },
+  },
   request: noRequestCodec,
   response: changesCodec,
   isLeaderOnly: true,
