@@ -11,19 +11,17 @@ export interface ServiceTags {
   readonly service: string;
   readonly tags: readonly string[];
   /** The nodes whose instances have a tag. Only present on the server that has read the list. */
-  readonly nodesWith?: (tag: string) => readonly string[];
+  nodesWith?(tag: string): readonly string[];
 }
 
 /** For each tag of a service, the nodes whose instances have it. */
 type NodesByTag = Map<string, string[]>;
 
 /** Leaves out the tags that only instances on nodes have which the caller may not read. */
-export function visibleTags(
-  { service, tags, nodesWith }: ServiceTags,
-  may: AclVerdict,
-): ServiceTags {
+export function visibleTags(found: ServiceTags, may: AclVerdict): ServiceTags {
   const mayRead = (name: string): boolean => may({ resource: 'node', name, access: 'read' });
-  return { service, tags: tags.filter((tag) => nodesWith?.(tag).some(mayRead) ?? true) };
+  const tags = found.tags.filter((tag) => found.nodesWith?.(tag).some(mayRead) ?? true);
+  return { service: found.service, tags };
 }
 
 /** Every service with its tags, by name. */
@@ -78,9 +76,22 @@ function* tagsOfServices(
 }
 
 function listed(tagsByService: ReadonlyMap<string, NodesByTag>): readonly ServiceTags[] {
-  return Array.from(tagsByService, ([service, nodes]) => ({
-    service,
-    tags: [...nodes.keys()].sort(),
-    nodesWith: (tag) => nodes.get(tag) ?? [],
-  }));
+  return Array.from(tagsByService, ([service, nodes]) => new TagsWithNodes(service, nodes));
+}
+
+/** Keeps the nodes private, so that they count neither for the weight nor the value of an answer. */
+class TagsWithNodes implements ServiceTags {
+  readonly service: string;
+  readonly tags: readonly string[];
+  readonly #nodes: NodesByTag;
+
+  constructor(service: string, nodes: NodesByTag) {
+    this.service = service;
+    this.tags = [...nodes.keys()].sort();
+    this.#nodes = nodes;
+  }
+
+  nodesWith(tag: string): readonly string[] {
+    return this.#nodes.get(tag) ?? [];
+  }
 }
