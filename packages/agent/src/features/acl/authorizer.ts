@@ -1,3 +1,4 @@
+import { levelOf } from '@konsul/replicator/core';
 import { isSameSecret } from '../../kit/same-secret.js';
 import type { AclDemand, AclResource, AclVerdict } from '../../request/access-rule.js';
 import type { Authorizer } from '../../request/authorizer.js';
@@ -112,7 +113,7 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
  */
 export function isAwaitingTokens(state: State, datacenter: string): boolean {
   if (treeOf(state, policyTable).size === 0) return true;
-  return otherPrimary(state, datacenter) !== undefined && roleOf(state).line.length === 0;
+  return otherPrimary(state, datacenter) !== undefined && levelOf(roleOf(state).line) === undefined;
 }
 
 function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
