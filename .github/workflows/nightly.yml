@@ -40,4 +40,5 @@ jobs:
       - run: npm run history-test
       - run: npm run large-values-test
       - run: npm run demo-test
+      - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools

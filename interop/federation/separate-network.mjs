@@ -17,10 +17,16 @@ const WAIT_MS = 10;
 export function isInOwnNetwork() {
   if (process.argv.includes(MARK)) return true;
   const rights = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
-  const words = ['--net', ...rights, process.execPath, ...process.argv.slice(1), MARK];
-  const { status, error } = spawnSync('unshare', words, { stdio: 'inherit' });
-  if (error !== undefined) console.log(`SKIPPED: no network of its own: ${error.message}`);
-  process.exitCode = error === undefined ? (status ?? 1) : 0;
+  const entry = ['--net', ...rights];
+  const tried = spawnSync('unshare', [...entry, 'ip', 'link', 'set', 'lo', 'up'], {
+    encoding: 'utf8',
+  });
+  if (tried.status !== 0) {
+    console.log(`SKIPPED: no network of its own: ${tried.error?.message ?? tried.stderr.trim()}`);
+    return false;
+  }
+  const words = [...entry, process.execPath, ...process.argv.slice(1), MARK];
+  process.exitCode = spawnSync('unshare', words, { stdio: 'inherit' }).status ?? 1;
   return false;
 }
 

@@ -97,7 +97,8 @@ export class AgentProcess {
    *
    * @param spec - `name`, `host` (its own loopback address), `flags`, `config` (keys of a file) and
    *   `directory` for data and log. `clientHost` is the address for clients, if not `host`; `entry`
-   *   is a command that runs the program; `token` is the secret that requests send.
+   *   is a command that runs the program; `token` is the secret that requests send. The agent has
+   *   started once it answers `readyPath`.
    */
   constructor(spec) {
     this.#spec = spec;
@@ -139,7 +140,7 @@ export class AgentProcess {
     );
     this.#isWanted = true;
     await eventually(`${name} answers`, async () => {
-      if (this.isRunning) await this.get('/v1/agent/self');
+      if (this.isRunning) await this.get(this.#spec.readyPath ?? '/v1/agent/self');
     });
     if (!this.isRunning) throw new Error(`${name} ended at once:\n${await this.logTail()}`);
   }

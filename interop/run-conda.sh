@@ -1,0 +1,10 @@
+#!/usr/bin/env bash
+# Tests the agent with programs from conda-forge, which `peers/programs.mjs` installs. A test whose
+# program cannot be had prints SKIPPED. By default each runs its quick part; `--full` runs the whole.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+for test in consul-differential vault nomad opentofu kubernetes-drain; do
+  printf '\n-- %s\n' "$test"
+  node "interop/$test.mjs" "$@"
+done
