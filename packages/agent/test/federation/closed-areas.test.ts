@@ -171,8 +171,8 @@ test('explain, the list of services and an export show only what a token may rea
   expect(partly).toMatch(/output of open-1.*this token may not read/s);
   expect(partly).not.toContain('hidden-1');
   const unknown = await explained('no-such-name', operator.SecretID);
-  expect(unknown).toContain('lacks service:read');
-  expect(unknown).toContain('give a token that may read');
+  expect(unknown).toMatch(/^NAME cannot be judged with this token\..*lacks service:read/s);
+  expect(unknown).toContain('Give a token with the rights');
   for (const name of ['hidden-db', 'hidden-1']) {
     expect(await explained(name, operator.SecretID)).toBe(unknown);
   }

@@ -7,7 +7,7 @@ import { type State, treeOf } from '../../store/state.js';
 import { otherPrimary, roleOf } from '../federation/table.js';
 import { bearerOf, verdictFrom } from './bearer-verdict.js';
 import { anonymousToken } from './built-in.js';
-import { rulesOfToken, watchRulesOf } from './caller-rules.js';
+import { hasAllLinks, rulesOfToken, watchRulesOf } from './caller-rules.js';
 import { tokensOf } from './lookup.js';
 import { type AclToken, isExpired } from './model.js';
 import { bootstrapTable, policyTable } from './table.js';
@@ -52,10 +52,9 @@ export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
     watchRights(secretId, watch) {
       const state = options.state();
       const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);
-      if (token === undefined) {
-        // The rights of the setup token end without a change to that token.
-        return isSetupToken(options, secretId) ? 0 : Infinity;
-      }
+      // The rights of the setup token end without a change to that token.
+      if (isSetupToken(options, secretId)) return 0;
+      if (token === undefined) return Infinity;
       watchRulesOf(state, token, watch);
       return token.expirationTimeMs || Infinity;
     },
@@ -97,7 +96,7 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
     throw new RequestError('DENIED', 'Permission denied: Cannot resolve root ACL');
   }
   const secret = secretId === '' ? anonymousToken.secretId : secretId;
-  const token = tokensOf(state).bySecret(secret);
+  const token = wholeToken(options, secret);
   if (token !== undefined && !isExpired(token, options.wallMs())) return token;
   if (secret === anonymousToken.secretId) return nobody;
   if (token === undefined && isAwaitingTokens(state, options.datacenter)) throw notReady(options);
@@ -116,6 +115,17 @@ export function isAwaitingTokens(state: State, datacenter: string): boolean {
   return otherPrimary(state, datacenter) !== undefined && levelOf(roleOf(state).line) === undefined;
 }
 
+/**
+ * Finds a token by its secret. During the first copy, a token counts only once its roles and policies
+ * have arrived, too: without them it would lack rights, or a denial.
+ */
+function wholeToken(options: AclAuthorizerOptions, secretId: string): AclToken | undefined {
+  const state = options.state();
+  const token = tokensOf(state).bySecret(secretId);
+  if (token === undefined || !isAwaitingTokens(state, options.datacenter)) return token;
+  return hasAllLinks(state, token) ? token : undefined;
+}
+
 function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
   const reason = hindrance?.();
   const text = 'the leader has yet to set up access control';
@@ -123,10 +133,9 @@ function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
 }
 
 function isSetupToken(options: AclAuthorizerOptions, secretId: string): boolean {
-  const state = options.state();
   return (
-    isAwaitingTokens(state, options.datacenter) &&
-    tokensOf(state).bySecret(secretId) === undefined &&
+    isAwaitingTokens(options.state(), options.datacenter) &&
+    wholeToken(options, secretId) === undefined &&
     isSameSecret(secretId, options.setupSecret ?? '')
   );
 }

@@ -53,6 +53,15 @@ export function watchRulesOf(state: State, token: AclToken, watch: WatchSet): vo
   }
 }
 
+/** Whether all roles and policies exist that a token links to. */
+export function hasAllLinks(state: State, token: AclToken): boolean {
+  const roles = linked(token.roles, rolesOf(state));
+  const links = [token, ...roles].flatMap(({ policies }) => policies);
+  return (
+    roles.length === token.roles.length && linked(links, policiesOf(state)).length === links.length
+  );
+}
+
 /** The rules of a token as texts, for agents that hold no replicated state. */
 export function ruleTextsOf(state: State, token: AclToken, datacenter: string): readonly string[] {
   const holders = holdersOf(state, token);

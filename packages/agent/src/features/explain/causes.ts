@@ -59,6 +59,7 @@ export type CauseName =
   | 'service-cut-off'
   | 'service-elsewhere'
   | 'instances-hidden'
+  | 'name-hidden'
   | 'not-joined'
   | 'unknown';
 
@@ -267,13 +268,17 @@ export const causeTable: Readonly<Record<CauseName, CauseWords>> = {
     text: 'has instances or proxies that this token may not read, and that were not examined',
     cure: 'Give a token with node:read on their nodes and service:read on the proxies, by -token or CONSUL_HTTP_TOKEN.',
   },
+  'name-hidden': {
+    text: 'may be a service or a node that this token may not read',
+    cure: 'Give a token with the rights that the evidence names, by -token or CONSUL_HTTP_TOKEN.',
+  },
   'not-joined': {
     text: 'was never joined, or its servers have been forgotten',
     cure: 'Start its servers if they do not run. Name the address of one of its servers: konsul operator area join -peer-datacenter=DATACENTER ADDRESS.',
   },
   unknown: {
     text: 'is known as neither datacenter, service nor node',
-    cure: 'Correct the name, give a token that may read a service or node of that name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
+    cure: 'Correct the name, or join the datacenter by konsul join -wan ADDRESS or a network area. For a node of another datacenter, add -datacenter=DATACENTER. A datacenter behind a hub is hidden unless the hub relays calls to it: at the hub, konsul operator area list shows the relay lists, and konsul explain whether the hub reaches it.',
   },
 };
 

@@ -50,7 +50,7 @@ export function explainService(
   const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
   return {
     failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
-    isAllCritical: instances.every(({ checks }) => worstOf(checks) === 'critical'),
+    isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
     isWorking:
       groups.length > 0 &&
       groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),

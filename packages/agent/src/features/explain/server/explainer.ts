@@ -87,7 +87,12 @@ export class Explainer {
       ),
     ]);
     const kinds = isDatacenter ? ['datacenter'] : [];
-    if (service === undefined) return explanationOf(name, kinds, [verdict]);
+    if (service === undefined) {
+      return explanationOf(name, kinds, [
+        verdict,
+        ...(isDatacenter ? [] : hiddenName(name, asker)),
+      ]);
+    }
     return explanationOf(
       name,
       [...kinds, 'service'],
@@ -215,7 +220,7 @@ export class Explainer {
     const datacenter = name.toLowerCase();
     if (!this.#mayLearn(asker, datacenter)) {
       // Probe nothing, so that a hidden datacenter looks like one that does not exist.
-      const evidence = [this.#reachedText(asker), ...lackingRights(name, asker)];
+      const evidence = [this.#reachedText(asker)];
       const causes = [{ cause: 'unknown', subject: name, evidence }] as const;
       return { isWorking: false, causes, isDatacenter: false };
     }
@@ -232,11 +237,7 @@ export class Explainer {
     const isDatacenter = isConfirmed || silenceMs !== undefined;
     const causes = [...verdict.causes, ...relays.causes];
     if (isConfirmed && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
-    const evidence = [
-      this.#reachedText(asker),
-      ...relays.notes,
-      ...(isDatacenter ? [] : lackingRights(name, asker)),
-    ];
+    const evidence = [this.#reachedText(asker), ...relays.notes];
     const cause: Cause =
       silenceMs === undefined
         ? { cause: isMember ? 'no-way' : 'unknown', subject: name, evidence }
@@ -258,11 +259,10 @@ export class Explainer {
 }
 
 /** Says that a service or a node would be hidden from the caller, whether or not there is one. */
-function lackingRights(name: string, { may }: Asker): readonly string[] {
-  return (['service', 'node'] as const)
+function hiddenName(name: string, { may }: Asker): readonly Verdict[] {
+  const evidence = (['service', 'node'] as const)
     .filter((resource) => !may({ resource, name, access: 'read' }))
-    .map(
-      (resource) =>
-        `a ${resource} of this name is hidden from this token, which lacks ${resource}:read`,
-    );
+    .map((resource) => `the token lacks ${resource}:read for this name`);
+  if (evidence.length === 0) return [];
+  return [{ isWorking: false, causes: [{ cause: 'name-hidden', subject: name, evidence }] }];
 }

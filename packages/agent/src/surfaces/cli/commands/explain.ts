@@ -54,13 +54,19 @@ function causeOf({ code, detail }: AgentError, isLate: boolean): CauseName {
   return /^Unexpected response code: 404\b/.test(detail) ? 'version' : 'agent-unreachable';
 }
 
+function stateOf(view: JsonView): string {
+  if (view.field('Working').isTrue()) return 'works';
+  const causes = view.field('Causes').items();
+  const isHidden = causes.some((one) => /-hidden$/.test(one.field('Cause').text()));
+  return isHidden ? 'cannot be judged with this token' : 'does not work';
+}
+
 function linesOf(view: JsonView): readonly string[] {
   const causes = view.field('Causes').items();
   const name = view.field('Name').text();
-  const state = view.field('Working').isTrue() ? 'works' : 'does not work';
   const faults = causes.length === 0 ? ', and no fault was found' : '';
   return [
-    `${name} ${state}${faults}.`,
+    `${name} ${stateOf(view)}${faults}.`,
     ...causes.flatMap((cause) => [
       '',
       `${cause.field('Text').text()} (${cause.field('Cause').text()}).`,
