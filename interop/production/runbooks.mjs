@@ -20,7 +20,8 @@ function readRunbooks() {
         .split(/\n| && /)
         .map((line) => line.replace(/^konsul /, '')),
     }));
-  return new Map(sections.map((text) => [text.split('\n')[0], blocksIn(text)]));
+  const runbooks = sections.map((text) => [text.split('\n')[0], blocksIn(text)]);
+  return new Map(runbooks.filter(([, blocks]) => blocks.length > 0));
 }
 
 function operatorsRules() {
