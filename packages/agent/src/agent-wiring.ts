@@ -21,6 +21,7 @@ import { reachServer } from './features/reach/server/reach-server.js';
 import { allEndpoints, features } from './features/registry.js';
 import { startBackups } from './features/snapshots/server/server-backups.js';
 import { stateRules } from './features/state-machine.js';
+import { isSameSecret } from './kit/same-secret.js';
 import { createCoordinateSender } from './machine/coordinate-sender.js';
 import type { LocalServicesRuntime } from './machine/local-services-options.js';
 import { createMachineTrust } from './outgoing/machine-trust.js';
@@ -172,7 +173,8 @@ export function serverAuthorizer({ config, clock }: PoolContext, server: Server)
   const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
   return aclAuthorizer({
     datacenter,
-    setupSecret: primary === datacenter ? undefined : acl.tokens.initialManagement,
+    isSetupSecret: (secret) =>
+      primary !== datacenter && isSameSecret(secret, acl.tokens.initialManagement ?? ''),
     defaultPolicy: acl.defaultPolicy,
     isListingGuarded: acl.enableKeyListPolicy,
     state: () => server.role.state,

@@ -1,5 +1,4 @@
 import { levelOf } from '@konsul/replicator/core';
-import { isSameSecret } from '../../kit/same-secret.js';
 import type { AclDemand, AclResource, AclVerdict } from '../../request/access-rule.js';
 import type { Authorizer } from '../../request/authorizer.js';
 import { RequestError } from '../../request/request-error.js';
@@ -32,10 +31,10 @@ export interface AclAuthorizerOptions {
    */
   hindrance?(): string | undefined;
   /**
-   * The secret of the token that may set up a secondary datacenter until the primary's tokens have
-   * arrived. They come over a link, and creating that link needs a token.
+   * Whether a secret is that of the token which may set up a secondary datacenter until the primary's
+   * tokens have arrived. They come over a link, and creating that link needs a token.
    */
-  readonly setupSecret?: string | undefined;
+  isSetupSecret?(secretId: string): boolean;
 }
 
 /** Token values that had a built-in meaning in early Consul versions; they are refused. */
@@ -98,7 +97,8 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   const secret = secretId === '' ? anonymousToken.secretId : secretId;
   const token = wholeToken(options, secret);
   if (token !== undefined && !isExpired(token, options.wallMs())) return token;
-  if (secret === anonymousToken.secretId) return nobody;
+  // Callers without a token keep the rules that exist, since `nobody` would drop denials, too.
+  if (secret === anonymousToken.secretId) return tokensOf(state).bySecret(secret) ?? nobody;
   if (token === undefined && isAwaitingTokens(state, options.datacenter)) throw notReady(options);
   const isBegun = treeOf(state, bootstrapTable).size > 0;
   const before =
@@ -136,7 +136,7 @@ function isSetupToken(options: AclAuthorizerOptions, secretId: string): boolean 
   return (
     isAwaitingTokens(options.state(), options.datacenter) &&
     wholeToken(options, secretId) === undefined &&
-    isSameSecret(secretId, options.setupSecret ?? '')
+    options.isSetupSecret?.(secretId) === true
   );
 }
 

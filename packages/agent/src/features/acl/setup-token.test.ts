@@ -5,6 +5,7 @@ import type { Authorizer } from '../../request/authorizer.js';
 import { StateTransaction } from '../../store/state-transaction.js';
 import { federationRoleTable } from '../federation/table.js';
 import { aclAuthorizer, nobody } from './authorizer.js';
+import { managementPolicy } from './built-in.js';
 import { tokenTable } from './table.js';
 
 /** The authorizer of a secondary that has policies, and all writes of the primary up to `end`. */
@@ -21,9 +22,12 @@ function secondaryUpTo(end: number): Authorizer {
     policies: [{ id: 'p', name: '' }],
   };
   transaction.table(tokenTable).put(early);
+  const policies = [{ id: managementPolicy.id, name: '' }, ...early.policies];
+  transaction.table(tokenTable).put({ ...nobody, policies });
   const { state } = transaction.commit();
-  const options = { datacenter: 'dc2', defaultPolicy: 'deny', setupSecret: 'first' } as const;
-  return aclAuthorizer({ ...options, state: () => state, wallMs: () => 0 });
+  const options = { datacenter: 'dc2', defaultPolicy: 'deny' } as const;
+  const isSetupSecret = (secret: string): boolean => secret === 'first';
+  return aclAuthorizer({ ...options, isSetupSecret, state: () => state, wallMs: () => 0 });
 }
 
 test('no token counts as unknown while the first copy of the global data is incomplete', () => {
@@ -37,4 +41,8 @@ test('no token counts as unknown while the first copy of the global data is inco
 test('the setup token has no rights of its own once the copy is complete', () => {
   expect(() => secondaryUpTo(7).verdictOf('first')).toThrow('ACL not found');
   expect(secondaryUpTo(7).verdictOf('early').bearer?.accessorId).toBe('e');
+});
+
+test('callers without a token keep the rules of their policies while one is missing', () => {
+  expect(secondaryUpTo(0).verdictOf('')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
 });
