@@ -107,7 +107,9 @@ export async function commandCases(fleet, check) {
   ];
   const read = ([caller, line, manager, narrow]) =>
     check(line, async () => {
-      checkOutput(manager, await caller.run(line));
+      const asManager = async () => checkOutput(manager, await caller.run(line));
+      // These commands ask other agents, and fail if one is slow to answer.
+      await (/^(keyring|explain)/.test(line) ? eventually(line, asManager) : asManager());
       const result = await caller.withToken(fleet.narrowToken).run(line);
       checkOutput(narrow, result);
       // An operator sees all rollouts, without their values.

@@ -53,18 +53,20 @@ export async function localContents(caller) {
   const list = async (path, nameOf, isLocal = () => true) =>
     linesOf((await caller.get(path)).filter(isLocal), (item) => `${path} ${nameOf(item)}`);
   const isFilled = ({ Node }) => Node.includes('-node-');
+  // The name of the datacenter changes with a restore under another name.
+  const isFilledAnywhere = (item) => isFilled(item) && delete item.Datacenter;
+  const services = Object.keys(await caller.get('catalog/services'));
   const lists = await Promise.all([
+    ...services
+      .filter((name) => name.includes('-svc-'))
+      .map((name) => list(`catalog/service/${name}`, ({ Node }) => Node, isFilledAnywhere)),
     list(
       'kv/?recurse',
       ({ Key }) => Key,
       ({ Key }) => !Key.startsWith('global/'),
     ),
     list('health/state/any', ({ Node, CheckID }) => `${Node} ${CheckID}`, isFilled),
-    list(
-      'catalog/nodes',
-      ({ Node }) => Node,
-      (node) => isFilled(node) && delete node.Datacenter,
-    ),
+    list('catalog/nodes', ({ Node }) => Node, isFilledAnywhere),
     list(
       'acl/tokens',
       ({ AccessorID }) => AccessorID,

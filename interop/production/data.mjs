@@ -98,7 +98,12 @@ export async function writeInstances(caller, nodesPerClass) {
             Service: {
               Verb: 'set',
               Node,
-              Service: { Service, Port: 8000, Tags: [`on-${Node.split('-')[0]}-node`] },
+              Service: {
+                Service,
+                Port: 8000,
+                Connect: { Native: Service.endsWith('-2') },
+                Tags: [`on-${Node.split('-')[0]}-node`],
+              },
             },
           },
           check(Service, { ServiceID: Service }),
@@ -168,6 +173,7 @@ async function writeRules(caller) {
       Hold: '1s',
     };
     await caller.ok('PUT rollout', rollout);
+    await caller.ok(`PUT rollout-prefix/global/${one}-waves/`, { Waves: [['dc2']] });
   }
 }
 

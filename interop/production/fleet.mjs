@@ -154,7 +154,7 @@ class Datacenter {
         retry_interval: '1s',
         // Only a killed server, not the load of this machine, may cause an election.
         performance: { raft_multiplier: 3, leave_drain_time: '100ms' },
-        autopilot: { server_stabilization_time: '1s' },
+        autopilot: { server_stabilization_time: '1s', last_contact_threshold: '20s' },
         ...more,
       },
       readyPath: '/v1/agent/version',

@@ -25,8 +25,8 @@ const forOperators = (path, expected, options) => read(path, expected, expected,
 const forAll = (path, expected, options) => read(path, expected, expected, expected, options);
 const classified = (path, expected, options) => read(path, expected, NOTHING, NOTHING, options);
 const ofAgent = { isOfAgent: true };
-/** An operator sees every rollout with the names of its items, but not their values. */
-const ofRollouts = { shows: /classified-rollout|global\/classified\/0/g };
+/** An operator sees every rollout and prefix, with the names of its items, but not their values. */
+const ofRollouts = { shows: /classified-(?:rollout|waves)|global\/classified\/0/g };
 const itemsOf = (field) => ({ items: (body) => body?.[field] ?? [] });
 
 function accessReads(ids) {
@@ -77,7 +77,7 @@ function agentReads() {
 
 function catalogueReads() {
   return [
-    read('catalog/connect/open-svc-1', 0, 0, 0),
+    read('catalog/connect/open-svc-2', 100, 50, 0),
     forAll('catalog/datacenters', /"dc1".*"dc2"|"dc2".*"dc1"/s),
     read('catalog/gateway-services/open-svc-1', 0, 0, 0),
     read('catalog/node-services/open-node-1', 50, 25, 0, itemsOf('Services')),
@@ -96,7 +96,7 @@ function catalogueReads() {
     classified('coordinate/node/classified-node-1', 1),
     read('coordinate/nodes', 10, 5, 0),
     read('health/checks/open-svc-1', 100, 50, 0),
-    forOperators('health/connect/open-svc-1', 0),
+    read('health/connect/open-svc-2', 100, 50, REFUSED),
     forOperators('health/ingress/open-svc-1', 0),
     read('health/node/open-node-1', 51, 26, 0),
     read('health/node/classified-node-1', 51, 0, 0),
@@ -156,7 +156,7 @@ function keyReads() {
     forOperators('global/history/global/app/0', /"Revision"/),
     forManagers('global/history/global/classified/0', /"Revision"/),
     forOperators('global/usage', /"Items"/),
-    forAll('rollout-prefixes', 0),
+    read('rollout-prefixes', 2, 2, 0, ofRollouts),
     forOperators('rollout/open-rollout', /global\/app\/0/),
     forOperators('rollout/open-rollout/datacenters', /"dc2"/),
     read('rollouts', 2, /open-rollout/, 0, ofRollouts),
@@ -233,7 +233,8 @@ function countIn(body) {
 function checkAnswer({ path, items = (body) => body, shows }, expected, answer, firstToken) {
   const { status, text } = answer;
   const start = `${status} ${text.slice(0, 300)}`;
-  if (expected !== NOTHING) assert.equal(status, expected.status ?? 200, start);
+  if (expected === NOTHING) assert.ok(status < 500, start);
+  else assert.equal(status, expected.status ?? 200, start);
   if (expected instanceof RegExp) assert.ok(expected.test(text), `no ${expected} in ${start}`);
   if (typeof expected === 'number') assert.equal(countIn(items(JSON.parse(text))), expected);
   if (firstToken === undefined) return;

@@ -123,15 +123,17 @@ function disasters(fleet, follow) {
         assert.deepEqual(await caller.get('status/peers'), [`${survivor.host}:8300`]);
         assertSame(await localContents(dc1.client), before);
       });
-      const joined = dc1.newAgent('server', 4, { retry_join: [survivor.host] });
+      // A replica has no vote, so its end cannot cost the quorum.
+      const joined = dc1.newAgent('server', 4, { retry_join: [survivor.host], read_replica: true });
       await joined.start();
       const peers = async () =>
         (await caller.get('operator/raft/configuration')).Servers.map(({ Node }) => Node);
-      await eventually('a new server joins', async () =>
-        assert.ok((await peers()).includes(joined.name)),
-      );
-      await caller.konsul(`operator raft remove-peer -address=${joined.host}:8300`);
-      assert.deepEqual(await peers(), [survivor.name]);
+      // The leader adds a living server again at the next event of the gossip pool.
+      await eventually('a new server joins, and is removed', async () => {
+        assert.ok((await peers()).includes(joined.name));
+        await caller.konsul(`operator raft remove-peer -address=${joined.host}:8300`);
+        assert.deepEqual(await peers(), [survivor.name]);
+      });
       await joined.stop('SIGKILL');
     },
 
@@ -144,7 +146,9 @@ function disasters(fleet, follow) {
       const dc4 = fleet.datacenter(4, { primary: 'dc2' });
       await dc4.startServers();
       for (const other of [dc2, dc3]) await dc4.linkWith(other);
-      await eventually('dc4 has the tokens', () => dc4.server.get('kv/global/since-backup'));
+      await eventually('dc4 has the global data', async () =>
+        assert.equal((await dc4.server.get('operator/federation')).State, 'level'),
+      );
       await follow(dc2.client);
       assert.deepEqual((await dc4.server.get('operator/federation')).Members, [
         'dc2',

@@ -70,7 +70,7 @@ async function keyCases({ dc1, dc2 }, check) {
     await client.konsul(`rollout show -wait ${headers['x-konsul-rollout']}`);
     await expectEverywhere('global/waves/a', 'new');
     await client.konsul('rollout prefix delete global/waves/');
-    assert.deepEqual(await dc1.client.get('rollout-prefixes'), []);
+    assert.doesNotMatch(await dc1.client.konsul('rollout prefix list'), /global\/waves\//);
   });
 }
 
