@@ -1,18 +1,12 @@
 import type { Buffer } from 'node:buffer';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import { hasDescriptorFor } from '@konsul/runtime';
+import { connect, createServer, type Socket } from 'node:net';
 import { decode, encode, streamDecode, streamEncode } from 'dns-packet';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { withoutDescriptors } from '../../../test-support/descriptor-shortage.js';
 import { loadConfig } from '../src/config/load-config.js';
 import { startAgent } from '../src/index.js';
-
-// The transports call the original function, so only the agent's own guards see the shortage.
-vi.mock('@konsul/runtime', async (original) => ({
-  ...(await original<object>()),
-  hasDescriptorFor: vi.fn(() => true),
-}));
 
 const HOST = '127.0.5.47';
 const RECURSOR_PORT = 8653;
@@ -34,28 +28,33 @@ async function startRecursor(): Promise<void> {
 }
 
 /** The response codes of one query by UDP and one by TCP. */
-async function responseCodes(): Promise<number[]> {
+async function responseCodes(tcp: Socket): Promise<number[]> {
   const udp = createSocket('udp4');
-  const tcp = connect(8600, HOST);
-  onTestFinished(() => void [udp.close(), tcp.destroy()]);
+  onTestFinished(() => void udp.close());
   udp.send(encode(QUERY), 8600, HOST);
   tcp.write(streamEncode(QUERY));
   const [[datagram], [chunk]] = await Promise.all([once(udp, 'message'), once(tcp, 'data')]);
   return [decode(datagram), streamDecode(chunk)].map(({ flags = 0 }) => flags & 0xf);
 }
 
-test('queries for other domains fail near the limit of open files, and then work again', async () => {
-  await startRecursor();
-  const hcl = `bind_addr = "${HOST}"\nclient_addr = "${HOST}"\nrecursors = ["${HOST}:${RECURSOR_PORT}"]`;
-  const config = await loadConfig({
-    isDev: true,
-    flags: new Map(),
-    hcl: [hcl, 'log_level = "error"'],
-  });
-  const agent = await startAgent(config);
-  onTestFinished(() => agent.stop());
-  vi.mocked(hasDescriptorFor).mockReturnValue(false);
-  expect(await responseCodes()).toEqual([2, 2]);
-  vi.mocked(hasDescriptorFor).mockReturnValue(true);
-  expect(await responseCodes()).toEqual([0, 0]);
-});
+// The limit of open files is known on Linux only.
+test.runIf(process.platform === 'linux')(
+  'queries for other domains fail near the limit of open files, and then work again',
+  async () => {
+    await startRecursor();
+    const hcl = `bind_addr = "${HOST}"\nclient_addr = "${HOST}"\nrecursors = ["${HOST}:${RECURSOR_PORT}"]`;
+    const config = await loadConfig({
+      isDev: true,
+      flags: new Map(),
+      hcl: [hcl, 'log_level = "error"'],
+    });
+    const agent = await startAgent(config);
+    onTestFinished(() => agent.stop());
+    // Connect first, since a new connection would be refused, too.
+    const tcp = connect(8600, HOST);
+    onTestFinished(() => void tcp.destroy());
+    expect(await responseCodes(tcp)).toEqual([0, 0]);
+    expect(await withoutDescriptors(() => responseCodes(tcp))).toEqual([2, 2]);
+    expect(await responseCodes(tcp)).toEqual([0, 0]);
+  },
+);

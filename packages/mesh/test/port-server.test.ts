@@ -1,22 +1,18 @@
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { hasDescriptorFor, silentLogger } from '@konsul/runtime';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { PortServer } from './port-server.js';
+import { silentLogger } from '@konsul/runtime';
+import { expect, onTestFinished, test } from 'vitest';
+import { withoutDescriptors } from '../../../test-support/descriptor-shortage.js';
+import { PortServer } from '../src/node/port-server.js';
 
-vi.mock('@konsul/runtime', async (original) => ({
-  ...(await original<object>()),
-  hasDescriptorFor: vi.fn(() => true),
-}));
-
-test('a port refuses connections near the limit of open files, and accepts them again', async () => {
-  const server = new PortServer({}, silentLogger, (socket) => socket.end('served'));
-  onTestFinished(() => server.stop());
-  const port = await server.listen({ host: '127.0.0.1', port: 0 });
-  vi.mocked(hasDescriptorFor).mockReturnValueOnce(false);
-  const refused = connect(port, '127.0.0.1');
-  await once(refused.resume(), 'close');
-  expect(refused.bytesRead).toBe(0);
-  expect(await text(connect(port, '127.0.0.1'))).toBe('served');
-});
+// The limit of open files is known on Linux only.
+test.runIf(process.platform === 'linux')(
+  'a port refuses connections near the limit of open files, and accepts them again',
+  async () => {
+    const server = new PortServer({}, silentLogger, (socket) => socket.end('served'));
+    onTestFinished(() => server.stop());
+    const port = await server.listen({ host: '127.0.0.1', port: 0 });
+    expect(await withoutDescriptors(() => text(connect(port, '127.0.0.1')))).toBe('');
+    expect(await text(connect(port, '127.0.0.1'))).toBe('served');
+  },
+);

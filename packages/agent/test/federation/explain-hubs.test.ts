@@ -180,7 +180,7 @@ test('explain names the datacenters of a service to a token that may read it', a
     await dc3.put('/v1/agent/service/register', { Name });
 
   await expectCauses(dc1, 'secret?token=root', 'service-elsewhere secret');
-  await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
+  await expectCauses(dc1, `secret?token=${SecretID}`, 'name-hidden secret', 'unknown secret');
   expect(await expectCauses(dc1, `API?token=${SecretID}`, 'service-elsewhere API')).toBe(
     'healthy instances in dc3: 1; "konsul explain -datacenter=dc3 API" tells more',
   );
@@ -191,7 +191,7 @@ test('explain names the datacenters of a service to a token that may read it', a
     await expectCauses(dc1, `api?token=${SecretID}`, 'refused d.dc3', 'service-cut-off api'),
   ).toMatch(/dc3 last answered \w+ ago; healthy instances at that time: 1$/);
   await expectCauses(dc1, 'refused?token=root', 'not-registered refused on a');
-  await expectCauses(dc1, `secret?token=${SecretID}`, 'unknown secret');
+  await expectCauses(dc1, `secret?token=${SecretID}`, 'name-hidden secret', 'unknown secret');
 });
 
 test('explain tells where the failover block of a service sends its callers', async () => {
