@@ -15,7 +15,7 @@ export async function accessCases(fleet, check) {
   await check('policies, roles and tokens', async () => {
     const policy = await here.json('acl policy create -name=trial');
     const role = await here.json('acl role create -name=trial -service-identity=trial');
-    const token = await here.json('acl token create');
+    const token = await here.json('acl token create -service-identity=trial');
     await here.konsul(`acl token update -accessor-id=${token.AccessorID} -role-name=trial`);
     await here.konsul(`acl role update -id=${role.ID} -policy-name=trial`);
     assert.equal(await statusWith(token.SecretID), 403);
