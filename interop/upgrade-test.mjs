@@ -50,6 +50,11 @@ async function replace(agent, checkout, { cluster, loads }) {
  * would stop.
  */
 async function isNewRefused({ cluster }) {
+  // Log format 4 has no command of its own, so a release with format 3 reads every command.
+  if (existsSync(join(release, 'packages/agent/src/features/reach'))) {
+    log(`${values.from} knows all commands, so none is refused`);
+    return;
+  }
   const [upgraded, , old] = cluster.servers;
   const { Config } = await upgraded.get('/v1/agent/self');
   await eventually(`${upgraded.name} leads`, async () => {
@@ -58,7 +63,7 @@ async function isNewRefused({ cluster }) {
     await upgraded.http(path, { method: 'POST' });
     throw new Error('another one still does');
   });
-  // Use relay permissions as the new command, since no earlier release knows them.
+  // Use relay permissions as the new command, since releases before format 3 lack them.
   const { status, text } = await upgraded.http('/v1/operator/area', {
     method: 'POST',
     body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },
