@@ -36,12 +36,13 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
     'replicator',
     'discovery',
     'mesh',
+    'simulation',
   ],
 };
 
 /**
  * The only allowed imports between the folders of the agent's source, and to the files beside them.
- * Every folder may import `errors`, `version` and `wire`.
+ * Every folder may import `errors`, `version`, `wire` and `host`.
  */
 const AGENT_ARROWS: Record<string, readonly string[]> = {
   store: [],
@@ -83,6 +84,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'start-agent',
   ],
   'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
+  testing: ['config', 'telemetry', 'lasting-agent', 'load-agent-config'],
 };
 
 const README_HEADINGS = [
@@ -154,7 +156,14 @@ describe('allowed imports', () => {
     for (const path of packageSources.filter((file) => !isTest(file))) {
       if (!/^packages\/agent\/src\/[^/]+\//.test(path)) continue;
       const folder = partOf(path);
-      const allowed = [folder, 'errors', 'version', 'wire', ...(AGENT_ARROWS[folder] ?? [])];
+      const allowed = [
+        folder,
+        'errors',
+        'version',
+        'wire',
+        'host',
+        ...(AGENT_ARROWS[folder] ?? []),
+      ];
       for (const target of importsOf(path).filter((name) => name.startsWith('.'))) {
         const other = partOf(resolveImport(path, target));
         if (!allowed.includes(other)) breaches.push(`${path} -> ${target}`);

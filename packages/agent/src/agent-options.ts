@@ -1,5 +1,6 @@
 import type { AgentConfig } from './config/agent-config.js';
 import type { AgentPhase } from './control/service-manager.js';
+import type { AgentHost, Host } from './host.js';
 import type { ClientCertificate } from './own-certificate/client-certificate.js';
 import type { RequestGateway } from './request/gateway.js';
 import type { AgentLogger } from './telemetry/agent-logger.js';
@@ -7,6 +8,8 @@ import type { AgentLogger } from './telemetry/agent-logger.js';
 /** Functions and objects that the program which embeds an agent provides. */
 export interface AgentOptions {
   readonly logger: AgentLogger;
+  /** The clock, randomness, disk and network of the agent. Default: those of the real machine. */
+  readonly host?: AgentHost;
   /**
    * Reads the configuration again when a reload is requested over HTTP. Default: the configuration that
    * the agent was started with.
@@ -21,6 +24,7 @@ export interface AgentOptions {
 
 /** The options of an agent, plus functions of the program that embeds it. */
 export interface RunOptions extends AgentOptions {
+  readonly host: Host;
   /** Reads the agent's configuration files again and applies them. */
   readonly reloadAnew: (options: ReloadOptions) => Promise<void>;
   /**

@@ -89,7 +89,7 @@ const REDIAL_DELAY_MS_MAX = 1000;
 
 /** The connections of an agent to the servers. All its requests share them. */
 export function createAgentConnections(
-  { config, nodeId, clock, rng, logger, metrics }: PoolContext,
+  { config, nodeId, clock, rng, network, logger, metrics }: PoolContext,
   tls: TlsCredentials | undefined,
 ): ConnectionPool {
   return createConnectionPool({
@@ -97,6 +97,7 @@ export function createAgentConnections(
     localHost: config.bindAddress,
     keepAliveIntervalMs: KEEP_ALIVE_INTERVAL_MS,
     reconnect: { delayMsMax: REDIAL_DELAY_MS_MAX },
+    network,
     clock,
     rng,
     logger,

@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import type { TlsCredentials } from '@konsul/rpc';
-import { createSystemRng, systemClock } from '@konsul/runtime';
+import { randomUuid } from '@konsul/runtime';
 import type { Agent, ReloadOptions, RunOptions } from './agent-options.js';
 import type { Parts } from './agent-parts.js';
 import { startOwnProxies } from './agent-proxies.js';
@@ -48,7 +47,8 @@ import { startTelemetry } from './telemetry/start-telemetry.js';
  * names the part.
  */
 export async function runAgent(config: AgentConfig, options: RunOptions): Promise<Agent> {
-  const { logger } = options;
+  const { logger, host } = options;
+  const { clock, rng, disk, network } = host;
   const dataDirectory =
     config.dataDirectory === undefined
       ? undefined
@@ -58,9 +58,11 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
           nodeName: config.nodeName,
           isServer: config.isServer,
           nodeId: config.nodeId,
+          disk,
+          rng,
         });
   for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
-  const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUUID();
+  const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
   const live = createLiveConfig(config);
   const tokens = new KeptTokens({ config: live, dataDirectory, logger });
   await tokens.load();
@@ -68,17 +70,19 @@ export async function runAgent(config: AgentConfig, options: RunOptions): Promis
     await dataDirectory?.release();
     throw error;
   });
-  const telemetry = await startTelemetry(config, { nodeId, logger });
+  const telemetry = await startTelemetry(config, { nodeId, logger, clock });
   const context: PoolContext = {
     config: live.view,
     nodeId,
     keyrings,
-    clock: systemClock,
-    rng: createSystemRng(),
+    clock,
+    rng,
+    disk,
+    network,
     logger,
     metrics: telemetry.metrics,
     tracer: telemetry.tracer,
-    turns: new Turns(),
+    turns: new Turns(host),
   };
   const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });
   try {

@@ -4,6 +4,7 @@ export type { AgentConfig } from './config/agent-config.js';
 export type { ConfigSources } from './config/load-config.js';
 export type { AgentErrorCode } from './errors.js';
 export { AgentError, isAgentError } from './errors.js';
+export type { AgentHost } from './host.js';
 export { startAgent } from './lasting-agent.js';
 export { loadAgentConfig as loadConfig } from './load-agent-config.js';
 export type { AgentLogger, AgentLoggerOptions } from './telemetry/agent-logger.js';

@@ -1,10 +1,10 @@
-import { systemClock } from '@konsul/runtime';
 import { runAgent } from './agent.js';
 import type { Agent, AgentOptions, ReloadOptions } from './agent-options.js';
 import { recoverServer } from './cluster/recover-server.js';
 import type { AgentConfig } from './config/agent-config.js';
 import { nodeConfigHost } from './config/config-host.js';
 import { foreignSecurity } from './config/foreign-security.js';
+import { type Host, resolveHost } from './host.js';
 import type { ClientCertificate } from './own-certificate/client-certificate.js';
 import type { CertifiedAgent } from './own-certificate/closed-cluster-certificate.js';
 import { systemCertificates } from './own-certificate/system-certificates.js';
@@ -22,15 +22,16 @@ export async function startAgent(
   config: AgentConfig,
   options: Partial<AgentOptions> = {},
 ): Promise<Agent> {
+  const host = resolveHost(options.host);
   const logger =
     options.logger ??
     createAgentLogger({
-      clock: systemClock,
+      clock: host.clock,
       level: config.logLevel,
       isJson: config.logJson,
       write: (line) => void process.stderr.write(line),
     });
-  const agent = new LastingAgent({ ...options, logger });
+  const agent = new LastingAgent({ ...options, logger, host });
   await agent.begin(config);
   return agent;
 }
@@ -41,7 +42,7 @@ export async function startAgent(
  */
 class LastingAgent implements Agent {
   readonly stopped: Promise<number>;
-  readonly #options: AgentOptions;
+  readonly #options: AgentOptions & { readonly host: Host };
   #current: Agent | undefined;
   readonly #certificates: ReturnType<typeof systemCertificates>;
   #recovering: Promise<void> | undefined;
@@ -50,9 +51,9 @@ class LastingAgent implements Agent {
   #isStopped = false;
   #finish: (exitCode: number) => void = () => undefined;
 
-  constructor(options: AgentOptions) {
+  constructor(options: AgentOptions & { readonly host: Host }) {
     this.#options = options;
-    this.#certificates = systemCertificates(options.logger);
+    this.#certificates = systemCertificates(options.host, options.logger);
     this.stopped = new Promise((resolve) => {
       this.#finish = resolve;
     });
@@ -60,7 +61,7 @@ class LastingAgent implements Agent {
 
   /** Starts the agent for the first time. */
   async begin(config: AgentConfig): Promise<void> {
-    const foreign = foreignSecurity(config, nodeConfigHost, systemClock.wallMs());
+    const foreign = foreignSecurity(config, nodeConfigHost, this.#options.host.clock.wallMs());
     if (foreign !== undefined) {
       const text = `${foreign}. Agents that have the former file will refuse this one`;
       this.#options.logger.warn(text);
@@ -164,13 +165,13 @@ class LastingAgent implements Agent {
    * fails, starts the agent unchanged.
    */
   async #recover(): Promise<void> {
-    const { logger } = this.#options;
+    const { logger, host } = this.#options;
     const config = { ...this.#running.config };
     if (this.#isStopped) return;
     logger.warn('this server is stopped, to go on as the only one of its datacenter');
     await this.#running.stop();
     try {
-      const { lastIndex, uncertainCount } = await recoverServer(config);
+      const { lastIndex, uncertainCount } = await recoverServer(config, host);
       logger.warn('this server is the only one of its datacenter', { lastIndex, uncertainCount });
     } catch (error) {
       logger.error('the server was not recovered, and nothing was changed', { error });

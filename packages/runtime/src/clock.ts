@@ -44,3 +44,15 @@ export const systemClock: Clock = {
     setImmediate(callback);
   },
 };
+
+/** Like `AbortSignal.timeout`, on the given clock. */
+export function timeoutSignal(
+  clock: Pick<Clock, 'nowMs' | 'schedule'>,
+  durationMs: number,
+): AbortSignal {
+  const controller = new AbortController();
+  clock.schedule(clock.nowMs() + durationMs, () => {
+    controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+  });
+  return controller.signal;
+}

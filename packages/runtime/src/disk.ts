@@ -34,6 +34,8 @@ export interface Disk {
    * known.
    */
   lock(path: string): Promise<DiskLock>;
+  /** The space that is left for the files of a directory. Optional, for disks that know it. */
+  freeBytes?(directory: string): Promise<number>;
 }
 
 export interface OpenOptions {

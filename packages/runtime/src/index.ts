@@ -11,7 +11,7 @@ export {
   withoutUndefined,
 } from './check-options.js';
 export type { Cancel, Clock } from './clock.js';
-export { systemClock } from './clock.js';
+export { systemClock, timeoutSignal } from './clock.js';
 export * from './core/index.js';
 export { decodeText } from './decode-text.js';
 export { dialReason, systemReason } from './dial-reason.js';
@@ -33,7 +33,9 @@ export { type DescriptorUse, hasDescriptorFor } from './node/descriptors.js';
 export { LISTEN_BACKLOG } from './node/listen-backlog.js';
 export { createNodeDisk, type NodeDiskOptions, nodeDisk } from './node/node-disk.js';
 export { sourceAddress } from './node/place.js';
+export { type ServerPort, serverPort } from './node/server-port.js';
 export { socketStream } from './node/socket-stream.js';
+export { streamSocket } from './node/stream-socket.js';
 export type { TcpTransportOptions } from './node/tcp-transport.js';
 export { createTcpTransport } from './node/tcp-transport.js';
 export type { UdpTransportOptions } from './node/udp-transport.js';
@@ -55,6 +57,7 @@ export type {
   ConnectOptions,
   DatagramHandler,
   DatagramTransport,
+  Network,
   StreamTransport,
 } from './transport.js';
 export { trustAnchors } from './trust-anchors.js';

@@ -10,7 +10,7 @@ import type { Endpoint, Rng } from './core/index.js';
 import type { Disk } from './disk.js';
 import type { Logger } from './logger.js';
 import type { Metrics } from './metrics.js';
-import type { DatagramTransport, StreamTransport } from './transport.js';
+import type { DatagramTransport, Network, StreamTransport } from './transport.js';
 
 /** Makes a rule from a test and the text that follows `must be` in the error. */
 export function rule(wanted: string, isFit: (value: unknown) => boolean): OptionRule {
@@ -109,6 +109,7 @@ export const endpoint: OptionRule = nestedOptions(ENDPOINT_RULES);
 // Rules for the interfaces that a package gets from its host.
 export const clock: OptionRule = methods<Clock>('nowMs', 'wallMs', 'schedule', 'defer');
 export const rng: OptionRule = methods<Rng>('uint32');
+export const network: OptionRule = methods<Network>('datagram', 'stream');
 export const logger: OptionRule = methods<Logger>('debug', 'info', 'warn', 'error');
 export const metrics: OptionRule = methods<Metrics>('increment', 'gauge', 'sample');
 export const disk: OptionRule = methods<Disk>(

@@ -48,6 +48,12 @@ export interface StreamTransport {
   close(): Promise<void>;
 }
 
+/** The network of one machine, for programs that open several ports. Port 0 lets it choose one. */
+export interface Network {
+  datagram(port: number): DatagramTransport;
+  stream(port: number): StreamTransport;
+}
+
 export interface ConnectOptions {
   /** Time limit for opening the stream, in milliseconds. */
   readonly timeoutMs: number;

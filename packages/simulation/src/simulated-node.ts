@@ -4,11 +4,13 @@ import type {
   DatagramTransport,
   Disk,
   Endpoint,
+  Network,
   Rng,
   StreamTransport,
 } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { MemoryNetwork } from './memory-network.js';
+import type { RealWork } from './real-work.js';
 
 /** The part of the world that a node may use during one run, from its start to its crash. */
 export interface SimulatedNode {
@@ -21,6 +23,8 @@ export interface SimulatedNode {
   readonly rng: Rng;
   /** The node's disk. It stays the same over restarts. */
   readonly disk: Disk;
+  /** `datagram` and `stream` as one object, for programs that take a network. */
+  readonly network: Network;
   /** Makes a datagram transport of this node. Port 0 lets the network choose. */
   datagram(port: number): DatagramTransport;
   /** Makes a stream transport of this node. Port 0 lets the network choose. */
@@ -32,6 +36,12 @@ export interface SimulatedNode {
   openDatagrams(port: number, receive: DatagramHandler): DatagramTransport['send'];
   /** The address of a port of this node. */
   endpoint(port: number): Endpoint;
+  /**
+   * Runs work that needs the real machine, such as compression in Node's thread pool. Virtual time
+   * stands still until the work ends, so the work must not wait for anything in the world. Only the
+   * world's asynchronous methods run it.
+   */
+  offload<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Records a line in the trace of the world. */
   trace(text: string): void;
   /** Reports a defect in the node, which ends the run with `NODE_FAULT`. */
@@ -58,13 +68,18 @@ export interface NodeParts {
   readonly rng: Rng;
   readonly disk: Disk;
   readonly network: MemoryNetwork;
+  readonly realWork: RealWork;
   readonly trace: (text: string) => void;
   readonly fail: (error: unknown) => void;
 }
 
 export function createSimulatedNode(parts: NodeParts): SimulatedNode {
-  const { name, address, incarnation, clock, rng, disk, network, trace, fail } = parts;
+  const { name, address, incarnation, clock, rng, disk, network, realWork, trace, fail } = parts;
   const endpoint = (port: number): Endpoint => ({ host: address, port });
+  const own: Network = {
+    datagram: (port) => network.datagram(endpoint(port)),
+    stream: (port) => network.stream(endpoint(port)),
+  };
   return {
     name,
     address,
@@ -75,8 +90,9 @@ export function createSimulatedNode(parts: NodeParts): SimulatedNode {
     endpoint,
     trace,
     fail,
-    datagram: (port) => network.datagram(endpoint(port)),
-    stream: (port) => network.stream(endpoint(port)),
+    network: own,
+    ...own,
+    offload: (work) => realWork.add(work, clock),
     openDatagrams(port, receive) {
       const transport = network.datagram(endpoint(port));
       transport.listen(receive).catch(fail);

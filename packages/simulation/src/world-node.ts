@@ -2,6 +2,7 @@ import type { Rng } from '@konsul/runtime';
 import type { ClockView, ClockViewOptions } from './clock-view.js';
 import type { VirtualDiskOptions } from './disk-state.js';
 import type { MemoryNetwork } from './memory-network.js';
+import type { RealWork } from './real-work.js';
 import { type Boot, createSimulatedNode } from './simulated-node.js';
 import type { VirtualClock } from './virtual-clock.js';
 import { VirtualDisk } from './virtual-disk.js';
@@ -25,6 +26,7 @@ export interface WorldNodeOptions {
   readonly diskOptions: Omit<VirtualDiskOptions, 'rng' | 'clock'>;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
+  readonly realWork: RealWork;
   readonly rng: (concern: string) => Rng;
   readonly trace: (text: string) => void;
   readonly fail: (error: unknown) => void;
@@ -70,6 +72,7 @@ export class WorldNode {
       incarnation,
       clock: view,
       network,
+      realWork: this.#options.realWork,
       rng: rng(`${incarnation}`),
       disk: this.disk.session(view),
       trace: (text) => {

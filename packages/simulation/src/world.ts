@@ -5,6 +5,7 @@ import { MemoryNetwork } from './memory-network.js';
 import { type LinkScope, oneWayCut, partitionCut, type Undo } from './network-faults.js';
 import type { LinkOptions } from './network-link.js';
 import type { NetworkEvent } from './network-options.js';
+import { RealWork } from './real-work.js';
 import { type CreateCore, createSimulatedCore, type SimulatedCore } from './simulated-core.js';
 import type { Boot, NodeOptions } from './simulated-node.js';
 import { requireOption, SimulationError, type SimulationErrorCode } from './simulation-error.js';
@@ -53,6 +54,7 @@ export class World {
   readonly #nodes = new Map<string, WorldNode>();
   readonly #nameOfAddress = new Map<string, string>();
   readonly #checkers: { readonly name: string; readonly check: Checker }[] = [];
+  readonly #realWork = new RealWork();
   readonly #trap: AmbientTrap | undefined;
   readonly #runNext = (): void => void this.clock.runNext();
   readonly #where = (): string => `seed ${this.seed} at ${this.clock.nowMs().toFixed(3)} ms`;
@@ -68,15 +70,14 @@ export class World {
     const shufflesTies = options.shufflesTies ?? true;
     this.clock = new VirtualClock(shufflesTies ? { tieRng: this.rng('ties') } : {});
     const tracesNetwork = options.tracesNetwork ?? true;
+    const traceEvent = (event: NetworkEvent): void =>
+      this.note('net', describeNetworkEvent(event, this.#nameOfAddress));
     this.network = new MemoryNetwork({
       ...options.network,
       clock: this.clock,
       rng: this.rng('network'),
       ...(options.link === undefined ? {} : { link: options.link }),
-      ...networkObserver(
-        tracesNetwork ? (event) => this.#traceNetwork(event) : undefined,
-        options.observeNetwork,
-      ),
+      ...networkObserver(tracesNetwork ? traceEvent : undefined, options.observeNetwork),
     });
   }
 
@@ -107,6 +108,7 @@ export class World {
       diskOptions: this.#options.disk ?? {},
       clock: this.clock,
       network: this.network,
+      realWork: this.#realWork,
       rng: (concern) => this.rng(`node/${name}/${concern}`),
       trace: (text) => this.note(name, text),
       fail: (error) => this.#fail('NODE_FAULT', `node ${name} threw`, error),
@@ -313,6 +315,7 @@ export class World {
     this.#trap?.runPromises();
     // Node empties its microtask queue before it runs an immediate.
     await nextTurn();
+    if (this.#realWork.isWaiting) await this.#realWork.finish();
     unwatch();
     this.#throwFailure();
   }
@@ -390,9 +393,5 @@ export class World {
   #addresses(names: readonly string[]): string[] {
     requireNames(names);
     return names.map((name) => this.addressOf(name));
-  }
-
-  #traceNetwork(event: NetworkEvent): void {
-    this.note('net', describeNetworkEvent(event, this.#nameOfAddress));
   }
 }

@@ -11,7 +11,7 @@ import {
   type WalLogStoreOptions,
 } from '@konsul/raft';
 import { type ConnectionPool, createProtocolStreamTransport, type PortListener } from '@konsul/rpc';
-import { formatEndpoint, type Metrics } from '@konsul/runtime';
+import { formatEndpoint, type Metrics, type Rng } from '@konsul/runtime';
 import { LOG_ENTRY_BYTES_MAX } from '../config/cross-checks.js';
 import type { DataDirectory } from '../config/data-directory.js';
 import { dialsWithTls } from '../config/tls-material.js';
@@ -192,10 +192,10 @@ function createStores({ context, dataDirectory, onDiskFull }: RaftGroupOptions):
   if (dataDirectory === undefined) {
     return { logStore: createMemoryLogStore(), snapshotStore: createMemorySnapshotStore() };
   }
-  const { config, nodeId, metrics } = context;
+  const { config, nodeId, metrics, rng } = context;
   return createDiskStores(
     dataDirectory,
-    { datacenter: config.datacenter, nodeId, metrics },
+    { datacenter: config.datacenter, nodeId, metrics, rng },
     { onDiskFull },
   );
 }
@@ -203,10 +203,15 @@ function createStores({ context, dataDirectory, onDiskFull }: RaftGroupOptions):
 /** Opens the log and snapshots of a server in its data directory. */
 export function createDiskStores(
   { disk, path }: DataDirectory,
-  owner: { readonly datacenter: string; readonly nodeId: string; readonly metrics: Metrics },
+  owner: {
+    readonly datacenter: string;
+    readonly nodeId: string;
+    readonly metrics: Metrics;
+    readonly rng: Rng;
+  },
   waiting: Pick<WalLogStoreOptions, 'onDiskFull'> = {},
 ): { readonly logStore: LogStore; readonly snapshotStore: SnapshotStore } {
-  const { datacenter, nodeId, metrics } = owner;
+  const { datacenter, nodeId, metrics, rng } = owner;
   return {
     logStore: createWalLogStore({
       directory: `${path}/raft/wal`,
@@ -214,6 +219,7 @@ export function createDiskStores(
       nodeId,
       disk,
       metrics,
+      rng,
       ...waiting,
     }),
     snapshotStore: createFileSnapshotStore({

@@ -23,7 +23,7 @@ import type { PoolContext } from './gossip/pools.js';
  * gossip of areas. It does not listen yet.
  */
 export function createServerPort(
-  { config, nodeId, clock, logger, metrics }: PoolContext,
+  { config, nodeId, clock, network, logger, metrics }: PoolContext,
   tls: TlsCredentials | undefined,
 ): PortListener {
   return createPortListener({
@@ -37,6 +37,7 @@ export function createServerPort(
     areStrangersHeard: config.autoEncrypt.isIssuing,
     handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
     connectionCountPerSourceMax: config.limits.rpcMaxConnectionsPerClient,
+    network,
     clock,
     logger,
     metrics,

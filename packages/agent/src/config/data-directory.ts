@@ -1,6 +1,13 @@
-import { randomUUID } from 'node:crypto';
 import { access, constants } from 'node:fs/promises';
-import { type Disk, type DiskLock, nodeDisk, writeFileAtomically } from '@konsul/runtime';
+import {
+  createSystemRng,
+  type Disk,
+  type DiskLock,
+  nodeDisk,
+  type Rng,
+  randomUuid,
+  writeFileAtomically,
+} from '@konsul/runtime';
 import { AgentError } from '../errors.js';
 import { CERTIFICATE_DIRECTORY } from './security-file.js';
 
@@ -54,6 +61,7 @@ export interface DataDirectoryOptions {
    */
   readonly nodeId: string | undefined;
   readonly disk?: Disk;
+  readonly rng?: Rng;
 }
 
 /**
@@ -122,7 +130,8 @@ class OpenDirectory implements DataDirectory {
 async function makeWritable(disk: Disk, path: string): Promise<void> {
   try {
     await disk.makeDirectory(path);
-    await access(path, constants.R_OK | constants.W_OK | constants.X_OK);
+    // Only the machine's disk has permissions.
+    if (disk === nodeDisk) await access(path, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch (error) {
     throw refused(
       path,
@@ -177,7 +186,7 @@ async function readIdentity(disk: Disk, path: string): Promise<Identity | undefi
 }
 
 async function found(disk: Disk, options: DataDirectoryOptions): Promise<Identity> {
-  const { datacenter, nodeId = randomUUID() } = options;
+  const { datacenter, rng = createSystemRng(), nodeId = randomUuid(rng) } = options;
   return await writeIdentity(disk, { formatVersion: FORMAT_VERSION, nodeId, datacenter }, options);
 }
 

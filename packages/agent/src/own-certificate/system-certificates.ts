@@ -1,7 +1,8 @@
-import { createSystemRng, type Logger, systemClock } from '@konsul/runtime';
+import type { Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { fetchedCertificate } from '../config/auto-encrypt.js';
 import { nodeConfigHost } from '../config/config-host.js';
+import type { Host } from '../host.js';
 import type { ClientCertificate } from './client-certificate.js';
 import type { CertifiedAgent } from './closed-cluster-certificate.js';
 import type { ReloadedAgent } from './refuse-foreign-security.js';
@@ -10,7 +11,10 @@ import type { ReloadedAgent } from './refuse-foreign-security.js';
  * Manages the certificates that agents obtain and renew automatically. The code for this is loaded
  * lazily, only by agents that use it.
  */
-export function systemCertificates(logger: Logger): {
+export function systemCertificates(
+  { clock, rng }: Host,
+  logger: Logger,
+): {
   /**
    * Prepares the certificate of an agent with a security file, before the agent starts or uses a
    * new configuration.
@@ -32,7 +36,7 @@ export function systemCertificates(logger: Logger): {
    */
   ofClient(config: AgentConfig): Promise<ClientCertificate | undefined>;
 } {
-  const world = { clock: systemClock, rng: createSystemRng(), logger };
+  const world = { clock, rng, logger };
   const load = (): Promise<typeof import('./closed-cluster-certificate.js')> =>
     import('./closed-cluster-certificate.js');
   return {

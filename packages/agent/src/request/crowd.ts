@@ -1,3 +1,5 @@
+import type { Clock } from '@konsul/runtime';
+
 /**
  * Number of requests that continue in one turn of the event loop. Answering one takes a fraction of
  * a millisecond.
@@ -9,9 +11,14 @@ export const CROWD_PER_TURN = 16;
  * because one change may wake thousands. A small number of requests is not delayed.
  */
 export class Crowd {
+  readonly #clock: Pick<Clock, 'defer'>;
   #waiting: (() => void)[] = [];
   #placeCount = CROWD_PER_TURN;
   #isArmed = false;
+
+  constructor(clock: Pick<Clock, 'defer'>) {
+    this.#clock = clock;
+  }
 
   /**
    * Returns a promise that resolves when the caller may continue, or undefined if it may continue
@@ -29,7 +36,7 @@ export class Crowd {
   #arm(): void {
     if (this.#isArmed) return;
     this.#isArmed = true;
-    setImmediate(() => {
+    this.#clock.defer(() => {
       this.#isArmed = false;
       const next = this.#waiting.splice(0, CROWD_PER_TURN);
       this.#placeCount = CROWD_PER_TURN - next.length;

@@ -1,4 +1,4 @@
-import { seededRng } from '@konsul/runtime';
+import { seededRng, systemClock } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
@@ -20,7 +20,7 @@ function put(key: string, value: number, index: number): void {
 }
 
 function read(key: string, minIndex: number): Promise<StateRead<readonly KvPair[] | unknown>> {
-  const world = { clock: new VirtualClock(), rng: seededRng(1), crowd: new Crowd() };
+  const world = { clock: new VirtualClock(), rng: seededRng(1), crowd: new Crowd(systemClock) };
   const role = {
     get state() {
       return holder.state;

@@ -89,7 +89,7 @@ export class RequestPath implements RequestGateway {
         ? undefined
         : new LocalService(
             role,
-            { clock, rng, crowd: new Crowd() },
+            { clock, rng, crowd: new Crowd(clock) },
             {
               authorizer,
               parts,

@@ -1,4 +1,4 @@
-import { type Logger, systemClock } from '@konsul/runtime';
+import { type Clock, type Logger, systemClock } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import { MetricsSink } from './metrics-sink.js';
 import { createMetricsRelay } from './relay/create-metrics-relay.js';
@@ -7,11 +7,12 @@ import { createMetricsRelay } from './relay/create-metrics-relay.js';
 export function createMetricsSink(
   { telemetry, nodeName }: AgentConfig,
   logger: Logger,
+  clock: Clock = systemClock,
 ): MetricsSink {
   const isKept = createMetricsFilter(telemetry.prefixFilter, telemetry.filterDefault);
-  const relay = createMetricsRelay(telemetry, { clock: systemClock, logger });
+  const relay = createMetricsRelay(telemetry, { clock, logger });
   const sink = new MetricsSink({
-    clock: systemClock,
+    clock,
     prefix: telemetry.metricsPrefix,
     readGauges: runtimeGauges,
     isKept,

@@ -1,4 +1,4 @@
-import type { Logger } from '@konsul/runtime';
+import type { Clock, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { Tracer } from '../request/tracer.js';
 import { createMetricsSink } from './create-metrics-sink.js';
@@ -17,10 +17,10 @@ export interface Telemetry {
 /** Starts the metrics, and the traces if they are configured. The caller must stop them. */
 export async function startTelemetry(
   config: AgentConfig,
-  agent: { readonly nodeId: string; readonly logger: Logger },
+  agent: { readonly nodeId: string; readonly logger: Logger; readonly clock: Clock },
 ): Promise<Telemetry> {
   const tracing = await loadTracing(config, agent);
-  const metrics = createMetricsSink(config, agent.logger);
+  const metrics = createMetricsSink(config, agent.logger, agent.clock);
   return {
     metrics,
     tracer: tracing?.tracer,

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
+import { createSystemRng, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
 import { SignJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
@@ -33,6 +33,7 @@ afterAll(() => both.stop());
 async function logIn(datacenter: 'dc1' | 'dc2'): Promise<AclToken> {
   const { holder, federation } = both.of(datacenter);
   const desk = new LoginDesk({
+    rng: createSystemRng(),
     datacenter,
     holder,
     consensus: { propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1) },

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger } from '@konsul/runtime';
+import { nodeDisk, silentLogger } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BootstrapResult } from '../../src/features/acl/bootstrap-commands.js';
 import { emptyToken, managementPolicy } from '../../src/features/acl/built-in.js';
@@ -34,6 +34,7 @@ test('the number for another first token can be used once, also in a federation'
     const options = {
       datacenter: 'dc1',
       primaryDatacenter: undefined,
+      disk: nodeDisk,
       dataDirectory,
       holder,
       consensus: {

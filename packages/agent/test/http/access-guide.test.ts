@@ -1,6 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { silentLogger, silentMetrics } from '@konsul/runtime';
+import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, SignJWT } from 'jose';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
@@ -31,6 +31,7 @@ test('the commands of the guide work as described, in its order', async () => {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const keys = { keys: [await exportJWK(publicKey)] };
   const desk = new LoginDesk({
+    rng: createSystemRng(),
     ...acl.log,
     datacenter: 'dc1',
     clock: acl.api.clock,

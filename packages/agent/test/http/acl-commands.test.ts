@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger, silentMetrics } from '@konsul/runtime';
+import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
@@ -286,6 +286,7 @@ describe('login', () => {
 
   beforeEach(async () => {
     const desk = new LoginDesk({
+      rng: createSystemRng(),
       datacenter: 'dc1',
       ...acl.log,
       clock: acl.api.clock,

@@ -1,4 +1,4 @@
-import { silentLogger } from '@konsul/runtime';
+import { nodeDisk, silentLogger } from '@konsul/runtime';
 import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
 import { anonymousToken, builtInPolicies } from '../../src/features/acl/built-in.js';
 import { aclBootstrap } from '../../src/features/acl/endpoints.js';
@@ -44,7 +44,12 @@ export class AclHarness {
   /** Like {@link start}, but without the first token. */
   async open(): Promise<this> {
     await this.api.start();
-    const facts = { datacenter: 'dc1', primaryDatacenter: undefined, dataDirectory: undefined };
+    const facts = {
+      datacenter: 'dc1',
+      primaryDatacenter: undefined,
+      disk: nodeDisk,
+      dataDirectory: undefined,
+    };
     this.api.gateway.served.set(aclBootstrap.name, (token: TokenDefinition) =>
       bootstrap({ ...this.log, ...facts, logger: silentLogger }, token),
     );

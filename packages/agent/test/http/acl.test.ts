@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger } from '@konsul/runtime';
+import { nodeDisk, silentLogger } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
 import { anonymousToken, builtInPolicies } from '../../src/features/acl/built-in.js';
@@ -40,6 +40,7 @@ beforeEach(async () => {
       {
         datacenter: 'dc1',
         primaryDatacenter: undefined,
+        disk: nodeDisk,
         dataDirectory,
         consensus: {
           propose: (entry) => Promise.resolve(holder.apply(entry, holder.appliedIndex + 1)),

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { silentLogger, silentMetrics } from '@konsul/runtime';
+import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
@@ -36,6 +36,7 @@ beforeEach(async () => {
     reasons.push(fields['reason'] ?? String(fields['error']));
   };
   const desk = new LoginDesk({
+    rng: createSystemRng(),
     datacenter: 'dc1',
     ...acl.log,
     clock: acl.api.clock,

@@ -1,5 +1,11 @@
 import { request as sendRequest } from 'node:http';
-import { type Endpoint, type Logger, type Metrics, seededRng } from '@konsul/runtime';
+import {
+  createSystemRng,
+  type Endpoint,
+  type Logger,
+  type Metrics,
+  seededRng,
+} from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
@@ -96,6 +102,7 @@ export class HttpHarness {
       audit:
         trail &&
         createAuditor({
+          rng: createSystemRng(),
           trail,
           clock,
           authorizer: this.local.authorizer,

@@ -245,7 +245,7 @@ class Pool implements ConnectionPool {
     this.#assertOpen();
     const peer = this.#paths.addressed(to);
     const { area = '', dialTimeoutMs: timeoutMs = this.#limits.dialTimeoutMs } = options;
-    const { tls, localHost } = this.#options;
+    const { tls, localHost, network } = this.#options;
     const startedAtMs = this.#clock.nowMs();
     this.#metrics.increment('rpc.pool.dials', 1, { protocol });
     const giveUp = new AbortController();
@@ -254,7 +254,7 @@ class Pool implements ConnectionPool {
       const { signal } = giveUp;
       const { identity } = this;
       const clock = this.#clock;
-      const how = { tls, localHost, timeoutMs, signal, clock };
+      const how = { tls, localHost, network, timeoutMs, signal, clock };
       const dialled = await this.#paths.dial({ peer, protocol, area, identity, ...how });
       if (this.#isClosed) dialled.stream.destroy();
       this.#assertOpen();

@@ -5,7 +5,9 @@ import {
   type Cancel,
   type Clock,
   type Endpoint,
+  type Network,
   sourceAddress,
+  streamSocket,
 } from '@konsul/runtime';
 import {
   DialHandshake,
@@ -74,6 +76,8 @@ export interface DialOptions {
   /** Cancels the dial. */
   readonly signal?: AbortSignal;
   readonly clock: Clock;
+  /** Default: the machine's TCP. */
+  readonly network?: Network | undefined;
 }
 
 /** A connection after its handshake. All further bytes belong to the requested protocol. */
@@ -133,10 +137,8 @@ class Dial {
     this.#settle = settle;
     const { clock, peer, timeoutMs } = options;
     const { host, port } = peer;
-    const localAddress = sourceAddress(options.localHost, host);
-    const from = localAddress === undefined ? {} : { localAddress };
     this.#to = given === undefined ? { host, port } : peer;
-    this.#raw = given ?? connectTcp({ host, port, allowHalfOpen: true, ...from });
+    this.#raw = given ?? connect(options);
     this.#socket = this.#raw;
     this.#cancelTimer = clock.schedule(clock.nowMs() + timeoutMs, () => {
       this.#fail(dialTimeout(this.#to));
@@ -291,4 +293,13 @@ class Dial {
     this.#cancelTimer();
     this.#options.signal?.removeEventListener('abort', this.#onAbort);
   }
+}
+
+function connect({ peer: { host, port }, network, localHost, timeoutMs }: DialOptions): Socket {
+  // The dial's own timer must be the one that reports a timeout, so the network's ends later.
+  if (network !== undefined)
+    return streamSocket(network.stream(0).connect({ host, port }, { timeoutMs: 2 * timeoutMs }));
+  const localAddress = sourceAddress(localHost, host);
+  const from = localAddress === undefined ? {} : { localAddress };
+  return connectTcp({ host, port, allowHalfOpen: true, ...from });
 }

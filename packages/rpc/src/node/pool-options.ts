@@ -2,6 +2,7 @@ import {
   type Clock,
   type Logger,
   type Metrics,
+  type Network,
   nestedOptions,
   type OptionRules,
   option,
@@ -60,6 +61,8 @@ export interface PoolOptions {
   readonly requestBytesMax?: number;
   /** The waiting times after failed dials. Defaults: 100 ms, doubling to 5 s. */
   readonly reconnect?: ReconnectPolicyOptions;
+  /** The network to dial on, such as a simulated one. Default: the machine's TCP. */
+  readonly network?: Network | undefined;
   readonly clock?: Clock;
   readonly rng?: Rng;
   readonly logger?: Logger;
@@ -97,6 +100,7 @@ export const POOL_RULES: OptionRules<PoolOptions> = {
     callCountMax: option.anything,
     requestBytesMax: option.anything,
     reconnect: nestedOptions(RECONNECT_RULES),
+    network: option.network,
     clock: option.clock,
     rng: option.rng,
     logger: option.logger,

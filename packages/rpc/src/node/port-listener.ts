@@ -1,4 +1,4 @@
-import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
+import { createServer as createTcpServer, type Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:tls';
 import {
   type Clock,
@@ -7,13 +7,15 @@ import {
   type Endpoint,
   hasDescriptorFor,
   hostOutputs,
-  LISTEN_BACKLOG,
   type Logger,
   type Metrics,
+  type Network,
   type OccasionalLog,
   type OptionRules,
   option,
+  type ServerPort,
   SourceLimits,
+  serverPort,
   systemClock,
 } from '@konsul/runtime';
 import {
@@ -32,7 +34,7 @@ import { prepareSocket } from './handover.js';
 import { watchIdle } from './idle-socket.js';
 import type { ConnectionHandler, ProtocolRoute } from './protocol-route.js';
 import { type Refusal, refusalOf, routeKey, unknownProtocol } from './route-rule.js';
-import { closed, listening, remoteOf, socketKey } from './server-socket.js';
+import { listening, remoteOf, socketKey } from './server-socket.js';
 import { socketOf, streamOf } from './stream-socket.js';
 import { type TlsCredentials, tlsRule } from './tls-options.js';
 
@@ -59,6 +61,8 @@ export interface PortListenerOptions {
   readonly connectionCountPerSourceMax?: number;
   /** The most open connections. Default 4096. */
   readonly connectionCountMax?: number;
+  /** The network to listen on, such as a simulated one. Default: the machine's TCP. */
+  readonly network?: Network | undefined;
   readonly clock?: Clock;
   readonly logger?: Logger;
   readonly metrics?: Metrics;
@@ -109,6 +113,7 @@ const RULES: OptionRules<PortListenerOptions> = {
     handshakeTimeoutMs: option.anything,
     connectionCountPerSourceMax: option.anything,
     connectionCountMax: option.anything,
+    network: option.network,
     clock: option.clock,
     logger: option.logger,
     metrics: option.metrics,
@@ -157,7 +162,7 @@ class Listener implements PortListener {
   #tlsServer: TlsServer | undefined;
   #stopReloading: (() => void) | undefined;
   #areStrangersHeard = false;
-  #server: Server | undefined;
+  #port: ServerPort | undefined;
   #endpoint: Endpoint | undefined;
 
   constructor(options: PortListenerOptions) {
@@ -197,19 +202,16 @@ class Listener implements PortListener {
   }
 
   async listen(): Promise<Endpoint> {
-    const { host, port, tls } = this.#options;
+    const { host, port, tls, network } = this.#options;
     if (tls !== undefined) this.#prepareTls(tls);
     const server = createTcpServer({ allowHalfOpen: true }, (socket) => this.#onSocket(socket));
-    this.#server = server;
+    this.#port = serverPort(server, network);
     server.maxConnections = this.#connectionCountMax;
     server.on('drop', (dropped) => this.#reject('too-many-connections', dropped?.remoteAddress));
-    server.listen({ host, port, backlog: LISTEN_BACKLOG });
-    await listening(server);
+    const bound = await listening(this.#port, { host, port });
     // Accepting fails when file descriptors run out; the port continues when some are free again.
     server.on('error', () => this.#metrics.increment('rpc.port.accept_errors'));
-    const address = server.address();
-    const bound = typeof address === 'object' && address !== null ? address.port : port;
-    this.#endpoint = { host, port: bound };
+    this.#endpoint = { host, port: bound.port };
     return this.#endpoint;
   }
 
@@ -239,12 +241,11 @@ class Listener implements PortListener {
 
   async close(): Promise<void> {
     this.#stopReloading?.();
-    const server = this.#server;
-    this.#server = undefined;
+    const port = this.#port;
+    this.#port = undefined;
     this.#endpoint = undefined;
     for (const socket of this.#sockets) socket.destroy();
-    if (server === undefined) return;
-    await closed(server);
+    await port?.close();
   }
 
   #prepareTls(tls: TlsCredentials): void {

@@ -1,25 +1,15 @@
-import type { Server, Socket } from 'node:net';
-import { type Endpoint, plainAddress } from '@konsul/runtime';
+import type { Socket } from 'node:net';
+import { type Endpoint, plainAddress, type ServerPort } from '@konsul/runtime';
 import { RpcError } from '../errors.js';
 
-/**
- * Resolves when a server listens, and rejects if it fails to. It also rejects if the server is
- * closed first, since Node then emits neither `listening` nor `error`.
- */
-export function listening(server: Server): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('listening', resolve);
-    server.once('error', reject);
-    server.once('close', () => {
-      reject(new RpcError('CLOSED', 'the port was closed before it listened'));
-    });
-  });
-}
-
-export function closed(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-  });
+/** Starts to listen. Rejects with RpcError `CLOSED` if the port is closed first. */
+export async function listening(port: ServerPort, at: Endpoint): Promise<Endpoint> {
+  try {
+    return await port.listen(at);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_SERVER_NOT_RUNNING') throw error;
+    throw new RpcError('CLOSED', 'the port was closed before it listened');
+  }
 }
 
 /**

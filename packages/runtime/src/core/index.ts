@@ -10,7 +10,15 @@ export type { LinearPattern } from './pattern/linear-pattern.js';
 export { compilePattern, compileWholePattern } from './pattern/linear-pattern.js';
 export type { ProtocolCore } from './protocol-core.js';
 export type { Rng } from './rng.js';
-export { pick, randomBelow, randomBetween, randomRatio, seededRng, shuffle } from './rng.js';
+export {
+  pick,
+  randomBelow,
+  randomBetween,
+  randomRatio,
+  randomUuid,
+  seededRng,
+  shuffle,
+} from './rng.js';
 export { SHARED_WAKE_LATE_MS_MAX } from './shared-wake.js';
 export { TokenBucket } from './token-bucket.js';
 export type { TurnLimits } from './turn-budget.js';

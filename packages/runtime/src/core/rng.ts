@@ -79,3 +79,13 @@ export function shuffle<T>(rng: Rng, items: readonly T[]): T[] {
   }
   return shuffled;
 }
+
+/** A UUID of version 4. It is as unpredictable as the generator. */
+export function randomUuid(rng: Rng): string {
+  const hex = (word: number): string => (word >>> 0).toString(16).padStart(8, '0');
+  const first = hex(rng.uint32());
+  const versioned = hex((rng.uint32() & 0xffff0fff) | 0x4000);
+  const varied = hex((rng.uint32() & 0x3fffffff) | 0x80000000);
+  const middle = [versioned.slice(0, 4), versioned.slice(4), varied.slice(0, 4), varied.slice(4)];
+  return `${first}-${middle.join('-')}${hex(rng.uint32())}`;
+}

@@ -8,6 +8,7 @@ import {
   rename,
   rm,
   stat,
+  statfs,
 } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { Disk, DiskFile, DiskLock, OpenOptions } from '../disk.js';
@@ -35,6 +36,10 @@ const fileSystem: Omit<Disk, 'open'> = {
   remove: (path) => rm(path, { force: true }),
   syncDirectory,
   lock: (path): Promise<DiskLock> => lockFile(path),
+  async freeBytes(directory: string): Promise<number> {
+    const { bavail, bsize } = await statfs(directory);
+    return bavail * bsize;
+  },
 };
 
 export interface NodeDiskOptions {

@@ -1,6 +1,6 @@
 import { type AreaTransportOptions, createAreaTransport } from '@konsul/area-transport';
 import { attachPool, type FederationRouter, type RouterServer } from '@konsul/federation-router';
-import type { Clock, Logger, MetricLabels, Metrics, Rng } from '@konsul/runtime';
+import type { Clock, Disk, Logger, MetricLabels, Metrics, Network, Rng } from '@konsul/runtime';
 import type { Serf, SerfMember, SerfOptions } from '@konsul/serf';
 import type { AgentConfig, SegmentConfig } from '../../config/agent-config.js';
 import type { GossipSettings } from '../../config/network-settings.js';
@@ -21,6 +21,9 @@ export interface PoolContext {
   readonly keyrings: Keyrings;
   readonly clock: Clock;
   readonly rng: Rng;
+  readonly disk: Disk;
+  /** If it is absent, the agent uses the machine's sockets. */
+  readonly network?: Network | undefined;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Sends traces. If it is absent, the agent sends none. */

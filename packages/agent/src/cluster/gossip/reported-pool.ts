@@ -1,9 +1,11 @@
 import {
   type Clock,
   createOccasionalLog,
+  type Disk,
   type Logger,
   type MetricLabels,
   type Metrics,
+  type Network,
   type OccasionalLog,
 } from '@konsul/runtime';
 import { createSerf, type Serf, type SerfMember, type SerfOptions } from '@konsul/serf';
@@ -19,6 +21,8 @@ export interface PoolReporting {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly clock: Clock;
+  readonly disk?: Disk;
+  readonly network?: Network | undefined;
 }
 
 /**
@@ -44,6 +48,7 @@ export function createReportedPool(options: SerfOptions, reporting: PoolReportin
     };
   const pool = createSerf({
     ...options,
+    ...hostOptions(options, reporting),
     logger,
     metrics,
     ...(validateMember === undefined ? {} : { validateMember: reported(validateMember) }),
@@ -62,6 +67,16 @@ export function createReportedPool(options: SerfOptions, reporting: PoolReportin
       metrics.forgetLevels();
     },
   });
+}
+
+/** The host's disk, and its network for a pool that has a port of its own. */
+function hostOptions(
+  { bind }: SerfOptions,
+  { disk, network }: PoolReporting,
+): Partial<SerfOptions> {
+  const transport = network &&
+    bind && { datagrams: network.datagram(bind.port), streams: network.stream(bind.port) };
+  return { ...(disk && { disk }), ...(transport && { transport }) };
 }
 
 /** A logger that adds the pool's name to every line. */

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../kit/http/api-response.js';
@@ -118,7 +118,7 @@ function routesOf<Definition extends Named, Value extends Definition>(
           return await write(context, request, {
             kind,
             endpoint: kind.create,
-            definition: { ...definition, id: randomUUID() },
+            definition: { ...definition, id: randomUuid(context.rng) },
           });
         },
       },

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
@@ -54,7 +54,7 @@ export function tokenRoutes(context: RouteContext): readonly Route[] {
       methods: {
         PUT: async (request) => {
           const body = await bodyOf(request, tokenBody, 'Token');
-          return await createToken(context, request, definitionOf(body, clock.wallMs()));
+          return await createToken(context, request, definitionOf(body, context));
         },
       },
     },
@@ -149,7 +149,8 @@ async function readExpanded<Query>(
  * Converts a request body into a token definition. Missing ids are generated here and not in the
  * log command, so that a retried write does not create a second token.
  */
-function definitionOf(body: TokenBody, createTimeMs: number): TokenDefinition {
+function definitionOf(body: TokenBody, context: RouteContext): TokenDefinition {
+  const createTimeMs = context.clock.wallMs();
   const { lifetimeMs, ...definition } = body;
   if (definition.authMethod !== '') {
     throw new HttpError(500, 'AuthMethod field is disallowed outside of login');
@@ -161,8 +162,8 @@ function definitionOf(body: TokenBody, createTimeMs: number): TokenDefinition {
   }
   return {
     ...definition,
-    accessorId: definition.accessorId || randomUUID(),
-    secretId: definition.secretId || randomUUID(),
+    accessorId: definition.accessorId || randomUuid(context.rng),
+    secretId: definition.secretId || randomUuid(context.rng),
     createTimeMs,
     expirationTimeMs: lifetimeMs > 0 ? createTimeMs + lifetimeMs : definition.expirationTimeMs,
   };
@@ -215,8 +216,8 @@ async function cloneToken(context: RouteContext, request: ApiRequest): Promise<A
   }
   return await createToken(context, request, {
     ...original,
-    accessorId: randomUUID(),
-    secretId: randomUUID(),
+    accessorId: randomUuid(context.rng),
+    secretId: randomUuid(context.rng),
     description: description || original.description,
     createTimeMs: nowMs,
   });
@@ -226,8 +227,8 @@ async function bootstrap(context: RouteContext, request: ApiRequest): Promise<Ap
   const { BootstrapSecret: secret } = await request.optionalJson(bootstrapBody);
   const token: TokenDefinition = {
     ...emptyToken,
-    accessorId: randomUUID(),
-    secretId: secret || randomUUID(),
+    accessorId: randomUuid(context.rng),
+    secretId: secret || randomUuid(context.rng),
     description: 'Bootstrap Token (Global Management)',
     policies: [{ id: managementPolicy.id, name: '' }],
     createTimeMs: context.clock.wallMs(),

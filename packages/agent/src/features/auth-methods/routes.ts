@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import { formatGoDuration } from '@konsul/runtime/core';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
@@ -128,7 +128,7 @@ function ruleRoutes(context: RouteContext): readonly Route[] {
           if (body.id !== '') {
             throw new HttpError(400, 'Cannot specify the ID when creating a new binding rule');
           }
-          const definition = { ...body, id: randomUUID() };
+          const definition = { ...body, id: randomUuid(context.rng) };
           const written = await gateway.write(bindingRuleCreate, definition, request.options);
           return json(bindingRuleView(written));
         },

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
@@ -39,9 +39,9 @@ export function eventRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function fire({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function fire({ gateway, rng }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const event: UserEvent = {
-    id: randomUUID(),
+    id: randomUuid(rng),
     name: request.requiredTail('Missing name'),
     payload: await request.bytes(PAYLOAD_LIMIT),
     nodeFilter: request.text('node'),

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
@@ -26,10 +26,14 @@ export async function createIntention(
   context: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse> {
-  const definition = await readDefinition(request, randomUUID(), ({ source, destination }) => {
-    if (source !== '' && destination !== '') return { source, destination };
-    throw new HttpError(400, 'SourceName and DestinationName must be set');
-  });
+  const definition = await readDefinition(
+    request,
+    randomUuid(context.rng),
+    ({ source, destination }) => {
+      if (source !== '' && destination !== '') return { source, destination };
+      throw new HttpError(400, 'SourceName and DestinationName must be set');
+    },
+  );
   await changeEntry(context, request, definition.destination, (entry) => {
     refuseDuplicate(entry, definition);
     return withIntention(entry, definition);

@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, done, json, text, withHeaders } from '../../kit/http/api-response.js';
@@ -51,12 +51,15 @@ export function queryRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function createQuery({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function createQuery(
+  { gateway, rng }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const { query: given } = await queryOfBody(request);
   if (given.id !== '') {
     throw new HttpError(400, 'ID must be empty when creating a new prepared query');
   }
-  const query = { ...given, id: randomUUID() };
+  const query = { ...given, id: randomUuid(rng) };
   const command = { type: 'query-set', query, isNew: true, isCalledLocal: false } as const;
   await gateway.write(queryApply, command, request.options);
   return json({ ID: query.id });

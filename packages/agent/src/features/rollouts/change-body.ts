@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { type Rng, randomUuid } from '@konsul/runtime';
 import { HttpError } from '../../kit/http/http-error.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../request/endpoint.js';
 import type { RequestGateway, RequestOptions } from '../../request/gateway.js';
@@ -26,6 +26,7 @@ export interface ChangeContext {
   readonly gateway: RequestGateway;
   readonly options: RequestOptions;
   readonly valueBytesMax: number;
+  readonly rng: Rng;
 }
 
 interface Named {
@@ -113,7 +114,7 @@ function keyWrite(name: string, change: ChangeBody, context: ChangeContext): Req
 async function namedWrite<Definition extends Named, Value extends Definition>(
   { get, create, update, remove }: NamedEndpoints<Definition, Value>,
   definition: Definition,
-  { isDeletion, gateway, options }: ChangeContext & { readonly isDeletion: boolean },
+  { isDeletion, gateway, options, rng }: ChangeContext & { readonly isDeletion: boolean },
 ): Promise<RequestedWrite> {
   const { name } = definition;
   const id = definition.id || (await gateway.read(get, { id: '', name }, options)).value[0]?.id;
@@ -123,7 +124,7 @@ async function namedWrite<Definition extends Named, Value extends Definition>(
       : requestedWrite(update, { ...definition, id });
   }
   if (isDeletion) throw invalid(`cannot find ${JSON.stringify(name)} to delete`);
-  return requestedWrite(create, { ...definition, id: randomUUID() });
+  return requestedWrite(create, { ...definition, id: randomUuid(rng) });
 }
 
 function invalid(reason: string): HttpError {

@@ -93,7 +93,10 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function start({ gateway, config }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function start(
+  { gateway, config, rng }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const isDryRun = request.isOn('dry-run');
   const limit = { bytesMax: 2 * ROLLOUT_BYTES_MAX, advice: 'Start several smaller rollouts.' };
   const body = decodeJson(await request.bytes(limit), startBody);
@@ -102,7 +105,7 @@ async function start({ gateway, config }: RouteContext, request: ApiRequest): Pr
     throw new HttpError(400, `a rollout needs 1 to ${CHANGES_MAX} Changes, got ${length}`);
   }
   const { options } = request;
-  const context = { gateway, options, valueBytesMax: config.limits.kvMaxValueBytes };
+  const context = { gateway, options, rng, valueBytesMax: config.limits.kvMaxValueBytes };
   const writes: RequestedWrite[] = [];
   for (const change of body.Changes) writes.push(await writeOf(change, context));
   const overview = await gateway.serve(

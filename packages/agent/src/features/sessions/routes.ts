@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
@@ -81,13 +81,13 @@ export function sessionRoutes(context: RouteContext): readonly Route[] {
 }
 
 async function createSession(
-  { gateway, config }: RouteContext,
+  { gateway, config, rng }: RouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse> {
   const { unknownFields, ...definition } = await request.optionalJson(
     sessionReader(config.nodeName),
   );
-  const id = randomUUID();
+  const id = randomUuid(rng);
   await gateway.write(sessionApply, { type: 'session-create', id, ...definition }, request.options);
   return json({ ID: id }, unknownFieldsNotice(unknownFields));
 }

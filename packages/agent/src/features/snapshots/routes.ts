@@ -34,7 +34,10 @@ export function snapshotRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function save({ gateway, clock }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function save(
+  { gateway, clock, turns }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const pieces = await gateway.serve(snapshotSave, {}, request.serveOptions);
   const last = pieces.at(-1);
   // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
@@ -44,9 +47,10 @@ async function save({ gateway, clock }: RouteContext, request: ApiRequest): Prom
   const { datacenter, clusterId, index, term } = last;
   const madeAt = new Date(clock.wallMs()).toISOString();
   const state = pieces.map(({ bytes }) => bytes);
+  const origin = { datacenter, clusterId, index, term, madeAt };
   return {
     type: 'bytes',
-    bytes: await packImage({ origin: { datacenter, clusterId, index, term, madeAt }, state }),
+    bytes: await turns.offload(() => packImage({ origin, state })),
     contentType: 'application/x-gzip',
     headers: { 'X-Consul-Index': String(index) },
   };
@@ -59,7 +63,7 @@ async function restore(context: RouteContext, request: ApiRequest): Promise<ApiR
     bytesMax: ARCHIVE_BYTES_MAX,
     advice: 'Larger states are restored from the files of a server.',
   });
-  const { origin, state } = await openOrRefuse(archive);
+  const { origin, state } = await openOrRefuse(context, archive);
   const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
   const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
   for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
@@ -97,9 +101,9 @@ async function check(context: RouteContext, request: ApiRequest): Promise<ApiRes
   return done();
 }
 
-async function openOrRefuse(archive: Uint8Array): Promise<Image> {
+async function openOrRefuse({ turns }: RouteContext, archive: Uint8Array): Promise<Image> {
   try {
-    return await openImage(archive);
+    return await turns.offload(() => openImage(archive));
   } catch (error) {
     if (error instanceof ArchiveError) throw new HttpError(500, error.message);
     throw error;

@@ -54,8 +54,11 @@ export function clusterRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function serversAndOpinions({ gateway }: RouteContext, request: ApiRequest): Promise<object> {
-  const options = partOptions(request);
+async function serversAndOpinions(
+  { gateway, clock }: RouteContext,
+  request: ApiRequest,
+): Promise<object> {
+  const options = partOptions(request, clock);
   const [opinions, leader, servers] = await Promise.all([
     gateway.serve(uiOpinions, {}, request.options),
     part(gateway.serve(statusLeader, {}, options)),
@@ -64,10 +67,13 @@ async function serversAndOpinions({ gateway }: RouteContext, request: ApiRequest
   return { Leader: leader, Raft: servers, Opinions: opinions.map(opinionView) };
 }
 
-async function mapView({ gateway, config }: RouteContext, request: ApiRequest): Promise<object> {
+async function mapView(
+  { gateway, config, clock }: RouteContext,
+  request: ApiRequest,
+): Promise<object> {
   const [reached, globalData] = await Promise.all([
     gateway.serve(reachList, {}, request.options),
-    part(gateway.serve(federationStatus, {}, partOptions(request)).then(globalDataView)),
+    part(gateway.serve(federationStatus, {}, partOptions(request, clock)).then(globalDataView)),
   ]);
   return {
     Datacenter: request.datacenter || config.datacenter,

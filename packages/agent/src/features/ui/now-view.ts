@@ -33,7 +33,7 @@ const HALT_SHOWN_MS = 3_600_000;
  */
 export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
   const { gateway, config, local, clock } = context;
-  const options = partOptions(request);
+  const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
   const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
     await Promise.all([
@@ -55,7 +55,7 @@ export async function nowView(context: RouteContext, request: ApiRequest): Promi
     ({ status, isHealthy }) => status === 'alive' && !isHealthy,
   );
   const opinions = isPuzzling
-    ? await part(gateway.serve(uiOpinions, {}, partOptions(request)))
+    ? await part(gateway.serve(uiOpinions, {}, partOptions(request, context.clock)))
     : undefined;
   return {
     Datacenter: datacenter,

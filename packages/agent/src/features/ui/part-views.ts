@@ -1,3 +1,4 @@
+import { type Clock, timeoutSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../kit/http/api-request.js';
 import { toHttpError } from '../../kit/http/http-error.js';
 import type { RequestOptions } from '../../request/gateway.js';
@@ -34,10 +35,8 @@ export function mapPart<From, To>(given: Part<From>, convert: (value: From) => T
 /** The options for the requests that fetch parts: those of the caller, with a timeout. */
 export function partOptions(
   { options, signal }: Pick<ApiRequest, 'options' | 'signal'>,
-  timeoutMs: number = PART_TIMEOUT_MS,
+  clock: Clock,
 ): RequestOptions {
-  const timeout = AbortSignal.timeout(timeoutMs);
-  // Add a listener, because Node 20 garbage-collects a timeout that only `AbortSignal.any` refers to.
-  timeout.addEventListener('abort', () => undefined, { once: true });
+  const timeout = timeoutSignal(clock, PART_TIMEOUT_MS);
   return { ...options, signal: AbortSignal.any([signal, timeout]) };
 }

@@ -155,7 +155,7 @@ export class Subscription {
    */
   #confirmSoon(): void {
     this.#confirming = 'yes';
-    setImmediate(() => void this.#confirmNext());
+    this.#options.clock.defer(() => void this.#confirmNext());
   }
 
   async #confirmNext(): Promise<void> {

@@ -6,6 +6,7 @@ import {
   hasDescriptorFor,
   type Logger,
   type Metrics,
+  type Network,
   parseEndpoint,
   type Rng,
 } from '@konsul/runtime';
@@ -38,6 +39,7 @@ export interface DnsListenersOptions {
   readonly context: {
     readonly clock: Clock;
     readonly rng: Rng;
+    readonly network?: Network | undefined;
     readonly logger: Logger;
     readonly metrics: Metrics;
   };
@@ -48,7 +50,7 @@ export function createDnsListeners({
   gateway,
   context,
 }: DnsListenersOptions): DnsListeners {
-  const { clock, rng, logger, metrics } = context;
+  const { clock, rng, network, logger, metrics } = context;
   const recursor = createRecursor(config, context);
   const backendOver = catalogBackends({
     gateway,
@@ -87,13 +89,17 @@ export function createDnsListeners({
   const servers = config.listeners.dns.map((endpoint) => ({
     endpoint,
     server: new DnsServer({
-      datagrams: createUdpTransport({
-        ...endpoint,
-        host: listenHost(endpoint.host),
-        logger,
-        metrics,
-      }),
-      streams: createTcpTransport({ ...endpoint, host: listenHost(endpoint.host), metrics }),
+      datagrams:
+        network?.datagram(endpoint.port) ??
+        createUdpTransport({
+          ...endpoint,
+          host: listenHost(endpoint.host),
+          logger,
+          metrics,
+        }),
+      streams:
+        network?.stream(endpoint.port) ??
+        createTcpTransport({ ...endpoint, host: listenHost(endpoint.host), metrics }),
       resolver,
       ready,
       settings: config.dns,
@@ -125,7 +131,7 @@ export function createDnsListeners({
 
 function createRecursor(
   { recursors, dns }: AgentConfig,
-  { clock, rng, logger, metrics }: DnsListenersOptions['context'],
+  { clock, rng, network, logger, metrics }: DnsListenersOptions['context'],
 ): DnsRecursor | undefined {
   const servers = recursors.flatMap((text) => {
     const server = parseEndpoint(text, DNS_PORT);
@@ -134,7 +140,7 @@ function createRecursor(
     return server === undefined ? [] : [{ ...server, host: ipaddr.parse(server.host).toString() }];
   });
   if (servers.length === 0) return undefined;
-  const streams = createTcpTransport({ host: '0.0.0.0', port: 0, metrics });
+  const streams = network?.stream(0) ?? createTcpTransport({ host: '0.0.0.0', port: 0, metrics });
   return new DnsRecursor({
     servers,
     strategy: dns.recursorStrategy,
@@ -143,12 +149,15 @@ function createRecursor(
     clock,
     openDatagrams: ({ host }) => {
       requireDescriptor();
-      return createUdpTransport({
-        host: isIPv6(host) ? '::' : '0.0.0.0',
-        port: 0,
-        logger,
-        metrics,
-      });
+      return (
+        network?.datagram(0) ??
+        createUdpTransport({
+          host: isIPv6(host) ? '::' : '0.0.0.0',
+          port: 0,
+          logger,
+          metrics,
+        })
+      );
     },
     streams: {
       connect(server, options) {

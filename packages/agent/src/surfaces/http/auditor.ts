@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import type { Clock } from '@konsul/runtime';
+import { type Clock, type Rng, randomUuid } from '@konsul/runtime';
 import type { AuditSettings } from '../../config/access-settings.js';
 import { defaultTokenOf, type TokenHolder } from '../../config/own-tokens.js';
 import { shownToken } from '../../kit/http/shown-token.js';
@@ -15,6 +14,7 @@ export interface AuditorOptions {
   readonly authorizer: AgentAuthorizer;
   readonly config: TokenHolder<'default'> & { readonly audit: Pick<AuditSettings, 'logsReads'> };
   readonly clock: Clock;
+  readonly rng: Rng;
 }
 
 /** Methods that change nothing. */
@@ -24,7 +24,7 @@ const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
  * Creates an auditor that records every write, and every request that is refused with status 401 or
  * 403. Other reads are only recorded if the configuration demands it.
  */
-export function createAuditor({ trail, authorizer, config, clock }: AuditorOptions): Auditor {
+export function createAuditor({ trail, authorizer, config, clock, rng }: AuditorOptions): Auditor {
   return ({ message, target, callerAddress }) => {
     const { method = '', headers } = message;
     const token = shownToken(target.query, headers) || defaultTokenOf(config);
@@ -37,7 +37,7 @@ export function createAuditor({ trail, authorizer, config, clock }: AuditorOptio
       const atWallMs = clock.wallMs();
       void (asked ?? accessorOf(authorizer, token)).then((accessorId) =>
         trail.note({
-          id: randomUUID(),
+          id: randomUuid(rng),
           atWallMs,
           accessorId,
           method,

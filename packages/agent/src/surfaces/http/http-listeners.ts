@@ -38,7 +38,7 @@ export interface HttpListenersOptions {
   readonly context: Required<
     Pick<HttpServerOptions, 'clock' | 'rng' | 'logger' | 'metrics' | 'turns'>
   > &
-    Pick<HttpServerOptions, 'tracer'>;
+    Pick<HttpServerOptions, 'tracer' | 'network'>;
 }
 
 /** Creates the listeners, without starting them. */
@@ -46,8 +46,7 @@ export function createHttpListeners(options: HttpListenersOptions): HttpListener
   const { config, gateway, local, context } = options;
   const started: HttpServer[] = [];
   const trail = config.audit.isEnabled ? createAuditTrail(config.audit, context) : undefined;
-  const audit =
-    trail && createAuditor({ trail, config, authorizer: local.authorizer, clock: context.clock });
+  const audit = trail && createAuditor({ ...context, trail, config, authorizer: local.authorizer });
   // Use the settings object as the version of the configuration: every reload and every change of a
   // token creates a new object.
   const configVersion = (): unknown => config.settings;

@@ -1,5 +1,5 @@
 import type { ServerOptions as TlsServerOptions } from 'node:https';
-import type { Clock, Logger, Metrics, Rng } from '@konsul/runtime';
+import type { Clock, Logger, Metrics, Network, Rng } from '@konsul/runtime';
 import type { LocalAgent } from '../../features/agent/local-agent.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { RequestGateway } from '../../request/gateway.js';
@@ -51,6 +51,8 @@ export interface HttpServerOptions {
     TlsServerOptions,
     'cert' | 'key' | 'ca' | 'requestCert' | 'rejectUnauthorized' | 'minVersion' | 'handshakeTimeout'
   >;
+  /** Default: the machine's TCP. A Unix socket is always the machine's. */
+  readonly network?: Network | undefined;
   readonly gateway: RequestGateway;
   readonly local: LocalAgent;
   readonly config: HttpConfig;

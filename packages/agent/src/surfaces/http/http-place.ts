@@ -1,6 +1,13 @@
+import { once } from 'node:events';
 import { chmodSync, chownSync, lstatSync, rmSync } from 'node:fs';
 import { connect, type Server } from 'node:net';
-import { type Endpoint, formatEndpoint, LISTEN_BACKLOG } from '@konsul/runtime';
+import {
+  type Endpoint,
+  formatEndpoint,
+  LISTEN_BACKLOG,
+  type Network,
+  serverPort,
+} from '@konsul/runtime';
 import type { UnixSocketSettings } from '../../config/network-settings.js';
 import { listenHost } from '../../kit/listen-host.js';
 import { groupIdOf, userIdOf } from './system-ids.js';
@@ -19,26 +26,29 @@ export function placeText(place: HttpPlace): string {
   return 'path' in place ? `unix://${place.path}` : formatEndpoint(place);
 }
 
-/** Starts listening. @returns the address, with the port that the system chose if it was 0. */
-export async function listenAt(server: Server, place: HttpPlace): Promise<HttpPlace> {
-  if ('path' in place) await removeDeadSocket(place.path);
-  const listening = new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.once('listening', () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
-  if ('path' in place) {
-    listenWithRights(server, place);
-    await listening;
-    return place;
+/** The port or Unix socket of a listener. */
+export interface OpenPlace {
+  /** The address, with the port that the system chose if it was 0. */
+  readonly place: HttpPlace;
+  /** Stops accepting connections. Resolves when all accepted ones have closed. */
+  close(): Promise<void>;
+}
+
+/** Starts listening, on the given network or on the machine's. */
+export async function listenAt(
+  server: Server,
+  place: HttpPlace,
+  network: Network | undefined,
+): Promise<OpenPlace> {
+  if (!('path' in place)) {
+    const open = serverPort(server, network);
+    const { port } = await open.listen({ host: listenHost(place.host), port: place.port });
+    return { place: { host: place.host, port }, close: open.close };
   }
-  const { host, port } = place;
-  server.listen({ host: listenHost(host), port, backlog: LISTEN_BACKLOG });
-  await listening;
-  const address = server.address();
-  return { host, port: typeof address === 'object' && address ? address.port : port };
+  await removeDeadSocket(place.path);
+  listenWithRights(server, place);
+  await once(server, 'listening');
+  return { place, close: serverPort(server, undefined).close };
 }
 
 /**

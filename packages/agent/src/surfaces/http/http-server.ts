@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -20,7 +20,7 @@ import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-lin
 import { Dispatcher } from './dispatcher.js';
 import { Exchange } from './exchange.js';
 import { DEFAULT_LIMITS, type HttpLimits, type HttpServerOptions } from './http-options.js';
-import { type HttpPlace, listenAt, placeText } from './http-place.js';
+import { type HttpPlace, listenAt, type OpenPlace, placeText } from './http-place.js';
 import { Http2Connections } from './http2-connections.js';
 import { readMachineNames } from './machine-names.js';
 import { type ConnectionRefusal, OpenConnections } from './open-connections.js';
@@ -92,6 +92,7 @@ class NodeHttpServer implements HttpServer {
   readonly #cachedReads: CachedReads;
   readonly #connections: OpenConnections;
   readonly #exchanges = new Set<Exchange>();
+  #open: OpenPlace | undefined;
   #http2: Http2Connections | undefined;
   #waitingCount = 0;
   #isStopping = false;
@@ -136,15 +137,16 @@ class NodeHttpServer implements HttpServer {
   }
 
   async start(): Promise<HttpPlace> {
-    const { listen, tls } = this.#options;
+    const { listen, tls, network } = this.#options;
     const surface = tls === undefined ? 'HTTP' : 'HTTPS';
-    const place = await openListener(surface, placeText(listen), () =>
-      listenAt(this.#server, listen),
+    const open = await openListener(surface, placeText(listen), () =>
+      listenAt(this.#server, listen, network),
     );
+    this.#open = open;
     this.#server.on('error', (error) => {
       this.#logger.error('an HTTP connection could not be taken', { error });
     });
-    return place;
+    return open.place;
   }
 
   useCertificate(tls: NonNullable<HttpServerOptions['tls']>): void {
@@ -154,10 +156,10 @@ class NodeHttpServer implements HttpServer {
   async stop(): Promise<void> {
     this.#cachedReads.stop();
     this.#responder.stop();
-    if (!this.#server.listening) return;
+    if (this.#open === undefined || this.#isStopping) return;
     this.#isStopping = true;
     const { clock } = this.#options;
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    const closed = this.#open.close();
     this.#http2?.drain();
     // Cancel all reads, since they may be waiting for a change. A running write may finish.
     for (const exchange of this.#exchanges)
@@ -165,7 +167,7 @@ class NodeHttpServer implements HttpServer {
     // Wait for one turn of the event loop, so that requests which have already arrived are read and
     // answered. Then close all other connections: Node would not close idle ones, nor those in a
     // TLS handshake.
-    setImmediate(() => this.#connections.cutAllBut(this.#busySockets()));
+    clock.defer(() => this.#connections.cutAllBut(this.#busySockets()));
     const cancel = clock.schedule(clock.nowMs() + this.#limits.stopTimeoutMs, () =>
       this.#connections.cutAllBut([]),
     );
@@ -178,7 +180,7 @@ class NodeHttpServer implements HttpServer {
   }
 
   #createServer(): Server {
-    const { tls, config } = this.#options;
+    const { tls, config, network } = this.#options;
     const settings = {
       headersTimeout: this.#limits.headerTimeoutMs,
       requestTimeout: this.#limits.requestTimeoutMs,
@@ -191,10 +193,12 @@ class NodeHttpServer implements HttpServer {
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
     };
-    const onRequest = (message: IncomingMessage, response: ResponseTarget): void => {
+    const onRequest = (message: IncomingMessage, response: ServerResponse): void => {
       // Listen for errors of the response: if something is written after its end, the error only
       // appears here.
       response.on('error', (error) => this.#giveUp(response, error));
+      // Node takes the header Date from the machine's clock, which is not that of another host.
+      if (network !== undefined) response.sendDate = false;
       this.#serve(message, response);
     };
     const server =

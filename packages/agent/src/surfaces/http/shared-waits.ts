@@ -71,10 +71,11 @@ export class SharedWaits {
    * handled individually.
    */
   readonly #unkept = new Map<string, number>();
-  readonly #crowd = new Crowd();
+  readonly #crowd: Crowd;
 
   constructor(options: SharedWaitsOptions) {
     this.#options = options;
+    this.#crowd = new Crowd(options.clock);
   }
 
   /**

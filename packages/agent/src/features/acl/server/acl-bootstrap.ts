@@ -1,6 +1,5 @@
-import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger } from '@konsul/runtime';
+import { type Disk, decodeText, type Logger } from '@konsul/runtime';
 import { RequestError } from '../../../request/request-error.js';
 import { entryOf } from '../../../store/command-set.js';
 import { treeOf } from '../../../store/state.js';
@@ -22,6 +21,7 @@ export interface AclBootstrapOptions extends GlobalLog {
   readonly primaryDatacenter: string | undefined;
   /** The data directory. Without one, there can be no reset file. */
   readonly dataDirectory: string | undefined;
+  readonly disk: Disk;
   readonly logger: Logger;
 }
 
@@ -34,7 +34,7 @@ export async function bootstrap(
   options: AclBootstrapOptions,
   token: TokenDefinition,
 ): Promise<BootstrapResult> {
-  const { holder, datacenter, dataDirectory, logger } = options;
+  const { holder, datacenter, dataDirectory, disk, logger } = options;
   const primary = primaryOfTokens(holder.state, options.primaryDatacenter);
   if (primary !== undefined && primary !== datacenter) {
     const where = `the first token is made in the primary datacenter "${primary}"`;
@@ -44,7 +44,7 @@ export async function bootstrap(
   if (last === undefined)
     return await writeEverywhere(options, bootstrapAcl, { token, resetIndex: 0 });
   const path = dataDirectory === undefined ? undefined : join(dataDirectory, RESET_FILE);
-  const text = path && (await readFile(path, 'utf8').catch(() => undefined));
+  const text = path && (await disk.readFile(path).then(decodeText, () => undefined));
   if (path === undefined || text === undefined) return { token: undefined, resetIndex: last };
   const resetIndex = Number(text.trim() || Number.NaN);
   if (resetIndex !== last) {
@@ -53,7 +53,7 @@ export async function bootstrap(
   }
   // Remove the file before the write, so that it cannot allow another bootstrap later: a restored
   // backup can bring back the log index that the file names.
-  await rm(path);
+  await disk.remove(path);
   logger.warn('making another bootstrap token, as the reset file allows', { path });
   const made = await writeEverywhere(options, bootstrapAcl, { token, resetIndex });
   // In a federation, the token is written as global data, which does not record the log index of

@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import type { Clock, Logger, Rng } from '@konsul/runtime';
+import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
 import { LeaderWork } from '../../../cluster/leader-work.js';
 import type { AclSettings, AclTokenSettings } from '../../../config/access-settings.js';
 import { entryOf } from '../../../store/command-set.js';
@@ -84,7 +83,7 @@ export class AclKeeper {
   }
 
   async #ensureBuiltIns(): Promise<void> {
-    const { config, holder, clock, logger } = this.#options;
+    const { config, holder, clock, rng, logger } = this.#options;
     // In a secondary datacenter, do nothing: the primary writes the built-in policies and tokens,
     // and they are replicated here.
     if (this.#primary !== undefined && this.#primary !== config.datacenter) return;
@@ -92,10 +91,10 @@ export class AclKeeper {
     const createTimeMs = clock.wallMs();
     const configured = [
       ...(initialManagement
-        ? [initialToken(initialManagement, { accessorId: randomUUID(), createTimeMs })]
+        ? [initialToken(initialManagement, { accessorId: randomUuid(rng), createTimeMs })]
         : []),
       ...(initialAgent
-        ? [agentToken(initialAgent, { accessorId: randomUUID(), createTimeMs })]
+        ? [agentToken(initialAgent, { accessorId: randomUuid(rng), createTimeMs })]
         : []),
     ];
     const missing = missingBuiltIns(holder.state, configured);

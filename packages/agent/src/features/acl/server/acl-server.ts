@@ -7,7 +7,7 @@ import { AclKeeper } from './acl-keeper.js';
 /** Bootstraps access control, creates built-in policies and tokens, and deletes expired tokens. */
 export function aclServer(server: ServerParts): ServerHalf {
   const { context, use } = server;
-  const { config, logger } = context;
+  const { config, disk, logger } = context;
   const log = globalLogOf(server);
   const keeper = new AclKeeper({ ...context, ...log });
   return {
@@ -15,7 +15,10 @@ export function aclServer(server: ServerParts): ServerHalf {
       bind(aclBootstrap, (token) => {
         const { datacenter, dataDirectory, settings } = config;
         const { primaryDatacenter } = settings;
-        return bootstrap({ ...log, datacenter, dataDirectory, primaryDatacenter, logger }, token);
+        return bootstrap(
+          { ...log, datacenter, dataDirectory, primaryDatacenter, disk, logger },
+          token,
+        );
       }),
       bind(aclReplication, () => use(federationServer).federation.aclReplication()),
     ],

@@ -1,10 +1,11 @@
-import { randomUUID } from 'node:crypto';
 import {
   type Clock,
   createOccasionalLog,
   type Logger,
   type Metrics,
   type OccasionalLog,
+  type Rng,
+  randomUuid,
 } from '@konsul/runtime';
 import { createMachineTrust } from '../../../outgoing/machine-trust.js';
 import { RequestError } from '../../../request/request-error.js';
@@ -38,6 +39,7 @@ const DESCRIPTION_LENGTH_MAX = 8192;
 export interface LoginDeskOptions extends GlobalLog {
   readonly datacenter: string;
   readonly clock: Clock;
+  readonly rng: Rng;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Default: fetches by HTTP. */
@@ -83,7 +85,7 @@ export class LoginDesk {
   }
 
   async #login({ authMethod, bearerToken, meta }: LoginRequest): Promise<AclToken> {
-    const { holder, clock } = this.#options;
+    const { holder, clock, rng } = this.#options;
     const method = treeOf(holder.state, authMethodTable).get(tableKey(authMethod));
     if (method === undefined) {
       const name = JSON.stringify(authMethod);
@@ -101,8 +103,8 @@ export class LoginDesk {
     const token: TokenDefinition = {
       ...emptyToken,
       ...this.#bindingsOf(method, config, identity),
-      accessorId: randomUUID(),
-      secretId: randomUUID(),
+      accessorId: randomUuid(rng),
+      secretId: randomUuid(rng),
       description,
       isLocal,
       authMethod: method.name,

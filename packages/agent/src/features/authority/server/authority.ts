@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import type { WriteOperation } from '@konsul/replicator/core';
-import type { Clock, Logger, Rng } from '@konsul/runtime';
+import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
 import type { KeyedCertificate } from '../../../certificates/agent-certificates.js';
 import { withLibrary } from '../../../certificates/load-library.js';
 import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
@@ -127,7 +126,7 @@ export class Authority {
     if (activeRoot(this.#options.state()) !== undefined) return {};
     await this.#inTurn(async () => {
       if (activeRoot(this.#options.state()) !== undefined) return;
-      const trustDomain = `${randomUUID()}.consul`;
+      const trustDomain = `${randomUuid(this.#options.rng)}.consul`;
       const settings = authoritySettings(this.#options.state());
       await this.#activate({ trustDomain, settings, own: undefined });
       this.#options.logger.info('the certificate authority is founded', { trustDomain });

@@ -58,7 +58,7 @@ async function conditionOf(
   const { config, clock } = context;
   const { leader, configuration } = group.raft.status();
   const [isFull, back] = await Promise.all([
-    isDiskFull(server.dataDirectory?.path),
+    isDiskFull(server.dataDirectory),
     wayBack(server, prober, request),
   ]);
   return {

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { FederationRouter, RouterServer } from '@konsul/federation-router';
 import type { ConnectionPool, Peer } from '@konsul/rpc';
-import { type Endpoint, formatEndpoint, parseEndpoint } from '@konsul/runtime';
+import { type Endpoint, formatEndpoint, parseEndpoint, timeoutSignal } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { answerWithin } from '../../../cluster/answer-within.js';
 import { findingPool } from '../../../cluster/finding-pool.js';
@@ -177,7 +177,6 @@ export class Prober {
   /** Opens a new connection to a server and closes it again. @returns the reason if that fails. */
   async #dial(server: RouterServer, dialTimeoutMs: number): Promise<LinkFailure | undefined> {
     const { connections, context } = this.#parts;
-    const { bindAddress } = context.config;
     try {
       const { stream } = await connections.open(this.#peerOf(server), 'rpc', { dialTimeoutMs });
       stream.destroy();
@@ -187,8 +186,7 @@ export class Prober {
       if (failure.cause === 'interrupted' && this.#parts.usesTls)
         return await certificateFailure(failure, context);
       const isSilent = failure.cause === 'no-answer' && server.endpoint.name === undefined;
-      if (!isSilent || (await touch(server.endpoint, { bindAddress, timeoutMs: TOUCH_TIMEOUT_MS })))
-        return failure;
+      if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS))) return failure;
       return { cause: 'overloaded', detail: `${failure.detail}, though the port is open` };
     }
   }
@@ -208,8 +206,7 @@ export class Prober {
 
   /** Tries the port of an agent. @returns the reason if nothing accepts a connection there. */
   touch(endpoint: Endpoint): Promise<LinkFailure | undefined> {
-    const { bindAddress } = this.#parts.context.config;
-    return touch(endpoint, { bindAddress, timeoutMs: DIAL_TIMEOUT_MS });
+    return touch(endpoint, this.#parts.context, DIAL_TIMEOUT_MS);
   }
 
   /** Connects to a server and asks for its condition. */
@@ -269,7 +266,7 @@ export class Prober {
       const through = door.pool;
       try {
         const finding =
-          through && findingPool(through, context, AbortSignal.timeout(JOIN_TIMEOUT_MS));
+          through && findingPool(through, context, timeoutSignal(clock, JOIN_TIMEOUT_MS));
         await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
         return [];
       } catch (error) {

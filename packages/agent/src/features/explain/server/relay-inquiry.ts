@@ -1,3 +1,4 @@
+import { timeoutSignal } from '@konsul/runtime';
 import type { Asker, ServerParts } from '../../../cluster/server-half.js';
 import { readValues } from '../../../store/read-table.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
@@ -61,7 +62,7 @@ export class RelayInquiry {
           return { neighbour, state: 'down', causes: verdict?.causes ?? [] };
         }
       }
-      const signal = AbortSignal.timeout(NEIGHBOUR_TIMEOUT_MS);
+      const signal = timeoutSignal(context.clock, NEIGHBOUR_TIMEOUT_MS);
       try {
         const options = { datacenter: neighbour, token: asker.token, signal };
         const { kinds, causes } = await gateway().serve(explainRelay, request, options);

@@ -1,3 +1,4 @@
+import { timeoutSignal } from '@konsul/runtime';
 import type { ServerParts } from '../../../cluster/server-half.js';
 import { statusCondition } from '../endpoints.js';
 import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
@@ -9,12 +10,12 @@ const FAR_TIMEOUT_MS = 4000;
 
 /** Requests the status of a datacenter that is reached only through relaying datacenters. */
 export async function probeRelayed(
-  { gateway }: Pick<ServerParts, 'gateway'>,
+  { context, gateway }: Pick<ServerParts, 'context' | 'gateway'>,
   datacenter: string,
   path: readonly string[],
 ): Promise<Verdict> {
   const server = { name: datacenter, address: path.join(' -> ') };
-  const signal = AbortSignal.timeout(FAR_TIMEOUT_MS);
+  const signal = timeoutSignal(context.clock, FAR_TIMEOUT_MS);
   const request = { backNode: '', backDatacenter: '' };
   const finding = await gateway()
     .serve(statusCondition, request, { datacenter, signal })

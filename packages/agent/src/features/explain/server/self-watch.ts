@@ -25,7 +25,7 @@ export function watchSelf(server: ServerParts): () => void {
     rng,
     async task() {
       metrics.gauge('federation.wan_gossip_health', aliveShareOf(server));
-      const isFull = await isDiskFull(dataDirectory?.path);
+      const isFull = await isDiskFull(dataDirectory);
       if (!isFull && !wasFull) return;
       for (const pool of [lan, ...widePools()]) {
         const { [DISK_TAG]: told, ...tags } = pool.localMember().tags;

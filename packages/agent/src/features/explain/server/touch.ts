@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
-import { type Endpoint, sourceAddress } from '@konsul/runtime';
+import { type Endpoint, sourceAddress, streamSocket } from '@konsul/runtime';
+import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import type { LinkFailure } from '../findings.js';
 import { linkFailure } from './link-cause.js';
 
@@ -11,12 +12,16 @@ import { linkFailure } from './link-cause.js';
  */
 export function touch(
   { host, port }: Endpoint,
-  { bindAddress, timeoutMs }: { readonly bindAddress: string; readonly timeoutMs: number },
+  { config, network }: Pick<PoolContext, 'config' | 'network'>,
+  timeoutMs: number,
 ): Promise<LinkFailure | undefined> {
   return new Promise((resolve) => {
-    const localAddress = sourceAddress(bindAddress, host);
+    const localAddress = sourceAddress(config.bindAddress, host);
     const from = localAddress === undefined ? {} : { localAddress };
-    const socket = connect({ host, port, timeout: timeoutMs, ...from });
+    const socket =
+      network === undefined
+        ? connect({ host, port, timeout: timeoutMs, ...from })
+        : streamSocket(network.stream(0).connect({ host, port }, { timeoutMs }));
     const end = (failure: LinkFailure | undefined): void => {
       socket.destroy();
       resolve(failure);

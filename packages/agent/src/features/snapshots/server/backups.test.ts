@@ -3,6 +3,7 @@ import { seededRng, silentLogger, writeFileAtomically } from '@konsul/runtime';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../../../test-support/eventually.js';
+import { Turns } from '../../../request/turns.js';
 import { openImage } from '../archive.js';
 import { backupName } from './backup-rule.js';
 import { type BackupContent, Backups } from './backups.js';
@@ -21,6 +22,7 @@ let backups: Backups;
 
 function createBackups(): Backups {
   return new Backups({
+    turns: new Turns(),
     settings,
     owner,
     source: {

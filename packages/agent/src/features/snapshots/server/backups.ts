@@ -8,6 +8,7 @@ import {
 } from '@konsul/runtime';
 import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import type { BackupSettings } from '../../../config/server-settings.js';
+import type { Turns } from '../../../request/turns.js';
 import type { TtlReport } from '../../agent/local-agent.js';
 import { type ImageOrigin, openImage, packImage } from '../archive.js';
 import {
@@ -54,6 +55,7 @@ export interface BackupsOptions {
   /** Reports the status of the backups as a health check. */
   readonly report: (report: TtlReport) => Promise<void>;
   readonly disk: Disk;
+  readonly turns: Pick<Turns, 'offload'>;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -140,7 +142,7 @@ export class Backups {
     for await (const chunk of data) chunks.push(chunk);
     const madeAt = new Date(nowMs).toISOString();
     const image = { origin: { ...origin, madeAt }, state: chunks };
-    const archive = await packImage(image);
+    const archive = await this.#options.turns.offload(() => packImage(image));
     const name = backupName(owner, nowMs);
     await disk.makeDirectory(directory);
     await writeFileAtomically(disk, directory, name, archive, { isSecret: true });
@@ -163,7 +165,8 @@ export class Backups {
 
   async #rehearse(name: string): Promise<void> {
     const { disk, settings, source } = this.#options;
-    const { state } = await openImage(await disk.readFile(`${settings.directory}/${name}`));
+    const archive = await disk.readFile(`${settings.directory}/${name}`);
+    const { state } = await this.#options.turns.offload(() => openImage(archive));
     await source.rehearse(only(state));
   }
 

@@ -1,4 +1,3 @@
-import { nodeDisk } from '@konsul/runtime';
 import type { PoolContext } from '../../../cluster/gossip/pools.js';
 import type { Server } from '../../../cluster/server.js';
 import { BACKUP_CHECK_ID } from '../../../config/backup-service.js';
@@ -37,7 +36,6 @@ export function startBackups(
       rehearse: (data) => replicated.checkBackup(data),
     },
     report: (report) => local.updateTtl(BACKUP_CHECK_ID, report),
-    disk: nodeDisk,
   });
   backups.start();
   return () => backups.stop();

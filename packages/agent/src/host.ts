@@ -1,0 +1,57 @@
+import {
+  type Clock,
+  createSystemRng,
+  type Disk,
+  type Network,
+  nodeDisk,
+  type Rng,
+  systemClock,
+} from '@konsul/runtime';
+
+/**
+ * The machine under an agent. Each part that is left out is that of the real machine.
+ *
+ * Configuration files, certificates, check probes, scripts, proxies, and requests to other programs
+ * always use the real machine.
+ */
+export interface AgentHost {
+  readonly clock?: Clock | undefined;
+  /** Also makes the secrets of tokens, so it must be unpredictable outside of tests. */
+  readonly rng?: Rng | undefined;
+  /** Holds the data directory and the automatic backups. */
+  readonly disk?: Disk | undefined;
+  /** Carries gossip, the server port, HTTP and DNS. Addresses must be IP addresses, not names. */
+  readonly network?: Network | undefined;
+  /** Runs work that waits for Node's thread pool. A simulation stops its time meanwhile. */
+  readonly offload?: (<Value>(work: () => Promise<Value>) => Promise<Value>) | undefined;
+}
+
+/** A host with all its parts. Without a network, each listener uses the machine's sockets. */
+export interface Host {
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly disk: Disk;
+  readonly network: Network | undefined;
+  readonly offload: <Value>(work: () => Promise<Value>) => Promise<Value>;
+}
+
+/** Fills in the parts of the real machine. */
+export function resolveHost(host: AgentHost = {}): Host {
+  return {
+    clock: host.clock === undefined ? systemClock : withWholeDates(host.clock),
+    rng: host.rng ?? createSystemRng(),
+    disk: host.disk ?? nodeDisk,
+    network: host.network,
+    offload: (work) => host.offload?.(work) ?? work(),
+  };
+}
+
+/** Dates are stored as integers, and a `Clock` may give fractions. */
+function withWholeDates(clock: Clock): Clock {
+  return {
+    nowMs: () => clock.nowMs(),
+    wallMs: () => Math.floor(clock.wallMs()),
+    schedule: (atMs, callback) => clock.schedule(atMs, callback),
+    defer: (callback) => clock.defer(callback),
+  };
+}

@@ -1,0 +1,105 @@
+import type { SimulatedNode, World } from '@konsul/simulation';
+import type { AgentConfig } from '../config/agent-config.js';
+import { startAgent } from '../lasting-agent.js';
+import { createAgentLogger } from '../telemetry/agent-logger.js';
+import { callDns, type DnsAnswer } from './dns-caller.js';
+import { type AgentPlace, type FederationPlan, MANAGEMENT_TOKEN } from './federation-options.js';
+import { type ApiAnswer, type ApiRequestOptions, callHttp, fetchOver } from './http-caller.js';
+
+/** An end of an agent that no fault of the world forced. */
+export interface AgentExit {
+  readonly atMs: number;
+  /** 0 after a leave, 1 after a fault or a failed start. */
+  readonly exitCode: number;
+  /** The error of a failed start; otherwise empty. */
+  readonly reason: string;
+}
+
+/** A real agent on a simulated machine. The handle stays valid when the agent restarts. */
+export interface SimulatedAgent extends AgentPlace {
+  /**
+   * Sends a request to the HTTP API. Rejects with code `ECONNREFUSED` if nothing was sent. After any
+   * other rejection, such as `ECONNRESET` or `ETIMEDOUT`, a write may have taken effect.
+   */
+  request(method: string, path: string, options?: ApiRequestOptions): Promise<ApiAnswer>;
+  /**
+   * Replaces the global `fetch` in an application. It ignores the host of the URL, and adds no
+   * token.
+   */
+  readonly fetch: typeof fetch;
+  /** Asks the agent's DNS server. The default type is `A`. */
+  resolve(name: string, type?: string): Promise<DnsAnswer>;
+  /** The times at which the agent ended by itself. After a failure it is started again. */
+  readonly exits: readonly AgentExit[];
+}
+
+/** The parts of a federation that each of its agents needs. */
+export interface AgentSurroundings {
+  readonly world: World;
+  readonly plan: FederationPlan;
+  /** The machine from which requests are sent. */
+  readonly caller: SimulatedNode;
+}
+
+/** The time until a failed agent is started again, as a service manager would do. */
+const RESTART_DELAY_MS = 2000;
+
+/** Adds the machine of an agent to the world, and starts the agent on it. */
+export function addAgent(
+  { world, plan, caller }: AgentSurroundings,
+  place: AgentPlace,
+  config: AgentConfig,
+): SimulatedAgent {
+  const { name, address } = place;
+  const exits: AgentExit[] = [];
+  let current: SimulatedNode | undefined;
+
+  const exit = (node: SimulatedNode, exitCode: number, reason: string): void =>
+    // The node's clock drops this call if the world has killed the process meanwhile.
+    node.clock.defer(() => {
+      exits.push({ atMs: world.clock.nowMs(), exitCode, reason });
+      node.trace(`exit ${exitCode} ${reason}`);
+      world.crash(name, { type: 'process' });
+      if (exitCode === 0) return;
+      world.clock.schedule(world.clock.nowMs() + RESTART_DELAY_MS, () => {
+        if (current === node) world.restart(name);
+      });
+    });
+
+  const boot = async (node: SimulatedNode): Promise<void> => {
+    current = node;
+    const logger = createAgentLogger({
+      clock: node.clock,
+      level: config.logLevel,
+      isJson: false,
+      write(line) {
+        node.trace(line.trimEnd());
+        plan.onLog(place, line.trimEnd());
+      },
+    });
+    try {
+      const agent = await startAgent(config, { logger, host: node });
+      exit(node, await agent.stopped, '');
+    } catch (error) {
+      exit(node, 1, error instanceof Error ? error.message : String(error));
+    }
+  };
+  world.addNode(name, boot, { address });
+
+  const http = { host: address, port: config.ports.http };
+  const dns = { host: address, port: config.ports.dns };
+  const defaultToken = plan.acl ? MANAGEMENT_TOKEN : '';
+  const request: SimulatedAgent['request'] = (method, path, options = {}) =>
+    callHttp(
+      caller,
+      { to: http, method, path },
+      { ...options, token: options.token ?? defaultToken },
+    );
+  return {
+    ...place,
+    exits,
+    request,
+    fetch: fetchOver(request),
+    resolve: (question, type = 'A') => callDns(caller, { to: dns, name: question, type }),
+  };
+}
