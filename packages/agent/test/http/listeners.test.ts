@@ -76,7 +76,7 @@ function listenersOf(
   limits: object = {},
   unixSockets: object = {},
 ): HttpListeners {
-  const clock = new VirtualClock();
+  const clock = Object.assign(new VirtualClock(), { defer: setImmediate });
   const config = {
     ...defaultConfig,
     audit: defaultSettings.audit,
