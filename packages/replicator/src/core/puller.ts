@@ -187,7 +187,9 @@ export class Puller {
     const refusal = typeof result === 'string' ? result : result.refusal;
     if (refusal !== undefined) {
       this.#begun = undefined;
-      this.#fail(commit.open, `not committed: ${refusal}`, nowMs);
+      // An outdated answer is no failure of the source, so ask again without a pause.
+      if (refusal === 'outdated') this.#nextAtMs = nowMs;
+      else this.#fail(commit.open, `not committed: ${refusal}`, nowMs);
       return;
     }
     const { takeOver, digest, sourceRevision, later } = commit;

@@ -6,6 +6,7 @@ import { hasItem } from './item-head.js';
 import { isSameDigest } from './item-index.js';
 import { isMarked } from './known-items.js';
 import { covers } from './line.js';
+import { withLostDeletions } from './lost-deletions.js';
 import type { Answer, AnswerContent, NodeDigests, Pull } from './messages.js';
 import type { TakeOver } from './role-command.js';
 import type { CatchUp } from './role-state.js';
@@ -61,13 +62,16 @@ export function readAnswer(view: CommittedData, { pull, todo }: SentPull, answer
   }
   const isDone = answer.isDone || content.type === 'digests';
   const rest = isDone ? undefined : { ...begun, ...remaining(todo, content) };
+  const news = answer.items.filter((item) => !hasItem(view.items, item));
+  const own = { line: view.state.line, items: view.items };
   const takeOver: TakeOver = {
     revision: view.state.revision,
     claim: answer.claim,
     line: answer.line,
     members: answer.members,
     gone: answer.gone,
-    items: answer.items.filter((item) => !hasItem(view.items, item)),
+    // A merge keeps this datacenter's deletions, so none of them is lost.
+    items: pull.isRecovery ? news : withLostDeletions(news, answer.line, own),
     absent:
       content.type === 'buckets' ? missingKeys(view, pull, { items: answer.items, content }) : [],
     isCompared: content.type !== 'changes',

@@ -41,7 +41,6 @@ export class Judge {
   isForced = false;
   /** True once any datacenter has been reset to an older state. */
   isHurt = false;
-  isReaped = false;
   datacenters: readonly Datacenter[] = [];
   readonly #keyOf = new Map<number, string>();
   /** The writes that ended each value, by overwriting or deleting it. */
@@ -72,8 +71,6 @@ export class Judge {
     const { action } = proposal.command;
     if (outcome.refusal !== undefined) return before;
     if (after.role.record !== before.role.record) this.#noteMembers(after.role.record);
-    // Deleting a whole prefix leaves no tombstones.
-    if (outcome.cleared.length > 0) this.isReaped = true;
     for (const { item, reason } of outcome.setAside) {
       datacenter.setAside.push(numberOf(item) ?? `${reason} ${item.key}`);
       this.#listed.add(numberOf(item) ?? 0);
@@ -275,7 +272,7 @@ export class Judge {
     const primary = members.find(({ name, data }) => isOpen(data.role, name));
     if (primary === undefined || !members.every((one) => isAllied(one, primary))) return;
     this.#checkWrites(primary, datacenters);
-    if (!this.isHurt && !this.isReaped) this.#checkDeletions(primary, datacenters);
+    if (!this.isHurt) this.#checkDeletions(primary, datacenters);
   }
 
   #checkFollower(one: Datacenter, all: readonly Datacenter[]): void {

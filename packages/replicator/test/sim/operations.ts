@@ -67,7 +67,6 @@ const operations: Readonly<Record<string, (scene: Scene) => void>> = {
   switch: ({ world, at, other, epoch }) =>
     world.propose(at, { type: 'freeze', to: other.name, token: drawId(world.rng), epoch }),
   reap: ({ world, at }) => {
-    world.judge.isReaped = true;
     const buried = [...at.data.items.values()].filter(({ value }) => value === undefined);
     world.propose(at, { type: 'reap', keys: buried.map(({ key }) => key) });
   },
