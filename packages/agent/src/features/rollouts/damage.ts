@@ -1,3 +1,4 @@
+import { AGENT_SERVICES } from '../../config/agent-services.js';
 import { type ByteString, tableKey } from '../../store/byte-string.js';
 import { type State, treeOf } from '../../store/state.js';
 import { checksBearingOn } from '../catalog/checks.js';
@@ -67,13 +68,23 @@ function criticalIn(state: State): readonly (readonly [ByteString, HealthCheck])
 function compare(state: State, standing: Standing, known: ReadonlySet<ByteString>): Damage {
   const suspects = new Map<ByteString, string>();
   for (const [key, check] of criticalIn(state)) {
-    if (known.has(key) || isInMaintenance(state, check)) continue;
+    if (known.has(key) || !isWatched(check.serviceName) || isInMaintenance(state, check)) continue;
     const isBeginning = check.createIndex > standing.atIndex || check.output === '';
     if (!isBeginning) return { certain: describeCheck(check), suspects };
     suspects.set(key, describeCheck(check));
   }
-  const lost = standing.healthyServices.find((name) => isLost(state, name, { standing, known }));
+  const lost = standing.healthyServices.find(
+    (name) => isWatched(name) && isLost(state, name, { standing, known }),
+  );
   return { certain: lost && `service "${lost}" has no healthy instance left`, suspects };
+}
+
+/**
+ * The services by which servers report their own state do not count, since no value of a rollout
+ * can harm them. The one for global data fails during a promotion, and moves with the leader.
+ */
+function isWatched(service: string): boolean {
+  return !AGENT_SERVICES.includes(service);
 }
 
 /** Whether an operator has taken the node or the service instance of a check out of use. */
