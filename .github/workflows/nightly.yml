@@ -27,7 +27,6 @@ jobs:
       - run: npm run soak
       - run: npm run traffic-upgrade-test
       - run: npm run cut-off-test
-      - run: npm run sim:rollouts
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run rollout-test

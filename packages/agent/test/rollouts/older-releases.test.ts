@@ -83,6 +83,15 @@ test.each([
   expect([aborted.state, dc1.value(), dc2.value()]).toEqual(['aborted', 'old', 'old']);
 });
 
+test('an unknown rollout is reported as such under an older primary, too', async () => {
+  const serve = (): Promise<never> =>
+    Promise.reject(new RequestError('INVALID', "rpc: can't find method Rollout.Steer"));
+  const parts = partsOf(openedLogs().dc2, { gateway: () => ({ serve }) });
+  await expect(
+    steer(parts, { id: 'other', action: 'abort', conflictCount: 0 }, ''),
+  ).rejects.toThrow('there is no rollout "other"');
+});
+
 test('a start names the servers that cannot read rollouts', async () => {
   const dc1 = primaryLog();
   await expect(start(dc1, {})).rejects.toThrow(

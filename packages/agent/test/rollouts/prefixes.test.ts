@@ -1,199 +1,136 @@
 import { expect, test } from 'vitest';
-import { txnApply } from '../../src/features/transactions/endpoints.js';
-import { noRecord, type TxnOperation } from '../../src/features/transactions/messages.js';
-import { encodeCommand } from '../support/commands.js';
-import {
-  keys,
-  pairOf,
-  rolloutAt,
-  setPrefix,
-  setting,
-  shown,
-  start,
-  swapping,
-  write,
-} from './requests.js';
-import { type Scene, startScene } from './scene.js';
-import type { Site } from './site.js';
-import type { WorldOptions } from './world.js';
+import type { Datacenter } from './datacenter.js';
+import { keys } from './rollout-json.js';
+import { play, type Scene, TWO } from './scene.js';
 
-const SESSION = '55555555-5555-4555-8555-555555555555';
-const empty = { value: new Uint8Array(0), flags: 0n };
+const APP = '/v1/kv/global/app';
 
-/** A scene in which keys that begin with `global/app` change in waves, first in dc2. */
-async function withPrefix(options?: WorldOptions): Promise<Scene> {
-  const scene = await startScene(options);
-  await scene.world.finish(setPrefix(scene.dc2, 'global/app'));
-  await scene.level();
-  return scene;
+/** Lets the keys below a prefix change in waves, first in dc2. */
+function setPrefix(datacenter: Datacenter, prefix: string): Promise<boolean> {
+  return datacenter.put(`/v1/rollout-prefix/${prefix}`, { Waves: ['dc2'], Hold: '1s' });
 }
 
-/**
- * Sends an ordinary write.
- * @returns its answer, and the id of the rollout that the write started.
- */
+/** Runs a test in a scene in which keys that begin with `global/app` change in waves. */
+function playWithPrefix(test: (scene: Scene) => Promise<void>): Promise<void> {
+  return play(async (scene) => {
+    await setPrefix(scene.dc2, 'global/app');
+    await scene.level();
+    await test(scene);
+  });
+}
+
+/** Sends an ordinary write. @returns its answer, and the id of the rollout that it started. */
 async function plain(
-  { world }: Scene,
-  site: Site,
-  request: Parameters<typeof write>[1],
-): Promise<[boolean, string | undefined]> {
-  let id: string | undefined;
-  const isDone = await world.finish(write(site, request, { onRollout: (given) => (id = given) }));
-  return [isDone, id];
+  datacenter: Datacenter,
+  ...request: Parameters<Datacenter['request']>
+): Promise<[answer: string, id: string | undefined]> {
+  const { text, headers } = await datacenter.request(...request);
+  return [text.trim(), headers['x-konsul-rollout'] as string | undefined];
 }
 
 function transact(
-  { world }: Scene,
-  site: Site,
-  ...steps: readonly (readonly [string, string])[]
+  datacenter: Datacenter,
+  ...steps: readonly (readonly [verb: string, key: string, session?: string])[]
 ): Promise<unknown> {
-  const operations = steps.map(([verb, key]): TxnOperation => {
-    const kv = { key, ...empty, lockIndex: 0, session: SESSION, createIndex: 0, modifyIndex: 0 };
-    return { ...noRecord, verb, kv, sessionId: undefined };
-  });
-  return world.finish(site.path.write(txnApply, { operations, datacenter: '' }));
+  const operations = steps.map(([Verb, Key, Session]) => ({ KV: { Verb, Key, Session } }));
+  return datacenter.put('/v1/txn', operations);
 }
 
-function createSession({ world, dc1 }: Scene): Promise<unknown> {
-  const checks = { nodeChecks: [], serviceChecks: [], olderChecks: [] };
-  const session = {
-    id: SESSION,
-    name: '',
-    node: 'n1',
-    lockDelayNs: 0,
-    isDeletingKeys: false,
-    ttl: '',
-  };
-  return world.finish(
-    dc1.propose(encodeCommand({ type: 'session-create', ...session, ...checks })),
-  );
+async function createSession(datacenter: Datacenter): Promise<string> {
+  const session = { Node: 'n1', NodeChecks: [] };
+  return (await datacenter.put<{ ID: string }>('/v1/session/create', session)).ID;
 }
 
-test.each(['dc2', 'dc3'])('a plain write in %s becomes a rollout; dc3 is older', async (name) => {
-  const scene = await withPrefix({ releases: { dc3: 'older' } });
-  const { world, dc1, dc2, values, level } = scene;
-  const [isDone, id] = await plain(scene, world.site(name), setting('global/app', 'new'));
-  expect([isDone, rolloutAt(dc1, id)]).toMatchObject([
-    true,
-    { state: 'open', prefix: 'global/app' },
-  ]);
-  await world.until(() => shown(dc2) === 'new');
-  expect(values()).toEqual(['old', 'new', 'old']);
-  await expect(plain(scene, dc1, setting('global/app', 'old'))).rejects.toThrow(
-    `rollout "${id}" is changing`,
-  );
-  await world.until(() => rolloutAt(dc1, id)?.state === 'done');
-  await level();
-  expect(values()).toEqual(['new', 'new', 'new']);
-});
+test.each(['dc2', 'dc3'] as const)('a plain write in %s becomes a rollout', (name) =>
+  playWithPrefix(async (scene) => {
+    const { dc1, dc2, values, level } = scene;
+    const [answer, id] = await plain(scene[name], 'PUT', APP, 'new');
+    expect([answer, await dc1.rollout(id)]).toMatchObject([
+      'true',
+      { State: 'open', Prefix: 'global/app' },
+    ]);
+    await dc2.shows('new');
+    expect(await values()).toEqual(['old', 'new', 'old']);
+    await expect(dc1.put(APP, 'old')).rejects.toThrow(`rollout "${id}" is changing`);
+    await dc1.becomes('done', id);
+    await level();
+    expect(await values()).toEqual(['new', 'new', 'new']);
+  }),
+);
 
-test('cas is checked when the rollout is recorded, and an unchanged value needs none', async () => {
-  const scene = await withPrefix();
-  const { dc3 } = scene;
-  const index = pairOf(dc3)?.modifyIndex ?? 0;
-  expect(await plain(scene, dc3, swapping('global/app', 'new', index - 1))).toEqual([
-    false,
-    undefined,
-  ]);
-  expect(await plain(scene, dc3, setting('global/app', 'old'))).toEqual([true, undefined]);
-  expect(await plain(scene, dc3, setting('global/other', 'new'))).toEqual([true, undefined]);
-  // This conditional write expects the key to be absent, although it exists. It skips dc3's own
-  // check, so the primary must refuse it.
-  const outdated = {
-    type: 'set',
-    key: 'global/app',
-    kind: 0,
-    value: new Uint8Array(8),
-    expected: 'absent',
-  } as const;
-  expect(await scene.world.finish(dc3.federation.write([outdated]))).toEqual({
-    isDone: false,
-    isHeld: true,
-  });
-  expect(await plain(scene, dc3, swapping('global/app', 'new', index))).toEqual([
-    true,
-    expect.any(String),
-  ]);
-});
+test('cas is checked when the rollout is recorded, and an unchanged value needs none', () =>
+  playWithPrefix(async ({ dc3 }) => {
+    const index = await dc3.modifyIndex();
+    expect(await plain(dc3, 'PUT', `${APP}?cas=${index - 1}`, 'new')).toEqual(['false', undefined]);
+    expect(await plain(dc3, 'PUT', `${APP}?cas=0`, 'new')).toEqual(['false', undefined]);
+    expect(await plain(dc3, 'PUT', APP, 'old')).toEqual(['true', undefined]);
+    expect(await plain(dc3, 'PUT', '/v1/kv/global/other', 'new')).toEqual(['true', undefined]);
+    expect(await plain(dc3, 'PUT', `${APP}?cas=${index}`, 'new')).toEqual([
+      'true',
+      expect.any(String),
+    ]);
+  }));
 
-test('a transaction or a deletion of a tree below the prefix becomes one rollout', async () => {
-  const scene = await withPrefix();
-  const { world, dc1, dc2, dc3, values, level } = scene;
-  await transact(scene, dc3, ['set', 'global/app/a'], ['set', 'global/app/b']);
-  await world.until(() => shown(dc2, 'global/app/a') === '');
-  expect(values('global/app/b')).toEqual([undefined, '', undefined]);
-  await world.pass(6000);
-  const [, id] = await plain(scene, dc3, { type: 'kv-delete-tree', prefix: 'global/app/' });
-  expect(rolloutAt(dc1, id)?.changes.map(({ name }) => name)).toEqual([
-    'global/app/a',
-    'global/app/b',
-  ]);
-  await world.until(() => rolloutAt(dc1, id)?.state === 'done');
-  await level();
-  expect(values('global/app/b')).toEqual([undefined, undefined, undefined]);
-});
+test('a transaction or a deletion of a tree below the prefix becomes one rollout', () =>
+  playWithPrefix(async ({ dc1, dc2, dc3, values, level, sleep }) => {
+    await transact(dc3, ['set', 'global/app/a'], ['set', 'global/app/b']);
+    await dc2.shows('', 'global/app/a');
+    expect(await values('global/app/b')).toEqual([undefined, '', undefined]);
+    await sleep(6000);
+    const [, id] = await plain(dc3, 'DELETE', `${APP}/?recurse`);
+    expect((await dc1.rollout(id))?.Changes.map(({ Name }) => Name)).toEqual([
+      'global/app/a',
+      'global/app/b',
+    ]);
+    await dc1.becomes('done', id);
+    await level();
+    expect(await values('global/app/b')).toEqual([undefined, undefined, undefined]);
+  }));
 
-test('mixed requests and locks are refused with the reason', async () => {
-  const scene = await withPrefix();
-  const { dc1, dc3, values } = scene;
-  const mixed = 'keys below "global/app" change in waves: write or delete them without other keys';
-  await expect(transact(scene, dc3, ['set', 'global/app'], ['set', 'global/b'])).rejects.toThrow(
-    mixed,
-  );
-  await expect(plain(scene, dc1, { type: 'kv-delete-tree', prefix: 'global/' })).rejects.toThrow(
-    mixed,
-  );
-  await createSession(scene);
-  const lock = {
-    type: 'kv-acquire',
-    key: 'global/app',
-    ...empty,
-    session: SESSION,
-    datacenter: '',
-  } as const;
-  await expect(plain(scene, dc1, lock)).rejects.toThrow(
-    'change in waves, so they cannot be locked',
-  );
-  expect(JSON.stringify(await transact(scene, dc1, ['lock', 'global/app']))).toContain(
-    'cannot be locked',
-  );
-  expect(values()).toEqual(['old', 'old', 'old']);
-});
+test('mixed requests and locks are refused with the reason', () =>
+  playWithPrefix(async ({ dc1, dc3, values }) => {
+    const mixed =
+      /keys below \\?"global\/app\\?" change in waves: write or delete them without other/;
+    await expect(transact(dc3, ['set', 'global/app'], ['set', 'global/b'])).rejects.toThrow(mixed);
+    await expect(dc1.delete('/v1/kv/global/?recurse')).rejects.toThrow(mixed);
+    const session = await createSession(dc1);
+    await expect(dc1.put(`${APP}?acquire=${session}`)).rejects.toThrow(
+      'change in waves, so they cannot be locked',
+    );
+    await expect(transact(dc1, ['lock', 'global/app', session])).rejects.toThrow(
+      'cannot be locked',
+    );
+    expect(await values()).toEqual(['old', 'old', 'old']);
+  }));
 
-test('a locked key gets neither a rollout nor a prefix, and a staged key no lock', async () => {
-  const scene = await startScene();
-  const { world, dc1, dc2, open } = scene;
-  await createSession(scene);
-  await transact(scene, dc1, ['lock', 'global/lock']);
-  await expect(world.finish(setPrefix(dc2, 'global/l'))).rejects.toThrow(
-    'key "global/lock" is locked',
-  );
-  await expect(
-    world.finish(start(dc2, { writes: keys({ 'global/lock': 'new' }) })),
-  ).rejects.toThrow('is locked');
-  await open();
-  expect(JSON.stringify(await transact(scene, dc1, ['lock', 'global/app']))).toContain(
-    'is changing key',
-  );
-});
+test('a locked key gets neither a rollout nor a prefix, and a staged key no lock', () =>
+  play(async ({ dc1, dc2, open }) => {
+    const session = await createSession(dc1);
+    await transact(dc1, ['lock', 'global/lock', session]);
+    await expect(setPrefix(dc2, 'global/l')).rejects.toThrow('key "global/lock" is locked');
+    await expect(dc2.start({ Changes: keys({ 'global/lock': 'new' }) })).rejects.toThrow(
+      'is locked',
+    );
+    await open();
+    await expect(transact(dc1, ['lock', 'global/app', session])).rejects.toThrow('is changing key');
+  }, TWO));
 
-test('a start without waves uses those of the prefix, and a deleted prefix frees its keys', async () => {
-  const scene = await withPrefix();
-  const { world, dc1, dc3, open, becomes } = scene;
-  await open({ waves: [], hasHold: false, holdMs: 0 });
-  expect(rolloutAt(dc1)).toMatchObject({
-    holdMs: 1000,
-    waves: [{ patterns: ['dc2'] }, { patterns: ['*'] }],
-  });
-  await becomes('done', dc3);
-  expect(await world.finish(setPrefix(dc3, 'global/app', true))).toBe(true);
-  expect(await plain(scene, dc3, setting('global/app', 'at once'))).toEqual([true, undefined]);
-  await expect(world.finish(setPrefix(dc3, 'app/'))).rejects.toThrow('must begin with "global/"');
-});
+test('a start without waves uses those of the prefix, and a deleted prefix frees its keys', () =>
+  playWithPrefix(async ({ dc1, dc3, open }) => {
+    await open({ Waves: undefined, Hold: undefined });
+    expect(await dc1.rollout()).toMatchObject({
+      Hold: '1s',
+      Waves: [{ Datacenters: ['dc2'] }, { Datacenters: ['*'] }],
+    });
+    await dc3.becomes('done');
+    expect(await dc3.delete('/v1/rollout-prefix/global/app')).toBe(true);
+    expect(await plain(dc3, 'PUT', APP, 'at once')).toEqual(['true', undefined]);
+    await expect(setPrefix(dc3, 'app/')).rejects.toThrow('must begin with "global/"');
+  }));
 
-test('a transaction may read a tree in which a rollout has staged a new key', async () => {
-  const scene = await startScene();
-  await scene.open({ writes: keys({ 'global/app': 'new', 'global/app/added': 'new' }) });
-  await transact(scene, scene.dc2, ['get-tree', 'global/app/'], ['set', 'global/other']);
-  expect(pairOf(scene.dc1, 'global/other')).toBeDefined();
-});
+test('a transaction may read a tree in which a rollout has staged a new key', () =>
+  play(async ({ dc1, dc2, open }) => {
+    await open({ Changes: keys({ 'global/app': 'new', 'global/app/added': 'new' }) });
+    await transact(dc2, ['get-tree', 'global/app/'], ['set', 'global/other']);
+    expect(await dc1.value('global/other')).toBe('');
+  }, TWO));

@@ -1,55 +1,53 @@
 import { expect, test } from 'vitest';
-import { FAULTS, runApplication } from './application.js';
-import { keys, rolloutAt, shown, start, steer } from './requests.js';
-import { record, startScene } from './scene.js';
-import type { Site } from './site.js';
+import { FAILURES, failing, healthy } from './application.js';
+import { keys } from './rollout-json.js';
+import { play, type Scene } from './scene.js';
 
-/**
- * Each test makes 2 tries by default. Set `ALL_TRIES=1` for 20 tries, which cover all kinds of
- * `FAULTS`.
- */
+/** `ALL_TRIES=1` makes 20 tries of each kind, which cover all `FAILURES`. */
 const TRY_COUNT = process.env['ALL_TRIES'] === undefined ? 2 : 20;
 const regions = ['ap', 'eu', 'us'].flatMap((region) => [1, 2, 3, 4].map((at) => `${region}-${at}`));
 const names = ['home', ...regions];
 
-test('of thirteen datacenters, a value that breaks a service only reaches the first wave', async () => {
-  const { world, dc1: home, level } = await startScene({ names });
-  const { sites } = world;
-  const seen = sites.map((site) => record(site, () => shown(site)));
-  for (let at = 0; at < TRY_COUNT; at += 1) {
-    const fault = FAULTS[at % FAULTS.length] ?? 'check';
-    const id = `${fault}-${at}`;
-    const isBad = (site: Site): boolean => shown(site) === id;
-    const application = { service: id, fault, delayMs: 50 * (1 + at), isBad };
-    await world.finish(Promise.all(sites.map((site) => runApplication(world, site, application))));
-    // The datacenters take turns as the first wave. This includes the primary.
-    const first = names[at % names.length] ?? '';
-    const request = {
-      id,
-      waves: [[first], ['eu-*']],
-      holdMs: 3000,
-      writes: keys({ 'global/app': id }),
-    };
-    await world.finish(start(sites[(5 * at + 3) % sites.length] ?? home, request));
-    await world.until(() => rolloutAt(home, id)?.state === 'halted');
-    await level();
-    expect(names.filter((_, place) => seen[place]?.includes(id))).toEqual([first]);
-    expect(sites.filter((site) => shown(site) !== 'old')).toEqual([]);
-  }
-});
+test('of thirteen datacenters, a bad value reaches only the first wave, and abort takes a second', () =>
+  play(
+    async (scene) => {
+      await rollOutBadValues(scene);
+      await abortRollouts(scene);
+    },
+    { datacenters: names },
+  ));
 
-test('of thirteen datacenters, all show the old value within a second after abort', async () => {
-  const { world, values } = await startScene({ names });
-  const tookMs: number[] = [];
+async function rollOutBadValues({ all, dc1: home, level, values, sleep }: Scene): Promise<void> {
+  const seen = await Promise.all(all.map((datacenter) => datacenter.recordValues()));
   for (let at = 0; at < TRY_COUNT; at += 1) {
-    const [id, site] = [`r${at}`, world.site(names[at % names.length] ?? '')];
-    await world.finish(start(site, { id, waves: [['*']], holdMs: 60_000 }));
-    await world.until(() => values().every((value) => value === 'new'));
-    const aborting = steer(site, 'abort', id);
-    tookMs.push(await world.until(() => values().every((value) => value === 'old')));
-    await world.finish(aborting);
+    const failure = FAILURES[at % FAILURES.length] ?? 'check';
+    const ID = `${failure}-${at}`;
+    await Promise.all(
+      all.flatMap((datacenter) => healthy(ID).map((request) => datacenter.put(...request))),
+    );
+    // The datacenters take turns as the first wave. This includes the primary.
+    const first = all[at % all.length] ?? home;
+    const request = { ID, Waves: [first.name, 'eu-*'], Hold: '3s' };
+    const starter = all[(5 * at + 3) % all.length] ?? home;
+    await starter.start({ ...request, Changes: keys({ 'global/app': ID }) });
+    await first.shows(ID);
+    await sleep(50 * (1 + at));
+    await first.put(...failing(ID, failure));
+    await home.becomes('halted', ID);
+    await level();
+    expect(names.filter((_, place) => seen[place]?.includes(ID))).toEqual([first.name]);
+    expect(new Set(await values())).toEqual(new Set(['old']));
   }
-  // The limit of one second is in virtual time, in which a round trip between datacenters takes
-  // up to 160 ms.
-  expect(Math.max(...tookMs)).toBeLessThan(1000);
-});
+}
+
+async function abortRollouts({ all, dc1: home, time }: Scene): Promise<void> {
+  const everywhere = (value: string): Promise<unknown> =>
+    Promise.all(all.map((datacenter) => datacenter.shows(value)));
+  for (let at = 0; at < TRY_COUNT; at += 1) {
+    const [ID, datacenter] = [`r${at}`, all[at % all.length] ?? home];
+    await datacenter.start({ ID, Waves: ['*'], Hold: '1m' });
+    await everywhere('new');
+    const [tookMs] = await Promise.all([time(everywhere('old')), datacenter.steer('abort', ID)]);
+    expect(tookMs).toBeLessThan(1000);
+  }
+}

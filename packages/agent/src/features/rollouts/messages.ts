@@ -61,8 +61,8 @@ export interface SteerRequest {
   readonly id: string;
   readonly action: SteerAction;
   /**
-   * The number of earlier attempts that failed because the rollout's record had changed
-   * concurrently.
+   * The number of earlier attempts that failed because a datacenter's copy of the rollout's record
+   * was outdated or missing.
    */
   readonly conflictCount: number;
 }

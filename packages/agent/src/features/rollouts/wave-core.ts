@@ -1,6 +1,6 @@
 import type { ProtocolCore } from '@konsul/runtime/core';
 import { SILENCE_MS } from './limits.js';
-import { isSameRollout, type Rollout, type Unwatched } from './model.js';
+import { isSameRollout, type Rollout, type RolloutName, type Unwatched } from './model.js';
 import type { DatacenterReport, StandingReport } from './reports.js';
 import { waveOf } from './waves.js';
 
@@ -64,10 +64,9 @@ interface Contact {
   readyAtMs: number;
 }
 
-/** The timers of a rollout's hold period. They restart whenever the rollout's record changes. */
-interface Hold {
+/** The timers of a rollout. All but `heardAtMs` restart whenever the rollout's record changes. */
+interface Hold extends RolloutName {
   readonly modifyIndex: number;
-  readonly sinceMs: number;
   /**
    * When the hold period began: the moment at which all watched datacenters had reported that they
    * serve the new values. Undefined until then.
@@ -75,7 +74,10 @@ interface Hold {
   beganAtMs: number | undefined;
   isWriting: boolean;
   writeAtMs: number;
-  /** When each datacenter last reported that it serves the new values. */
+  /**
+   * When each watched datacenter last reported that it serves the new values. Until it has, this is
+   * when this leader began to wait for it.
+   */
   readonly heardAtMs: Map<string, number>;
 }
 
@@ -157,11 +159,13 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
     return true;
   }
 
-  #holdOf({ id, modifyIndex }: Rollout, nowMs: number): Hold {
+  #holdOf(rollout: Rollout, nowMs: number): Hold {
+    const { id, startedAtMs, modifyIndex } = rollout;
     const known = this.#holds.get(id);
     if (known?.modifyIndex === modifyIndex) return known;
-    const timers = { sinceMs: nowMs, beganAtMs: undefined, writeAtMs: nowMs };
-    return { modifyIndex, ...timers, isWriting: false, heardAtMs: new Map() };
+    const heardAtMs = known && isSameRollout(known, rollout) ? known.heardAtMs : new Map();
+    const timers = { beganAtMs: undefined, writeAtMs: nowMs, heardAtMs };
+    return { id, startedAtMs, modifyIndex, ...timers, isWriting: false };
   }
 
   #decide(view: RolloutView, nowMs: number): Decision | undefined {
@@ -200,10 +204,10 @@ export class WaveCore implements ProtocolCore<WaveInput, WaveEffect> {
   ): string | undefined {
     for (const name of watched) {
       const last = this.#contacts.get(name)?.last;
-      if (last !== undefined && this.#standingOf(name, rollout) !== undefined) {
-        hold.heardAtMs.set(name, last.askedAtMs);
-      }
-      if (nowMs - (hold.heardAtMs.get(name) ?? hold.sinceMs) < SILENCE_MS) continue;
+      const isShowing = last !== undefined && this.#standingOf(name, rollout) !== undefined;
+      const heardAtMs = isShowing ? last.askedAtMs : (hold.heardAtMs.get(name) ?? nowMs);
+      hold.heardAtMs.set(name, heardAtMs);
+      if (nowMs - heardAtMs < SILENCE_MS) continue;
       const obstacle = last?.report.obstacle || 'the rollout has not arrived there';
       return `${name}: no report for ${SILENCE_MS / 1000} s: ${obstacle}`;
     }

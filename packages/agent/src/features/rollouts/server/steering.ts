@@ -2,6 +2,7 @@ import type { WriteOperation } from '@konsul/replicator';
 import { RequestError } from '../../../request/request-error.js';
 import type { State } from '../../../store/state.js';
 import { refusalText } from '../../federation/server/refusal-texts.js';
+import { roleOf } from '../../federation/table.js';
 import { rolloutSteer } from '../endpoints.js';
 import { SILENCE_MS } from '../limits.js';
 import type { SteerAction, SteerRequest } from '../messages.js';
@@ -36,6 +37,10 @@ export async function steer(
   token: string,
 ): Promise<RolloutRecord> {
   const { holder, context, gateway } = parts;
+  const again = { ...request, conflictCount: request.conflictCount + 1 };
+  const isUnknown = findRollout(holder.state, request.id) === undefined;
+  // Only the first attempt goes on, so that two datacenters cannot pass a request back and forth.
+  if (isUnknown && request.conflictCount === 0) return await steerAtPrimary(parts, again, token);
   const rollout = requireRollout(holder.state, request.id);
   const step = stepOf(holder.state, rollout, request.action, Math.round(context.clock.wallMs()));
   if (step.operations.length === 0 || (await write(parts, step, token))) {
@@ -49,15 +54,33 @@ export async function steer(
   await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + RETRY_INTERVAL_MS, resolve));
   // Send a new request, so that the rights are checked again: the rollout may be done by now, and
   // aborting it then needs the rights to write its items.
-  const again = { ...request, conflictCount: request.conflictCount + 1 };
   return await gateway().serve(rolloutSteer, again, { token });
+}
+
+/** Steers a rollout that may have started, but has not been replicated to this datacenter yet. */
+async function steerAtPrimary(
+  { holder, context, gateway }: RolloutParts,
+  request: SteerRequest,
+  token: string,
+): Promise<RolloutRecord> {
+  const datacenter = roleOf(holder.state).record?.primary ?? context.config.datacenter;
+  try {
+    return await gateway().serve(rolloutSteer, request, { token, datacenter });
+  } catch (error) {
+    const isOlder = error instanceof RequestError && error.detail.includes("can't find method");
+    throw isOlder ? notFound(request.id) : error;
+  }
 }
 
 /** @throws RequestError NOT_FOUND */
 export function requireRollout(state: State, id: string): RolloutRecord {
   const rollout = findRollout(state, id);
   if (rollout !== undefined) return rollout;
-  throw new RequestError('NOT_FOUND', `there is no rollout ${JSON.stringify(id)}`);
+  throw notFound(id);
+}
+
+function notFound(id: string): RequestError {
+  return new RequestError('NOT_FOUND', `there is no rollout ${JSON.stringify(id)}`);
 }
 
 function stepOf(state: State, rollout: RolloutRecord, action: SteerAction, wallMs: number): Step {
