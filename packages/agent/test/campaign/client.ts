@@ -1,5 +1,5 @@
+import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
 import { type Call, describeCall } from './call.js';
-import type { SimulatedAgent, SimulatedFederation } from './federation.js';
 
 /** Longer than an agent holds a request that waits for a leader or for the primary. */
 const TIMEOUT_MS = 10_000;
@@ -10,6 +10,8 @@ export interface CallOptions {
   /** Default: the management token. */
   readonly token?: string;
   readonly timeoutMs?: number;
+  /** Its reason must have a `code`, which becomes the call's status. */
+  readonly signal?: AbortSignal;
 }
 
 /** A program that speaks the HTTP API of one agent. Its calls enter the trace, and never reject. */
@@ -17,8 +19,15 @@ export class Client {
   readonly name: string;
   readonly agent: SimulatedAgent;
   readonly #federation: SimulatedFederation;
+  readonly #onLine: ((line: string) => void) | undefined;
 
-  constructor(federation: SimulatedFederation, name: string, agent: SimulatedAgent) {
+  constructor(
+    federation: SimulatedFederation,
+    name: string,
+    agent: SimulatedAgent,
+    onLine?: (line: string) => void,
+  ) {
+    this.#onLine = onLine;
     this.#federation = federation;
     this.name = name;
     this.agent = agent;
@@ -42,7 +51,7 @@ export class Client {
     const body = typeof given === 'string' ? given : JSON.stringify(given);
     const calledAtMs = world.clock.nowMs();
     const { status, text, headers } = await this.agent
-      .request(method, path, { body, token, timeoutMs })
+      .request(method, path, { body, token, timeoutMs, signal: options.signal })
       .catch((error: NodeJS.ErrnoException) => {
         if (error.code === undefined) throw error;
         return { status: error.code, text: '', headers: {} };
@@ -60,7 +69,9 @@ export class Client {
       text,
       headers,
     };
-    world.note('client', describeCall(call));
+    const line = describeCall(call);
+    world.note('client', line);
+    this.#onLine?.(line);
     return call;
   }
 }

@@ -1,4 +1,4 @@
-import type { FaultType } from '@konsul/simulation';
+import type { Fault, FaultType } from '@konsul/simulation';
 import { type Call, isHeld } from './call.js';
 
 /** The time after a fault in which elections, failure detection and retries may still show it. */
@@ -9,12 +9,14 @@ const REPLICATION_MS = 1000;
 /** A fault or an operator's action, as it really ran. Times are those of the world's clock. */
 export interface Disturbance {
   readonly type: FaultType | 'switch' | 'promote' | 'restore';
-  /** The agents that a fault names, or the datacenter that became primary or was restored. */
+  /** The agent of a fault of one machine, or the datacenter of an operator's action. */
   readonly targets: readonly string[];
+  /** A fault as the script has it: a datacenter's name stands for all its agents. */
+  readonly fault?: Fault | undefined;
   readonly fromMs: number;
   /**
-   * Infinity while it lasts. A promotion lasts until all datacenters name the same primary, and a
-   * restore without an answer until the federation has recovered.
+   * Infinity while it lasts. A promotion, and a restore without an answer, last until the federation
+   * has recovered.
    */
   untilMs: number;
 }
@@ -27,8 +29,13 @@ export class Timeline {
     this.disturbances = [...disturbances];
   }
 
-  begin(type: Disturbance['type'], targets: readonly string[], nowMs: number): Disturbance {
-    const disturbance = { type, targets, fromMs: nowMs, untilMs: Number.POSITIVE_INFINITY };
+  begin(
+    type: Disturbance['type'],
+    targets: readonly string[],
+    nowMs: number,
+    fault?: Fault,
+  ): Disturbance {
+    const disturbance = { type, targets, fault, fromMs: nowMs, untilMs: Number.POSITIVE_INFINITY };
     this.disturbances.push(disturbance);
     return disturbance;
   }

@@ -1,7 +1,7 @@
 import type { Rng } from '@konsul/runtime';
+import type { SimulatedFederation } from '../../src/testing/index.js';
 import type { Call } from './call.js';
 import type { Client } from './client.js';
-import type { SimulatedFederation } from './federation.js';
 import type { Timeline } from './timeline.js';
 
 /**

@@ -1,0 +1,198 @@
+// Runs whole simulated federations under faults, and checks the promises of the guides.
+// Exits with 1 if a promise is broken, or if a planted mistake is not found.
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { build } from 'esbuild';
+import { mistakes, plant } from './mistakes.mjs';
+
+const COMMAND = 'npm run sim:federation --';
+const USAGE = `${COMMAND} [options]
+  --seeds 20 --from 1   how many seeds, and the first
+  --shape small|large   three datacenters of one server, or of three servers and a client agent
+  --workloads a,b       choose among these workloads only
+  --script FILE         run a script instead of seeds
+  --jobs N              processes; default: one for each core
+  --verbose             print the agents' logs and the clients' calls
+  --no-shrink           do not shrink the script of the first seed that fails
+  --mistakes            plant each mistake of mistakes.mjs, and search for it`;
+/** A planted mistake must be found within this many seeds. */
+const SEARCHED_SEEDS = 60;
+
+/** A run makes much short-lived garbage, and each core has a process of its own already. */
+const NODE_OPTIONS = ['--max-semi-space-size=64', '--single-threaded-gc'];
+
+const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+function refuse(problem) {
+  console.error(`${problem}\n${USAGE}`);
+  process.exit(2);
+}
+
+function readOptions() {
+  const text = (value) => ({ type: 'string', ...(value && { default: value }) });
+  const flag = { type: 'boolean' };
+  const options = {
+    seeds: text('20'),
+    from: text('1'),
+    shape: text('small'),
+    jobs: text(String(availableParallelism())),
+    workloads: text(),
+    script: text(),
+    verbose: flag,
+    'no-shrink': flag,
+    mistakes: flag,
+  };
+  try {
+    return parseArgs({ options }).values;
+  } catch (error) {
+    return refuse(error.message);
+  }
+}
+
+const values = readOptions();
+const [seedCount, firstSeed, jobCount] = ['seeds', 'from', 'jobs'].map((name) =>
+  /^[1-9]\d{0,8}$/.test(values[name])
+    ? Number(values[name])
+    : refuse(`--${name} must be a whole number above 0, not ${values[name]}`),
+);
+const { shape } = values;
+if (shape !== 'small' && shape !== 'large') refuse(`--shape must be small or large, not ${shape}`);
+
+const cache = pathOf('../../../../node_modules/.cache');
+await mkdir(cache, { recursive: true });
+const folder = await mkdtemp(`${cache}/campaign-`);
+
+async function bundle(name, plugins = []) {
+  const outfile = `${folder}/${name}.mjs`;
+  await build({
+    entryPoints: [pathOf('worker.ts')],
+    outfile,
+    tsconfig: pathOf('../../../../tsconfig.json'),
+    bundle: true,
+    format: 'esm',
+    banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url);" },
+    platform: 'node',
+    target: 'node20',
+    logLevel: 'error',
+    plugins,
+  });
+  return outfile;
+}
+
+/**
+ * Gives each job to the next free process, until `onResult` returns true. A process that dies
+ * counts as a result, too.
+ */
+async function runAll(program, jobs, onResult, processCount = jobCount) {
+  const queue = [...jobs];
+  const work = async () => {
+    let child;
+    for (let job = queue.shift(); job !== undefined; job = queue.shift()) {
+      if (!child?.connected)
+        child = fork(program, { execArgv: [...process.execArgv, ...NODE_OPTIONS] });
+      if (onResult(await ask(child, job), job)) queue.length = 0;
+    }
+    if (child?.connected) child.disconnect();
+  };
+  await Promise.all(Array.from({ length: processCount }, work));
+}
+
+async function ask(child, job) {
+  const waiting = new AbortController();
+  const { signal } = waiting;
+  const death = {
+    broken: ['death'],
+    report: 'BROKEN: the process ended',
+    counts: {},
+    cpuSeconds: 0,
+  };
+  child.send(job);
+  const result = await Promise.race([
+    once(child, 'message', { signal }).then(([message]) => message),
+    once(child, 'exit', { signal }).then(() => death),
+  ]);
+  waiting.abort();
+  return result;
+}
+
+function seedJobs(count, workloads) {
+  return Array.from({ length: count }, (_, at) => ({ seed: firstSeed + at, shape, workloads }));
+}
+
+async function runCampaign() {
+  const program = await bundle('worker');
+  const jobs =
+    values.script === undefined
+      ? seedJobs(seedCount, values.workloads?.split(','))
+      : [{ script: await readFile(values.script, 'utf8') }];
+  const totals = {};
+  const failures = [];
+  let cpuSeconds = 0;
+  const onResult = (result, job) => {
+    for (const [name, count] of Object.entries(result.counts))
+      totals[name] = (totals[name] ?? 0) + count;
+    cpuSeconds += result.cpuSeconds;
+    const name = values.script ?? `seed ${job.seed}`;
+    const cost = `${(result.virtualMs / 1000).toFixed(0)} virtual s, ${result.cpuSeconds.toFixed(1)} CPU s`;
+    console.log(
+      `${name}: ${result.broken.length === 0 ? 'holds' : 'FAILS'}, trace ${result.traceHash}, ${cost}`,
+    );
+    if (result.broken.length === 0) return;
+    failures.push(result);
+    console.log(result.report);
+    if (values.script !== undefined) return;
+    const among = job.workloads === undefined ? '' : ` --workloads ${job.workloads}`;
+    console.log(`repeat it: ${COMMAND} --shape ${shape}${among} --from ${job.seed} --seeds 1`);
+  };
+  await runAll(
+    program,
+    jobs.map((job) => ({ ...job, isVerbose: values.verbose })),
+    onResult,
+  );
+  for (const name of Object.keys(totals).sort())
+    console.log(`${String(totals[name]).padStart(7)}  ${name}`);
+  const each = (cpuSeconds / jobs.length).toFixed(1);
+  console.log(
+    `${jobs.length - failures.length} of ${jobs.length} runs keep all promises; ${each} CPU s each`,
+  );
+  const [first] = failures;
+  if (first?.script !== undefined && !values['no-shrink']) {
+    console.log('shrinking the first script that failed');
+    await runAll(program, [{ script: first.script, shrinkFor: first.broken[0] }], (short) => {
+      console.log(`${short.report}\n\n${short.script}`);
+      console.log(
+        'Save these lines in packages/agent/test/campaign/scripts/, where they run as a test.',
+      );
+    });
+  }
+  return failures.length === 0;
+}
+
+/** Searches for each mistake with the workloads that use the code in which it is planted. */
+async function findMistakes() {
+  let foundCount = 0;
+  for (const mistake of mistakes) {
+    const program = await bundle('planted', [plant(mistake)]);
+    let found;
+    await runAll(program, seedJobs(SEARCHED_SEEDS, mistake.workloads), (result, { seed }) => {
+      if (result.broken.includes(mistake.breaks)) found ??= `seed ${seed}\n${result.report}`;
+      return found !== undefined;
+    });
+    if (found !== undefined) foundCount += 1;
+    console.log(
+      found === undefined ? `NOT FOUND: ${mistake.name}` : `found: ${mistake.name}: ${found}`,
+    );
+  }
+  console.log(`${foundCount} of ${mistakes.length} planted mistakes were found`);
+  return foundCount === mistakes.length;
+}
+
+try {
+  process.exitCode = (await (values.mistakes ? findMistakes() : runCampaign())) ? 0 : 1;
+} finally {
+  await rm(folder, { recursive: true });
+}

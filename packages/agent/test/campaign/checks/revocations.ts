@@ -1,0 +1,35 @@
+import { type Call, isDone, isHeld, isRead } from '../call.js';
+import type { Timeline } from '../timeline.js';
+import type { Violation } from '../workload.js';
+import { STAYS_REVOKED } from './promises.js';
+
+/** A token that has lost its only right, and the consistent reads that were tried with it. */
+export interface Revocation {
+  readonly call: Call;
+  /** Whether the token was deleted. Otherwise its policy was deleted, emptied or unlinked. */
+  readonly isDeletion: boolean;
+  readonly uses: readonly Call[];
+  /** One in each datacenter, after all copies were equal. */
+  readonly lastUses: readonly Call[];
+}
+
+/**
+ * Checks that a revocation holds at once in its caller's datacenter, and at the end in all. A
+ * promotion may suspend it until the old primary has returned; it then holds again if it was the
+ * deletion of a token, and is set aside like any other write if not.
+ */
+export function checkRevocation(revocation: Revocation, timeline: Timeline): readonly Violation[] {
+  const { call, isDeletion, uses, lastUses } = revocation;
+  if (!isDone(call)) return [];
+  const mayLapse = isDeletion ? timeline.mayBeErased(call) : timeline.mayBeUndone(call);
+  const isBound = (use: Call): boolean =>
+    isHeld(call) &&
+    use.datacenter === call.datacenter &&
+    use.calledAtMs >= call.returnedAtMs &&
+    !timeline.isRestored(use.datacenter, call.calledAtMs, use.returnedAtMs) &&
+    !(timeline.mayBeUndone(call) && timeline.of('promote', 0, use.returnedAtMs).length > 0);
+  const granted = [...uses.filter(isBound), ...(mayLapse ? [] : lastUses)].find(isRead);
+  if (granted === undefined) return [];
+  const detail = `the token still works in ${granted.datacenter}`;
+  return [{ promise: STAYS_REVOKED, detail, calls: [call, granted] }];
+}

@@ -1,0 +1,2 @@
+export const mistakes = [];
+export function plant() {}

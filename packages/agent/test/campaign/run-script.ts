@@ -1,0 +1,158 @@
+import { pick, randomBetween, unreachable } from '@konsul/runtime';
+import { SimulationError } from '@konsul/simulation';
+import type { SimulatedAgent, SimulatedFederation } from '../../src/testing/index.js';
+import { simulateFederation } from '../../src/testing/index.js';
+import { Client } from './client.js';
+import { inflict } from './faults.js';
+import { backUpAndRestore, promote, switchTo } from './operator.js';
+import { awaitEnding, awaitRecovery } from './recovery.js';
+import { DATACENTERS, formatStep, type Script, type Step } from './script.js';
+import { Timeline } from './timeline.js';
+import type { Check, Violation, WorkloadContext } from './workload.js';
+import { workloadNamed } from './workloads/all.js';
+
+const RUN_MS_MAX = 300_000;
+const NO_FAILURE = 'no agent fails or hangs';
+
+export interface RunResult {
+  readonly violations: readonly Violation[];
+  /** How often each kind of operation was acknowledged, and each fault and action took effect. */
+  readonly counts: Readonly<Record<string, number>>;
+  readonly traceHash: string;
+  readonly virtualMs: number;
+}
+
+export interface RunOptions {
+  /** Receives the agents' logs, the clients' calls and the faults, in their order. */
+  readonly onLine?: ((line: string) => void) | undefined;
+}
+
+/** Runs a script against whole simulated agents, and checks the promises of its workloads. */
+export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
+  const { delayMs, ...shape } = script.shape;
+  const federation = await simulateFederation({
+    seed: script.seed,
+    datacenters: DATACENTERS,
+    ...shape,
+    // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
+    world: { tracesNetwork: false },
+    latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
+    ...(onLine && { onLog: (agent, line) => onLine(`${agent.name}: ${line}`) }),
+  });
+  const { world } = federation;
+  const run = new Run(federation, onLine);
+  try {
+    await federation.run(() => run.play(script.steps), RUN_MS_MAX);
+  } catch (error) {
+    if (!(error instanceof SimulationError)) throw error;
+    run.violations.push({ promise: NO_FAILURE, detail: error.message, calls: [] });
+  }
+  const { violations, counts } = run;
+  for (const { name, exits } of federation.agents) {
+    for (const { atMs, reason } of exits) {
+      const detail = `${name} ended by itself at ${atMs.toFixed(0)} ms. ${reason}`;
+      violations.push({ promise: NO_FAILURE, detail, calls: [] });
+    }
+  }
+  return { violations, counts, traceHash: world.traceHash(), virtualMs: world.clock.nowMs() };
+}
+
+class Run {
+  readonly violations: Violation[] = [];
+  readonly counts: Record<string, number> = {};
+  readonly #federation: SimulatedFederation;
+  readonly #onLine: RunOptions['onLine'];
+  readonly #timeline = new Timeline();
+  readonly #recovered: Promise<void>;
+  #setRecovered = (): void => {};
+
+  constructor(federation: SimulatedFederation, onLine: RunOptions['onLine']) {
+    this.#federation = federation;
+    this.#onLine = onLine;
+    this.#recovered = new Promise((resolve) => {
+      this.#setRecovered = resolve;
+    });
+  }
+
+  async play(steps: readonly Step[]): Promise<void> {
+    const context = this.#contextOf('end', 'at the end', 0);
+    const played = steps.map((step) => this.#play(step));
+    const trouble = played.filter((_, at) => steps[at]?.action.type !== 'workload');
+    // Wait for all steps in a race, so that an error in a workload ends the run at once.
+    const work = Promise.all(played);
+    await Promise.race([Promise.all(trouble), work]);
+    const relapse = await awaitRecovery(context);
+    if (relapse !== undefined) return void this.violations.push(relapse);
+    for (const one of this.#timeline.disturbances)
+      one.untilMs = Math.min(one.untilMs, context.nowMs());
+    this.#setRecovered();
+    const checks = await work;
+    const end = await awaitEnding(context);
+    if ('promise' in end) return void this.violations.push(end);
+    context.count('items set aside', end.setAside.length);
+    if (end.setAside.length > 0 && this.#timeline.of('promote').length === 0) {
+      const detail = end.setAside
+        .map(({ datacenter, key }) => `${key} in ${datacenter}`)
+        .join(', ');
+      this.violations.push({ promise: 'only a promotion sets writes aside', detail, calls: [] });
+    }
+    for (const check of checks) this.violations.push(...((await check?.(end)) ?? []));
+  }
+
+  async #play(step: Step): Promise<Check | undefined> {
+    const { atMs, durationMs, action } = step;
+    await this.#federation.sleep(atMs);
+    this.#onLine?.(`${this.#federation.world.clock.nowMs().toFixed(0)} ms ${formatStep(step)}`);
+    // The duration is left out of the concern, so that a shortened step begins as the long one did.
+    const concern = formatStep({ ...step, durationMs: 0 });
+    if (action.type === 'workload') {
+      return await workloadNamed(action.name).run(
+        this.#contextOf(concern, action.name, durationMs),
+      );
+    }
+    const context = this.#contextOf(concern, action.type === 'fault' ? 'faults' : 'operator', 0);
+    const note = (result: boolean | Violation): undefined => {
+      if (typeof result !== 'boolean') this.violations.push(result);
+      else context.count(result ? action.type : `${action.type} that failed`);
+    };
+    switch (action.type) {
+      case 'fault':
+        return void (await inflict(context, action.fault, durationMs));
+      case 'switch':
+        return note(await switchTo(context, action.datacenter));
+      case 'promote':
+        return note(await promote(context, action.datacenter));
+      case 'restore':
+        return note(await backUpAndRestore(context, action.datacenter, durationMs));
+      default:
+        return unreachable(action);
+    }
+  }
+
+  #contextOf(concern: string, heading: string, durationMs: number): WorkloadContext {
+    const federation = this.#federation;
+    const { clock } = federation.world;
+    const rng = federation.world.rng(concern);
+    const untilMs = clock.nowMs() + durationMs;
+    return {
+      federation,
+      datacenters: DATACENTERS,
+      rng,
+      timeline: this.#timeline,
+      recovered: this.#recovered,
+      client: (name, place) => {
+        const agents = federation.agents.filter(
+          (agent) => place === undefined || agent.name === place || agent.datacenter === place,
+        );
+        return new Client(federation, name, pick(rng, agents) as SimulatedAgent, this.#onLine);
+      },
+      nowMs: () => clock.nowMs(),
+      isOver: () => clock.nowMs() >= untilMs,
+      sleep: (minMs, maxMs = minMs) => federation.sleep(randomBetween(rng, minMs, maxMs)),
+      count: (what, amount = 1) => {
+        const name = `${heading}: ${what}`;
+        this.counts[name] = (this.counts[name] ?? 0) + amount;
+      },
+    };
+  }
+}

@@ -1,0 +1,44 @@
+// A process of `campaign.mjs`. It runs each job that it is sent, and replies with the result.
+import { generateScript, type Size } from './generate-script.js';
+import { describeViolations } from './report.js';
+import { runScript } from './run-script.js';
+import { formatScript, parseScript, type Script } from './script.js';
+import { shrinkScript } from './shrink-script.js';
+import { workloadNamed, workloads } from './workloads/all.js';
+
+interface Job {
+  /** The text of a script. Without it, the script is made from the next three fields. */
+  readonly script?: string;
+  readonly seed: number;
+  readonly shape: Size;
+  readonly workloads?: readonly string[];
+  /** Shrinks the script as long as it breaks this promise. */
+  readonly shrinkFor?: string;
+  readonly isVerbose?: boolean;
+}
+
+function scriptOf(job: Job): Script {
+  if (job.script !== undefined) return parseScript(job.script);
+  const names = (job.workloads?.map(workloadNamed) ?? workloads).map(({ name }) => name);
+  return generateScript(job.seed, job.shape, names);
+}
+
+async function resultOf(job: Job): Promise<object> {
+  const breaks = async (candidate: Script): Promise<boolean> =>
+    (await runScript(candidate)).violations.some(({ promise }) => promise === job.shrinkFor);
+  const script =
+    job.shrinkFor === undefined ? scriptOf(job) : await shrinkScript(scriptOf(job), breaks);
+  const before = process.cpuUsage();
+  const onLine = job.isVerbose ? (line: string) => process.stdout.write(`${line}\n`) : undefined;
+  const { violations, ...result } = await runScript(script, { onLine });
+  const { user, system } = process.cpuUsage(before);
+  return {
+    ...result,
+    script: formatScript(script),
+    broken: [...new Set(violations.map(({ promise }) => promise))],
+    report: describeViolations(violations),
+    cpuSeconds: (user + system) / 1e6,
+  };
+}
+
+process.on('message', async (job: Job) => process.send?.(await resultOf(job)));

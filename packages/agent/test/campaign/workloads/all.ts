@@ -1,0 +1,30 @@
+import type { Workload } from '../workload.js';
+import { globalCas } from './global-cas.js';
+import { intentions } from './intentions.js';
+import { ledger } from './ledger.js';
+import { localKeys } from './local-keys.js';
+import { names } from './names.js';
+import { recreatedKeys } from './recreated-keys.js';
+import { revocations } from './revocations.js';
+import { undo } from './undo.js';
+import { watches } from './watches.js';
+
+export const workloads: readonly Workload[] = [
+  localKeys,
+  globalCas,
+  recreatedKeys,
+  ledger,
+  names,
+  intentions,
+  revocations,
+  undo,
+  watches,
+];
+
+export function workloadNamed(name: string): Workload {
+  const workload = workloads.find((one) => one.name === name);
+  if (workload !== undefined) return workload;
+  throw new Error(
+    `there is no workload ${name}, only ${workloads.map((one) => one.name).join(', ')}`,
+  );
+}
