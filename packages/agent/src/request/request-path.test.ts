@@ -7,9 +7,10 @@ import {
   RpcError,
 } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
+import type { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
+import { stillClock } from '../../test/support/still-clock.js';
 import { autopilotState } from '../features/autopilot/endpoints.js';
 import { federationCommand } from '../features/federation/commands.js';
 import { federationWrite } from '../features/federation/endpoints.js';
@@ -117,7 +118,7 @@ let callTimeoutMs: number;
 let isPinged: boolean;
 
 beforeEach(() => {
-  clock = new VirtualClock();
+  clock = stillClock();
   pool = new FakePool();
   role = new FakeRole();
   isPinged = true;

@@ -1,4 +1,5 @@
 import type { SimulatedNode, World } from '@konsul/simulation';
+import type { Agent } from '../agent-options.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { startAgent } from '../lasting-agent.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
@@ -29,6 +30,8 @@ export interface SimulatedAgent extends AgentPlace {
   readonly fetch: typeof fetch;
   /** Asks the agent's DNS server. The default type is `A`. */
   resolve(name: string, type?: string): Promise<DnsAnswer>;
+  /** The agent itself, for `reload` and `leave`. Undefined while it is down or starting. */
+  readonly running: Agent | undefined;
   /** The times at which the agent ended by itself. After a failure it is started again. */
   readonly exits: readonly AgentExit[];
 }
@@ -53,6 +56,7 @@ export function addAgent(
   const { name, address } = place;
   const exits: AgentExit[] = [];
   let current: SimulatedNode | undefined;
+  let started: Agent | undefined;
 
   const exit = (node: SimulatedNode, exitCode: number, reason: string): void =>
     // The node's clock drops this call if the world has killed the process meanwhile.
@@ -68,6 +72,7 @@ export function addAgent(
 
   const boot = async (node: SimulatedNode): Promise<void> => {
     current = node;
+    started = undefined;
     const logger = createAgentLogger({
       clock: node.clock,
       level: config.logLevel,
@@ -78,8 +83,8 @@ export function addAgent(
       },
     });
     try {
-      const agent = await startAgent(config, { logger, host: node });
-      exit(node, await agent.stopped, '');
+      started = await startAgent(config, { logger, host: node });
+      exit(node, await started.stopped, '');
     } catch (error) {
       exit(node, 1, error instanceof Error ? error.message : String(error));
     }
@@ -98,6 +103,9 @@ export function addAgent(
   return {
     ...place,
     exits,
+    get running() {
+      return world.isRunning(name) ? started : undefined;
+    },
     request,
     fetch: fetchOver(request),
     resolve: (question, type = 'A') => callDns(caller, { to: dns, name: question, type }),

@@ -6,7 +6,7 @@ import {
   type Metrics,
   seededRng,
 } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
+import type { VirtualClock } from '@konsul/simulation';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import type { Turns } from '../../src/request/turns.js';
@@ -15,6 +15,7 @@ import { createAuditor } from '../../src/surfaces/http/auditor.js';
 import type { HttpLimits } from '../../src/surfaces/http/http-options.js';
 import { createHttpServer, type HttpServer } from '../../src/surfaces/http/http-server.js';
 import type { AuditTrail } from '../../src/telemetry/audit-trail.js';
+import { stillClock } from '../support/still-clock.js';
 import { createFakeLocal, type FakeLocal } from './fake-local.js';
 import { MemoryGateway } from './memory-gateway.js';
 
@@ -86,7 +87,7 @@ export const defaultConfig: HttpConfig = {
 
 /** A real HTTP API on its own port, with its state in memory. */
 export class HttpHarness {
-  readonly clock: VirtualClock = new VirtualClock();
+  readonly clock: VirtualClock = stillClock();
   readonly gateway: MemoryGateway;
   readonly local: FakeLocal;
   readonly server: HttpServer;

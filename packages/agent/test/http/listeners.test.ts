@@ -11,7 +11,6 @@ import { connect, type Socket } from 'node:net';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Endpoint, seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
 import * as x509 from '@peculiar/x509';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { connectAtOnce } from '../../../../test-support/connect-at-once.js';
@@ -19,6 +18,7 @@ import type { AgentConfig, ClientListeners } from '../../src/config/agent-config
 import { defaultSettings } from '../../src/config/defaults.js';
 import { Turns } from '../../src/request/turns.js';
 import { createHttpListeners, type HttpListeners } from '../../src/surfaces/http/http-listeners.js';
+import { stillClock } from '../support/still-clock.js';
 import { createFakeLocal } from './fake-local.js';
 import { defaultConfig } from './http-harness.js';
 import { MemoryGateway } from './memory-gateway.js';
@@ -76,7 +76,7 @@ function listenersOf(
   limits: object = {},
   unixSockets: object = {},
 ): HttpListeners {
-  const clock = Object.assign(new VirtualClock(), { defer: setImmediate });
+  const clock = stillClock();
   const config = {
     ...defaultConfig,
     audit: defaultSettings.audit,

@@ -1,7 +1,7 @@
 import { createFederationRouter } from '@konsul/federation-router';
 import type { CallOptions, ConnectionPool, Peer } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
-import { VirtualClock } from '@konsul/simulation';
+import type { VirtualClock } from '@konsul/simulation';
 import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { applyCommand } from '../../src/features/state-machine.js';
@@ -15,6 +15,7 @@ import type { ServerRole } from '../../src/request/server-role.js';
 import type { CommandResult } from '../../src/store/command-result.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import type { WaitableWatchSet } from '../../src/store/watch-set.js';
+import { stillClock } from '../support/still-clock.js';
 
 export type AgentName = 'first' | 'second' | 'client';
 
@@ -78,7 +79,7 @@ class Server implements ServerRole {
  * which answers the network holds back.
  */
 export class SmallCluster {
-  readonly clock: VirtualClock = new VirtualClock();
+  readonly clock: VirtualClock = stillClock();
   readonly changes: ClusterChanges;
   readonly paths: Readonly<Record<AgentName, RequestPath>>;
   /** All calls between agents so far. */

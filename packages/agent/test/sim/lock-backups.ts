@@ -1,8 +1,7 @@
 import { type Rng, randomBetween } from '@konsul/runtime';
 import { kvTable } from '../../src/features/kv/table.js';
-import { stateSchema } from '../../src/features/state-machine.js';
-import { SnapshotReader } from '../../src/store/snapshot-reader.js';
-import { type State, treeOf } from '../../src/store/state.js';
+import { treeOf } from '../../src/store/state.js';
+import { stateOfBackup } from '../support/backup-state.js';
 import { heldOf, type LockClients, TTL_MS } from './lock-clients.js';
 import { lostIn } from './locked-key-model.js';
 
@@ -27,9 +26,8 @@ export class LockBackups {
     let first: Uint8Array | undefined;
     for (let count = 1; clients.nowMs() < untilMs; count += 1) {
       await clients.pause(first === undefined ? 0 : randomBetween(this.#rng, 1000, 15_000));
-      const image = await clients.call(async ({ images }) =>
-        Buffer.concat(Array.from(images.save(), ({ bytes }) => bytes)),
-      );
+      const saved = await clients.call('GET', 'snapshot');
+      const image = saved?.status === 200 ? saved.bytes : undefined;
       await clients.pause(randomBetween(this.#rng, 0, 10_000));
       if (image === undefined || clients.nowMs() >= untilMs) continue;
       first ??= image;
@@ -40,11 +38,13 @@ export class LockBackups {
   async #restore(bytes: Uint8Array, cause: string): Promise<void> {
     const clients = this.#clients;
     const calledAtMs = clients.nowMs();
-    const piece = { id: cause, offset: 0, index: 0, sizeBytes: bytes.length, bytes };
-    const answer = await clients.call(({ images }) => images.take(piece), RESTORE_TIMEOUT_MS);
-    const output = answer === undefined ? undefined : { isDone: true };
+    const answer = await clients.call('PUT', 'snapshot', {
+      body: bytes,
+      timeoutMs: RESTORE_TIMEOUT_MS,
+    });
+    const output = answer?.status === 200 ? { isDone: true } : undefined;
     if (output !== undefined) this.restoreCount += 1;
-    const state = stateOf(bytes);
+    const state = stateOfBackup(bytes);
     for (const key of this.#keys) {
       const held = heldOf(treeOf(state, kvTable).get(key), clients.owners);
       clients.note(key, { type: 'restore', held, cause }, calledAtMs, output);
@@ -61,12 +61,4 @@ export class LockBackups {
       clients.note(key, { type: 'free', cause: again }, fromMs + owner.lockDelayMs);
     }
   }
-}
-
-function stateOf(bytes: Uint8Array): State {
-  const reader = new SnapshotReader(stateSchema);
-  reader.push(bytes);
-  const state = reader.finish();
-  if ('message' in state) throw new Error(state.message);
-  return state;
 }

@@ -1,6 +1,9 @@
 import { keysOf, type LockClients, RETRY_MS, TTL_MS } from './lock-clients.js';
 import type { Owner } from './locked-key-model.js';
 
+/** The node of all sessions. No agent runs on it, so no fault ends a session before its TTL. */
+export const SESSION_NODE = 'outside';
+
 /** The number of attempts to lock each further key, once the first one is locked. */
 const FURTHER_TRIES = 3;
 
@@ -10,15 +13,28 @@ const FURTHER_TRIES = 3;
  */
 export async function contend(clients: LockClients, key: string, untilMs: number): Promise<void> {
   while (clients.nowMs() < untilMs) {
-    const owner: Owner = {
-      session: `session-${clients.owners.size + 1}`,
-      lockDelayMs: clients.draw(3) * 2000,
-      isDeletingKeys: clients.draw(2) === 0,
-    };
-    clients.owners.set(owner.session, owner);
-    await new LockMachine(clients, keysOf(key), owner).live(untilMs);
+    const createdAtMs = clients.nowMs();
+    const owner = await createSession(clients);
+    if (owner !== undefined)
+      await new LockMachine(clients, keysOf(key), owner).live(createdAtMs, untilMs);
     await clients.pause(clients.draw(5000));
   }
+}
+
+async function createSession(clients: LockClients): Promise<Owner | undefined> {
+  const [lockDelayMs, isDeletingKeys] = [clients.draw(3) * 2000, clients.draw(2) === 0];
+  const body = {
+    Node: SESSION_NODE,
+    NodeChecks: [],
+    TTL: `${TTL_MS}ms`,
+    LockDelay: `${lockDelayMs}ms`,
+    Behavior: isDeletingKeys ? 'delete' : 'release',
+  };
+  const answer = await clients.call('PUT', 'session/create', { body });
+  if (answer?.status !== 200) return undefined;
+  const owner = { session: answer.json<{ ID: string }>().ID, lockDelayMs, isDeletingKeys };
+  clients.owners.set(owner.session, owner);
+  return owner;
 }
 
 /** A machine with a session. It works under a lock until it loses the lock, releases it or dies. */
@@ -36,13 +52,13 @@ class LockMachine {
     this.#owner = owner;
   }
 
-  async live(untilMs: number): Promise<void> {
+  async live(createdAtMs: number, untilMs: number): Promise<void> {
     const clients = this.#clients;
     const { session } = this.#owner;
     const [first = '', ...further] = this.#keys;
-    const isThere = await this.#create();
+    this.#renewedAtMs = createdAtMs;
     clients.living.add(session);
-    if (isThere && (await this.#acquire(first, untilMs))) {
+    if (await this.#acquire(first, untilMs)) {
       clients.lockCount += 1;
       for (const key of further) {
         await this.#acquire(key, clients.nowMs() + FURTHER_TRIES * RETRY_MS);
@@ -55,23 +71,6 @@ class LockMachine {
     // The machine dies without ending its session.
     clients.living.delete(session);
     this.#noteEnd('ttl', this.#renewedAtMs + 2 * TTL_MS);
-  }
-
-  async #create(): Promise<boolean> {
-    const { session, lockDelayMs, isDeletingKeys } = this.#owner;
-    const checks = { nodeChecks: [], serviceChecks: [], olderChecks: [] };
-    this.#renewedAtMs = this.#clients.nowMs();
-    const result = await this.#clients.write({
-      type: 'session-create',
-      id: session,
-      name: '',
-      node: 'a',
-      ...checks,
-      lockDelayNs: lockDelayMs * 1e6,
-      isDeletingKeys,
-      ttl: `${TTL_MS}ms`,
-    });
-    return result?.type === 'done';
   }
 
   async #acquire(key: string, untilMs: number): Promise<boolean> {
@@ -98,28 +97,28 @@ class LockMachine {
   async #renewWhenDue(): Promise<boolean> {
     const calledAtMs = this.#clients.nowMs();
     if (calledAtMs < this.#renewedAtMs + TTL_MS / 2) return true;
-    const found = await this.#clients.renew(this.#owner.session);
-    if (found === 1) this.#renewedAtMs = calledAtMs;
-    return found !== 0 && this.#clients.nowMs() < this.#renewedAtMs + TTL_MS;
+    const answer = await this.#clients.call('PUT', `session/renew/${this.#owner.session}`);
+    if (answer?.status === 200) this.#renewedAtMs = calledAtMs;
+    return answer?.status !== 404 && this.#clients.nowMs() < this.#renewedAtMs + TTL_MS;
   }
 
   async #end(): Promise<void> {
     const { session } = this.#owner;
     const calledAtMs = this.#clients.nowMs();
     this.#clients.living.delete(session);
-    const result = await this.#clients.write({ type: 'session-end', ids: [session] });
-    this.#noteEnd('asked', calledAtMs, result !== undefined);
+    const answer = await this.#clients.call('PUT', `session/destroy/${session}`);
+    this.#noteEnd('asked', calledAtMs, answer?.status === 200);
   }
 
   async #lock(type: 'acquire' | 'release', key: string): Promise<boolean | undefined> {
     const owner = this.#owner;
     const calledAtMs = this.#clients.nowMs();
     const value = `${type}-${owner.session}`;
-    const write = { key, value: Buffer.from(value), flags: 0n, session: owner.session };
-    const result = await this.#clients.write({ type: `kv-${type}`, ...write, datacenter: '' });
-    const isDone = result?.type === 'value' ? result.value === true : undefined;
-    // A failure means that the session is gone and the key was not changed.
-    if (result?.type !== 'failure') {
+    const path = `kv/${key}?${type}=${owner.session}`;
+    const answer = await this.#clients.call('PUT', path, { body: value });
+    const isDone = answer?.status === 200 ? answer.json<boolean>() : undefined;
+    // If the session is gone, the key was not changed.
+    if (!answer?.text.includes('invalid session')) {
       const output = isDone === undefined ? undefined : { isDone };
       this.#clients.note(key, { type, owner, value }, calledAtMs, output);
     }

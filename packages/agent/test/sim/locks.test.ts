@@ -1,10 +1,10 @@
-import { type Rng, randomBelow, randomBetween, seededRng } from '@konsul/runtime';
-import { checkLinearizability, VirtualClock } from '@konsul/simulation';
+import { randomBelow, randomBetween } from '@konsul/runtime';
+import { checkLinearizability } from '@konsul/simulation';
 import { describe, expect, test } from 'vitest';
+import { type SimulatedFederation, simulateFederation } from '../../src/testing/index.js';
 import { LockBackups } from './lock-backups.js';
 import { keysOf, LockClients, TTL_MS } from './lock-clients.js';
-import { LockCluster } from './lock-cluster.js';
-import { contend } from './lock-machine.js';
+import { contend, SESSION_NODE } from './lock-machine.js';
 import { lockedKeyModel } from './locked-key-model.js';
 
 const KEYS = ['database', 'queue'];
@@ -12,49 +12,34 @@ const CLIENTS_PER_KEY = 3;
 const DURATION_MS = 90_000;
 /** The longest lock delay, plus time for an election. */
 const SLACK_MS = 10_000;
-const MICROTASKS_PER_EVENT = 40;
-const IDLE_COUNT_MAX = 100;
-const PATIENCE_MS = 3 * DURATION_MS;
 
 const seeds = Array.from({ length: Number(process.env['SIM_SEEDS'] ?? 1) }, (_, at) => at + 1);
 
-/** Advances virtual time until a promise has settled. */
-async function run(clock: VirtualClock, work: Promise<unknown>): Promise<void> {
-  let isOver = false;
-  const end = (): void => {
-    isOver = true;
-  };
-  work.then(end, end);
-  let idleCount = 0;
-  for (;;) {
-    for (let count = 0; count < MICROTASKS_PER_EVENT; count += 1) await undefined;
-    if (isOver) break;
-    idleCount = clock.runNext() ? 0 : idleCount + 1;
-    if (idleCount > IDLE_COUNT_MAX) throw new Error('nothing is left that could happen');
-    if (clock.nowMs() > PATIENCE_MS) throw new Error('it does not end');
-  }
-  await work;
-}
-
 /** Kills servers or cuts them off, most often the leader, and never two at a time. */
 async function disturb(
-  { cluster, clients, rng }: { cluster: LockCluster; clients: LockClients; rng: Rng },
+  federation: SimulatedFederation,
+  clients: LockClients,
   untilMs: number,
 ): Promise<number> {
+  const { world, agents } = federation;
+  const rng = world.rng('faults');
+  const names = agents.map(({ name }) => name);
   let killCount = 0;
   while (clients.nowMs() < untilMs) {
     await clients.pause(randomBetween(rng, 1000, 20_000));
-    const any = cluster.ids[randomBelow(rng, cluster.ids.length)] ?? '';
-    const id = randomBelow(rng, 4) === 0 ? any : (cluster.leaderId() ?? any);
+    const any = names[randomBelow(rng, names.length)] ?? '';
+    const told = (await clients.call('GET', 'status/leader'))?.text;
+    const leader = agents.find(({ address }) => told?.includes(`${address}:`))?.name;
+    const name = randomBelow(rng, 4) === 0 ? any : (leader ?? any);
     if (randomBelow(rng, 3) === 0) {
-      cluster.cutOff(id);
+      const heal = world.partition([[name], names.filter((other) => other !== name)]);
       await clients.pause(randomBetween(rng, 100, 15_000));
-      cluster.reconnect(id);
+      heal();
     } else {
       killCount += 1;
-      cluster.kill(id);
+      world.crash(name);
       await clients.pause(randomBetween(rng, 100, 10_000));
-      await cluster.start(id);
+      world.restart(name);
     }
   }
   return killCount;
@@ -64,20 +49,24 @@ describe('locks while leaders are killed', () => {
   test.each(seeds)(
     'have one holder at a time, and can always be taken again later: seed %i',
     async (seed) => {
-      const clock = new VirtualClock();
-      const rng = seededRng(seed);
-      const cluster = new LockCluster(clock, rng);
-      const clients = new LockClients(clock, rng, cluster);
-      const backups = new LockBackups(clients, rng, KEYS.flatMap(keysOf));
-      const work = async (): Promise<void> => {
-        for (const id of cluster.ids) await cluster.start(id, true);
-        await clients.prepare();
-        const untilMs = clock.nowMs() + DURATION_MS;
+      const federation = await simulateFederation({ seed, datacenters: ['dc1'], serverCount: 3 });
+      const clients = new LockClients(federation);
+      const backups = new LockBackups(
+        clients,
+        federation.world.rng('backups'),
+        KEYS.flatMap(keysOf),
+      );
+      await federation.run(async () => {
+        const node = { Node: SESSION_NODE, Address: '10.9.0.1' };
+        expect(await clients.call('PUT', 'catalog/register', { body: node })).toMatchObject({
+          status: 200,
+        });
+        const untilMs = clients.nowMs() + DURATION_MS;
         const contenders = KEYS.flatMap((key) =>
           Array.from({ length: CLIENTS_PER_KEY }, () => contend(clients, key, untilMs)),
         );
         const [killCount] = await Promise.all([
-          disturb({ cluster, clients, rng }, untilMs),
+          disturb(federation, clients, untilMs),
           backups.restoreUntil(untilMs),
           ...KEYS.map((key) => clients.meddle(key, untilMs)),
           ...contenders,
@@ -86,12 +75,12 @@ describe('locks while leaders are killed', () => {
         // Wait long enough for the locks of all dead machines to be released.
         await clients.pause(2 * TTL_MS + SLACK_MS);
         const before = clients.lockCount;
-        const lateMs = clock.nowMs() + SLACK_MS;
+        const lateMs = clients.nowMs() + SLACK_MS;
         await Promise.all(KEYS.map((key) => contend(clients, key, lateMs)));
         expect(clients.lockCount).toBeGreaterThanOrEqual(before + KEYS.length);
-      };
-      await run(clock, work());
+      });
       expect(clients.lockCount).toBeGreaterThan(KEYS.length);
+      expect(backups.restoreCount).toBeGreaterThan(0);
       expect(checkLinearizability(clients.history, lockedKeyModel)).toEqual({
         type: 'linearizable',
       });
