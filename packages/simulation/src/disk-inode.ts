@@ -1,5 +1,6 @@
 import { type Rng, randomBelow } from '@konsul/runtime';
 import { happens } from './network-link.js';
+import { SparseBytes } from './sparse-bytes.js';
 
 /** A change of a file's content. */
 export type ContentChange =
@@ -9,50 +10,10 @@ export type ContentChange =
 /** Disks write whole sectors, in any order. Only the last sector of a write can be torn. */
 const SECTOR_BYTES = 512;
 
-/** Bytes in a buffer that is larger than their size, so that it rarely has to grow. */
-class GrowingBytes {
-  #bytes = new Uint8Array(0);
-  #sizeBytes = 0;
-
-  get sizeBytes(): number {
-    return this.#sizeBytes;
-  }
-
-  read(position: number, lengthBytes: number): Uint8Array {
-    return this.#bytes.slice(position, Math.min(this.#sizeBytes, position + lengthBytes));
-  }
-
-  apply(change: ContentChange): void {
-    if (change.type === 'truncate') this.#resize(change.sizeBytes);
-    else this.#write(change.position, change.bytes);
-  }
-
-  flipBit(bit: number): void {
-    const index = bit >> 3;
-    this.#bytes[index] = (this.#bytes[index] ?? 0) ^ (1 << (bit & 7));
-  }
-
-  #write(position: number, bytes: Uint8Array): void {
-    const endBytes = position + bytes.length;
-    if (endBytes > this.#sizeBytes) this.#resize(endBytes);
-    this.#bytes.set(bytes, position);
-  }
-
-  #resize(sizeBytes: number): void {
-    if (sizeBytes < this.#sizeBytes) this.#bytes.fill(0, sizeBytes, this.#sizeBytes);
-    if (sizeBytes > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(sizeBytes, this.#bytes.length * 2));
-      grown.set(this.#bytes.subarray(0, this.#sizeBytes));
-      this.#bytes = grown;
-    }
-    this.#sizeBytes = sizeBytes;
-  }
-}
-
 /** The content of one file: as its readers see it, and as a crash would leave it. */
 export class DiskInode {
-  #seen = new GrowingBytes();
-  #durable = new GrowingBytes();
+  #seen = new SparseBytes();
+  readonly #durable = new SparseBytes();
   #pending: ContentChange[] = [];
   /** The changes of `#pending` that are durable although an earlier change is not. */
   readonly #durableAhead = new WeakSet<ContentChange>();
@@ -82,7 +43,7 @@ export class DiskInode {
     const last = this.#pending.at(-1);
     return () => {
       const count = last === undefined ? 0 : this.#pending.indexOf(last) + 1;
-      for (const change of this.#pending.splice(0, count)) this.#durable.apply(change);
+      for (const change of this.#pending.splice(0, count)) apply(this.#durable, change);
     };
   }
 
@@ -95,7 +56,7 @@ export class DiskInode {
       // Apply this write, then reapply the later durable writes, so that the later ones win where
       // they overlap.
       for (const one of this.#pending.slice(at)) {
-        if (this.#durableAhead.has(one)) this.#durable.apply(one);
+        if (this.#durableAhead.has(one)) apply(this.#durable, one);
       }
       const kept = this.#pending.findIndex((one) => !this.#durableAhead.has(one));
       this.#pending.splice(0, kept < 0 ? this.#pending.length : kept);
@@ -114,18 +75,16 @@ export class DiskInode {
     const keepRatio = [0, 1, 0.5][randomBelow(rng, 3)] ?? 0;
     for (const change of pending) {
       if (this.#durableAhead.has(change)) {
-        this.#durable.apply(change);
+        apply(this.#durable, change);
       } else if (change.type === 'truncate') {
-        if (happens(keepRatio, rng)) this.#durable.apply(change);
+        if (happens(keepRatio, rng)) apply(this.#durable, change);
       } else if (keepRatio === 1) {
-        this.#durable.apply(change);
+        apply(this.#durable, change);
       } else if (keepRatio > 0) {
         this.#keepSomeSectors(change.position, change.bytes, rng);
       }
     }
-    this.#seen = new GrowingBytes();
-    const bytes = this.#durable.read(0, this.#durable.sizeBytes);
-    this.#seen.apply({ type: 'write', position: 0, bytes });
+    this.#seen = this.#durable.copy();
   }
 
   /** Flips one bit, as ageing media do, without any error. @returns false when the file is empty. */
@@ -133,13 +92,13 @@ export class DiskInode {
     const sizeBytes = Math.min(this.#durable.sizeBytes, this.#seen.sizeBytes);
     if (sizeBytes === 0) return false;
     const bit = randomBelow(rng, sizeBytes * 8);
-    this.#durable.flipBit(bit);
-    this.#seen.flipBit(bit);
+    flipBit(this.#durable, bit);
+    flipBit(this.#seen, bit);
     return true;
   }
 
   #change(change: ContentChange): ContentChange {
-    this.#seen.apply(change);
+    apply(this.#seen, change);
     this.#pending.push(change);
     return change;
   }
@@ -153,9 +112,20 @@ export class DiskInode {
       if (happens(0.5, rng)) {
         const keptEnd = isLast ? start + 1 + randomBelow(rng, end - start) : end;
         const kept = bytes.subarray(start, keptEnd);
-        this.#durable.apply({ type: 'write', position: position + start, bytes: kept });
+        this.#durable.write(position + start, kept);
       }
       start = end;
     }
   }
+}
+
+function apply(content: SparseBytes, change: ContentChange): void {
+  if (change.type === 'truncate') content.truncate(change.sizeBytes);
+  else content.write(change.position, change.bytes);
+}
+
+function flipBit(content: SparseBytes, bit: number): void {
+  const position = Math.floor(bit / 8);
+  const [byte = 0] = content.read(position, 1);
+  content.write(position, Uint8Array.of(byte ^ (1 << (bit % 8))));
 }

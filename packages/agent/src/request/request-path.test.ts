@@ -7,10 +7,9 @@ import {
   RpcError,
 } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
-import type { VirtualClock } from '@konsul/simulation';
+import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { stillClock } from '../../test/support/still-clock.js';
 import { autopilotState } from '../features/autopilot/endpoints.js';
 import { federationCommand } from '../features/federation/commands.js';
 import { federationWrite } from '../features/federation/endpoints.js';
@@ -118,7 +117,7 @@ let callTimeoutMs: number;
 let isPinged: boolean;
 
 beforeEach(() => {
-  clock = stillClock();
+  clock = new VirtualClock();
   pool = new FakePool();
   role = new FakeRole();
   isPinged = true;
@@ -270,8 +269,8 @@ describe('on the leader', () => {
     await path.write(kvApply, put('k', 'v2'));
     for (let before = answerCount; answerCount < waiting.length; before = answerCount) {
       await new Promise((resolve) => setImmediate(resolve));
-      // Allow two batches of answers: between two checks, the event loop finishes one turn and runs
-      // the whole next turn.
+      clock.runNext();
+      // Allow two batches of answers: the first one is not delayed.
       expect(answerCount - before).toBeLessThanOrEqual(2 * CROWD_PER_TURN);
     }
     expect(new Set(await Promise.all(waiting))).toEqual(new Set([2]));

@@ -1,0 +1,74 @@
+import { Buffer } from 'node:buffer';
+
+const PAGE_BYTES = 16 * 1024;
+const ZEROS = new Uint8Array(PAGE_BYTES);
+
+/** A part of a range that lies in one page. */
+interface Span {
+  readonly page: number;
+  /** Where it begins in the page, and where in the range. */
+  readonly inPage: number;
+  readonly inRange: number;
+  readonly length: number;
+}
+
+/**
+ * The bytes of a file. Pages that hold only zeros take no memory, because each simulated server
+ * fills many megabytes of its log with zeros in advance.
+ */
+export class SparseBytes {
+  /** The bytes of a page beyond the file's end are zeros. */
+  readonly #pages = new Map<number, Uint8Array>();
+  #sizeBytes = 0;
+
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** The result is shorter than `lengthBytes` only at the end of the file. */
+  read(position: number, lengthBytes: number): Uint8Array {
+    const bytes = new Uint8Array(Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position)));
+    for (const { page, inPage, inRange, length } of spansOf(position, bytes.length)) {
+      const stored = this.#pages.get(page);
+      if (stored !== undefined) bytes.set(stored.subarray(inPage, inPage + length), inRange);
+    }
+    return bytes;
+  }
+
+  write(position: number, bytes: Uint8Array): void {
+    this.#sizeBytes = Math.max(this.#sizeBytes, position + bytes.length);
+    for (const { page, inPage, inRange, length } of spansOf(position, bytes.length)) {
+      const part = bytes.subarray(inRange, inRange + length);
+      if (!this.#pages.has(page)) {
+        if (Buffer.compare(part, ZEROS.subarray(0, length)) === 0) continue;
+        this.#pages.set(page, new Uint8Array(PAGE_BYTES));
+      }
+      this.#pages.get(page)?.set(part, inPage);
+    }
+  }
+
+  truncate(sizeBytes: number): void {
+    this.#sizeBytes = sizeBytes;
+    for (const [page, stored] of this.#pages) {
+      const keptBytes = sizeBytes - page * PAGE_BYTES;
+      if (keptBytes <= 0) this.#pages.delete(page);
+      else stored.fill(0, keptBytes);
+    }
+  }
+
+  copy(): SparseBytes {
+    const copy = new SparseBytes();
+    copy.#sizeBytes = this.#sizeBytes;
+    for (const [page, stored] of this.#pages) copy.#pages.set(page, stored.slice());
+    return copy;
+  }
+}
+
+function* spansOf(position: number, lengthBytes: number): Generator<Span> {
+  for (let inRange = 0; inRange < lengthBytes; ) {
+    const inPage = (position + inRange) % PAGE_BYTES;
+    const length = Math.min(PAGE_BYTES - inPage, lengthBytes - inRange);
+    yield { page: Math.floor((position + inRange) / PAGE_BYTES), inPage, inRange, length };
+    inRange += length;
+  }
+}
