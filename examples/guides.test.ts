@@ -55,6 +55,7 @@ test.each([
   ['build-a-control-plane', '127.0.91.2'],
   ['run-an-agent', '127.0.91.3'],
   ['test-a-protocol', '127.0.91.4'],
+  ['test-an-application', '127.0.91.5'],
 ])('%s does what it says', async (guide, host) => {
   const folder = mkdtempSync(join(tmpdir(), `konsul-${guide}-`));
   folders.push(folder);

@@ -84,7 +84,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'start-agent',
   ],
   'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
-  testing: ['config', 'telemetry', 'lasting-agent', 'load-agent-config'],
+  testing: ['config', 'telemetry', 'agent-options', 'lasting-agent', 'load-agent-config'],
 };
 
 const README_HEADINGS = [
@@ -334,6 +334,16 @@ describe('size and shape', () => {
         /\bMath\.random\(|\bDate\.now\(|\bperformance\.now\(/.test(readText(path)),
     );
     expect(breaches).toEqual([]);
+  });
+
+  test('the parts of the agent that run in the simulator take timers and ids from their host', () => {
+    const simulated = /^packages\/agent\/src\/(store|request|cluster|features|kit)\//;
+    const ambient = /\b(setImmediate|setInterval|setTimeout|randomUUID|AbortSignal\.timeout)\(/;
+    const breaches = packageSources.filter(
+      (path) => simulated.test(path) && !isTest(path) && ambient.test(readText(path)),
+    );
+    // Requests to other programs use the machine's network, and so its time.
+    expect(breaches).toEqual(['packages/agent/src/features/auth-methods/server/fetch-document.ts']);
   });
 });
 

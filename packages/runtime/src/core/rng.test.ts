@@ -1,5 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { pick, randomBelow, randomBetween, randomRatio, seededRng, shuffle } from './rng.js';
+import {
+  pick,
+  randomBelow,
+  randomBetween,
+  randomRatio,
+  randomUuid,
+  seededRng,
+  shuffle,
+} from './rng.js';
 
 describe('seededRng', () => {
   it('always gives the same numbers for the same seed', () => {
@@ -70,4 +78,13 @@ describe('drawing random values', () => {
     for (let seed = 0; seed < 200; seed += 1) orders.add(shuffle(seededRng(seed), items).join(''));
     expect(orders.size).toBe(6);
   });
+});
+
+it('makes UUIDs of version 4 in which each of the other 122 bits is random', () => {
+  expect(randomUuid({ uint32: () => 0 })).toBe('00000000-0000-4000-8000-000000000000');
+  expect(randomUuid({ uint32: () => 0xffffffff })).toBe('ffffffff-ffff-4fff-bfff-ffffffffffff');
+  const words = [0x01234567, 0x89ab0def, 0x01234567, 0x89abcdef];
+  expect(randomUuid({ uint32: () => words.shift() ?? 0 })).toBe(
+    '01234567-89ab-4def-8123-456789abcdef',
+  );
 });

@@ -1,0 +1,32 @@
+import { simulateFederation } from '@konsul/agent/testing';
+import fc from 'fast-check';
+
+const { redeem } = await import(process.argv[2]);
+
+async function hasOneWinner({ victim, atMs }) {
+  const federation = await simulateFederation({ seed: 1, acl: false });
+  const { world, sleep } = federation;
+  const shop = (datacenter) => ({ fetch: federation.agent(datacenter).fetch, sleep });
+  const crash = async () => {
+    await sleep(atMs);
+    world.crash(victim, { type: 'process' });
+    await sleep(1000);
+    world.restart(victim);
+  };
+  const [ann, bob] = await federation.run(() =>
+    Promise.all([
+      redeem(shop('dc2'), 'spring', 'ann'),
+      redeem(shop('dc3'), 'spring', 'bob'),
+      crash(),
+    ]),
+  );
+  return ann !== bob;
+}
+
+const crash = fc.record({
+  victim: fc.constantFrom('dc1-server1', 'dc2-server1', 'dc3-server1'),
+  atMs: fc.nat(10).map((steps) => steps * 10),
+});
+const result = await fc.check(fc.asyncProperty(crash, hasOneWinner), { seed: 1, numRuns: 10 });
+console.log(result.failed ? 'not exactly one winner' : `one winner in ${result.numRuns} runs`);
+if (result.failed) console.log(result.counterexample[0]);
