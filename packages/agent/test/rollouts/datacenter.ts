@@ -9,8 +9,6 @@ import {
 
 const FEDERATION = '/v1/operator/federation';
 const RETRY_MS = 50;
-/** Longer than a test, so that only a change ends a blocking query. */
-const BLOCKING = { query: 'wait=10m', timeoutMs: 700_000 };
 
 export interface PairJson {
   readonly Key: string;
@@ -18,29 +16,35 @@ export interface PairJson {
   readonly ModifyIndex: number;
 }
 
+/** The things that the clients of one test have in common. */
+export interface Caller {
+  readonly federation: SimulatedFederation;
+  readonly token: string;
+  /** The rollout that is meant where no id is given. */
+  readonly rolloutId: string;
+  /** Ends the blocking queries. */
+  readonly signal: AbortSignal;
+}
+
 /** A client of the HTTP API of one datacenter. */
 export class Datacenter {
   readonly name: string;
-  readonly #federation: SimulatedFederation;
-  readonly #token: string;
+  readonly #caller: Caller;
 
-  constructor(federation: SimulatedFederation, name: string, token: string = federation.token) {
-    this.#federation = federation;
+  constructor(name: string, caller: Caller) {
     this.name = name;
-    this.#token = token;
+    this.#caller = caller;
   }
 
   /** The same client with another token. */
   as(token: string): Datacenter {
-    return new Datacenter(this.#federation, this.name, token);
+    return new Datacenter(this.name, { ...this.#caller, token });
   }
 
-  /** @param content - text and bytes are sent as they are, anything else as JSON. */
-  request(method: string, path: string, content: unknown = ''): Promise<ApiAnswer> {
-    const isRaw = typeof content === 'string' || content instanceof Uint8Array;
-    const body = isRaw ? content : JSON.stringify(content);
-    const options = { body, token: this.#token, timeoutMs: BLOCKING.timeoutMs };
-    return this.#federation.agent(this.name).request(method, path, options);
+  /** @param body - text and bytes are sent as they are, anything else as JSON. */
+  request(method: string, path: string, body: unknown = ''): Promise<ApiAnswer> {
+    const { federation, token } = this.#caller;
+    return federation.agent(this.name).request(method, path, { body, token });
   }
 
   /** @returns undefined for status 404. @throws Error with the status and text of other failures. */
@@ -58,11 +62,12 @@ export class Datacenter {
   }
 
   /** Yields the answer to a read, and again whenever a blocking query returns. */
-  async *watch(path: string): AsyncGenerator<ApiAnswer, never> {
-    for (let index = '0'; ; ) {
-      const query = `${path.includes('?') ? '&' : '?'}index=${index}&${BLOCKING.query}`;
+  async *watch(path: string): AsyncGenerator<ApiAnswer> {
+    const { federation, signal } = this.#caller;
+    for (let index = '0'; !signal.aborted; ) {
+      const query = `${path.includes('?') ? '&' : '?'}index=${index}&wait=10m`;
       const answer = await this.request('GET', path + query).catch(() => undefined);
-      if (answer === undefined || answer.status >= 500) await this.#federation.sleep(RETRY_MS);
+      if (answer === undefined || answer.status >= 500) await federation.sleep(RETRY_MS);
       else {
         index = String(answer.headers['x-consul-index']);
         yield answer;
@@ -114,11 +119,11 @@ export class Datacenter {
     await this.until<PairJson[]>(`/v1/kv/${key}`, (pairs) => textOf(pairs) === value);
   }
 
-  /** Starts a rollout. By default it has the id `r` and sets `global/app` to `new`, first in dc2. */
+  /** Starts a rollout. By default it sets `global/app` to `new`, first in dc2. */
   start(request: object = {}, query = ''): Promise<RolloutJson> {
     const Changes = keys({ 'global/app': 'new' });
     return this.put(`/v1/rollout${query}`, {
-      ID: 'r',
+      ID: this.#caller.rolloutId,
       Changes,
       Waves: ['dc2'],
       Hold: '1s',
@@ -126,16 +131,19 @@ export class Datacenter {
     });
   }
 
-  steer(action: 'pause' | 'continue' | 'abort', id = 'r'): Promise<RolloutJson> {
+  steer(
+    action: 'pause' | 'continue' | 'abort',
+    id: string = this.#caller.rolloutId,
+  ): Promise<RolloutJson> {
     return this.put(`/v1/rollout/${id}/${action}`);
   }
 
-  rollout(id = 'r'): Promise<RolloutJson | undefined> {
+  rollout(id: string = this.#caller.rolloutId): Promise<RolloutJson | undefined> {
     return this.get(`/v1/rollout/${id}`);
   }
 
   /** Waits until a rollout has a state. @returns its reason. @throws Error if it ends otherwise. */
-  async becomes(state: RolloutJson['State'], id = 'r'): Promise<string> {
+  async becomes(state: RolloutJson['State'], id: string = this.#caller.rolloutId): Promise<string> {
     const rollout = await this.until<RolloutJson>(
       `/v1/rollout/${id}`,
       (one) => one !== undefined && (one.State === state || one.EndedAt !== null),

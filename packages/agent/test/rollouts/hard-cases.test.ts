@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ACTIVE_MAX, ACTIVE_PER_TOKEN_MAX, ENDED_MAX } from '../../src/features/rollouts/limits.js';
 import type { Datacenter } from './datacenter.js';
 import { keys, type RolloutJson } from './rollout-json.js';
-import { LONG, play, TWO } from './scene.js';
+import { LONG, play, sharedFederation, TWO } from './scene.js';
 
 const FEDERATION = '/v1/operator/federation';
 const NEW = keys({ 'global/app': 'new' });
@@ -13,6 +13,9 @@ interface Status {
   readonly ProofAge: string | null;
 }
 
+const playInTwo = sharedFederation(TWO);
+const playInThree = sharedFederation();
+
 test('the first rollout of a federation reaches its first wave without delay', () =>
   play(async ({ dc1, dc2, time }) => {
     await dc1.start();
@@ -20,16 +23,16 @@ test('the first rollout of a federation reaches its first wave without delay', (
   }, TWO));
 
 test('a second rollout of the same key is refused, also when both start at once', () =>
-  play(async ({ dc1, dc2 }) => {
+  playInTwo(async ({ id, dc1, dc2 }) => {
     const results = await Promise.allSettled([
       dc1.start(LONG),
-      dc2.start({ ID: 'other', ...LONG }),
+      dc2.start({ ID: `${id}-2`, ...LONG }),
     ]);
     const refusals = results.flatMap((one) =>
       one.status === 'rejected' ? [String(one.reason)] : [],
     );
     expect(refusals).toEqual([expect.stringContaining('is changing key "global/app"')]);
-  }, TWO));
+  }));
 
 // The refusal must not depend on the primary, which may run an older release.
 test('the first wave itself refuses to write back a value that was read there', () =>
@@ -57,17 +60,17 @@ test('replication proves a datacenter equal while it shows other values', () =>
   }, TWO));
 
 test('a check that begins as critical and then passes only delays the next wave', () =>
-  play(async ({ dc1, dc2, values, open, sleep }) => {
+  playInTwo(async ({ dc1, dc2, values, open, sleep }) => {
     await open();
     await dc2.register({ status: 'critical', output: '' });
     await sleep(4000);
     expect(await values()).toEqual(['old', 'new']);
     await dc2.register();
     await dc1.becomes('done');
-  }, TWO));
+  }));
 
 test('a service that loses its last healthy instance halts a rollout', () =>
-  play(async ({ dc1, dc2, open, sleep }) => {
+  playInTwo(async ({ dc1, dc2, open, sleep }) => {
     await dc2.register({ node: 'n2' });
     await dc2.register({ node: 'n3', status: 'critical' });
     await dc2.register({ service: 'broken', status: 'critical' });
@@ -78,7 +81,7 @@ test('a service that loses its last healthy instance halts a rollout', () =>
     expect(await dc2.value()).toBe('new');
     await dc2.deregister({ node: 'n2' });
     expect(await dc1.becomes('halted')).toBe('dc2: service "web" has no healthy instance left');
-  }, TWO));
+  }));
 
 test('a new leader does not take the damage for the normal state', () =>
   play(async ({ dc1, dc2, open, restart }) => {
@@ -90,7 +93,7 @@ test('a new leader does not take the damage for the normal state', () =>
   }, TWO));
 
 test('intentions with one destination all take effect', () =>
-  play(async ({ dc1, dc2, dc3, open }) => {
+  playInThree(async ({ dc1, dc2, dc3, open }) => {
     const sourcesIn = async (datacenter: Datacenter): Promise<unknown> => {
       const intentions = await datacenter.get<{ SourceName: string }[]>('/v1/connect/intentions');
       return intentions?.map(({ SourceName }) => SourceName).sort();
@@ -110,7 +113,7 @@ test('intentions with one destination all take effect', () =>
   }));
 
 test('a new policy and a role that uses it go out in waves', () =>
-  play(async ({ dc1, dc2, open }) => {
+  playInTwo(async ({ dc1, dc2, open }) => {
     type Named = { ID: string; Policies: { ID: string }[] };
     const idsIn = async (datacenter: Datacenter): Promise<readonly unknown[]> => [
       (await datacenter.get<Named>('/v1/acl/policy/name/web'))?.ID,
@@ -126,7 +129,7 @@ test('a new policy and a role that uses it go out in waves', () =>
     ]);
     await dc1.becomes('done');
     expect(await idsIn(dc1)).toEqual([id, id]);
-  }, TWO));
+  }));
 
 test('callers see and steer a rollout by their rights on its keys, or as operators', () =>
   play(async ({ dc1, dc3, open, level, cut }) => {
@@ -168,7 +171,7 @@ test('a backup from the time of a rollout does not bring its values back', () =>
   }, TWO));
 
 test('a paused rollout opens no wave but stays watched, and continues with a new hold', () =>
-  play(async ({ dc2, dc3, values, open, sleep, time }) => {
+  playInThree(async ({ id, dc2, dc3, values, open, sleep, time }) => {
     await open({ Waves: ['dc2', 'dc3'], Hold: '2s' });
     await dc3.steer('pause');
     await sleep(4000);
@@ -178,7 +181,7 @@ test('a paused rollout opens no wave but stays watched, and continues with a new
     await dc3.steer('pause');
     await dc2.register({ status: 'critical' });
     await dc3.becomes('halted');
-    await expect(dc3.steer('continue')).rejects.toThrow('rollout "r" is halted');
+    await expect(dc3.steer('continue')).rejects.toThrow(`rollout "${id}" is halted`);
   }));
 
 test('a promoted datacenter finishes the rollout of the lost primary', () =>
@@ -218,7 +221,7 @@ test('the numbers of active and of ended rollouts are limited', () =>
   ));
 
 test('a start that cannot work is refused with the reason', () =>
-  play(async ({ dc2 }) => {
+  playInThree(async ({ dc2 }) => {
     const large = Array.from({ length: 9 }, (_, at) => [`global/${at}`, 'x'.repeat(500_000)]);
     const refusals: readonly (readonly [string, object])[] = [
       [
@@ -258,25 +261,25 @@ test('a dry run reports every datacenter, and writes nothing', () =>
   }));
 
 test('no two policies get the same name, by a rollout or by its revert', () =>
-  play(async ({ dc1, dc3, open }) => {
+  playInThree(async ({ id, dc1, dc3, open }) => {
     const Policy = { Name: 'web' };
     await open({ Changes: [...NEW, { Policy }] });
-    const claimed = 'rollout "r" is changing policy "web"';
+    const claimed = `rollout "${id}" is changing policy "web"`;
     await expect(dc3.put('/v1/acl/policy', Policy)).rejects.toThrow(claimed);
-    await expect(dc1.start({ ID: 'r2', Changes: [{ Policy }] })).rejects.toThrow(claimed);
+    await expect(dc1.start({ ID: `${id}-2`, Changes: [{ Policy }] })).rejects.toThrow(claimed);
     await dc1.becomes('done');
-    await dc1.start({ ID: 'r3', Changes: [{ Policy, Delete: true }] });
-    await dc1.becomes('done', 'r3');
+    await dc1.start({ ID: `${id}-3`, Changes: [{ Policy, Delete: true }] });
+    await dc1.becomes('done', `${id}-3`);
     await dc1.put('/v1/acl/policy', Policy);
-    await expect(dc1.steer('abort', 'r3')).rejects.toThrow('another policy "web" exists');
+    await expect(dc1.steer('abort', `${id}-3`)).rejects.toThrow('another policy "web" exists');
   }));
 
 test('one token cannot use up the rollouts of all, or read an entry by another spelling', () =>
-  play(async ({ dc1 }) => {
+  playInTwo(async ({ dc1 }) => {
     const rules = 'key_prefix "" { policy = "write" } service "DB" { policy = "write" }';
     const client = dc1.as((await dc1.createToken(rules)).SecretID);
     const begin = (at: number): Promise<unknown> =>
-      client.start({ ID: `r${at}`, ...LONG, Changes: keys({ [`global/${at}`]: 'new' }) });
+      client.start({ ID: `own-${at}`, ...LONG, Changes: keys({ [`global/${at}`]: 'new' }) });
     await Promise.all(Array.from({ length: ACTIVE_PER_TOKEN_MAX }, (_, at) => begin(at)));
     await expect(begin(90)).rejects.toThrow('this token has 16 rollouts');
     const Kind = 'service-defaults';
@@ -284,7 +287,7 @@ test('one token cannot use up the rollouts of all, or read an entry by another s
     await dc1.start({ Changes: [{ ConfigEntry: { Kind, Name: 'DB', Protocol: 'http' } }] });
     await expect(client.rollout()).rejects.toThrow('Permission denied');
     await expect(client.steer('abort')).rejects.toThrow('on "db"');
-  }, TWO));
+  }));
 
 test('an abort without a primary says that the rollout goes back by itself', () =>
   play(async ({ dc1, dc2, open, cut }) => {

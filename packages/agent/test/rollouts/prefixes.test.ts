@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Datacenter } from './datacenter.js';
 import { keys } from './rollout-json.js';
-import { play, type Scene, TWO } from './scene.js';
+import { type Scene, sharedFederation } from './scene.js';
 
 const APP = '/v1/kv/global/app';
+
+const play = sharedFederation();
 
 /** Lets the keys below a prefix change in waves, first in dc2. */
 function setPrefix(datacenter: Datacenter, prefix: string): Promise<boolean> {
@@ -113,7 +115,7 @@ test('a locked key gets neither a rollout nor a prefix, and a staged key no lock
     );
     await open();
     await expect(transact(dc1, ['lock', 'global/app', session])).rejects.toThrow('is changing key');
-  }, TWO));
+  }));
 
 test('a start without waves uses those of the prefix, and a deleted prefix frees its keys', () =>
   playWithPrefix(async ({ dc1, dc3, open }) => {
@@ -133,4 +135,4 @@ test('a transaction may read a tree in which a rollout has staged a new key', ()
     await open({ Changes: keys({ 'global/app': 'new', 'global/app/added': 'new' }) });
     await transact(dc2, ['get-tree', 'global/app/'], ['set', 'global/other']);
     expect(await dc1.value('global/other')).toBe('');
-  }, TWO));
+  }));

@@ -3,13 +3,16 @@
 import { expect, test } from 'vitest';
 import { contentOf, type PairJson } from './datacenter.js';
 import { keys } from './rollout-json.js';
-import { LONG, play, TWO } from './scene.js';
+import { LONG, play, sharedFederation, TWO } from './scene.js';
 
 const APP = '/v1/kv/global/app';
 const crash = { status: 'critical', output: 'crashed' } as const;
 
+const playInTwo = sharedFederation(TWO);
+const playInThree = sharedFederation();
+
 test('1: a datacenter shows nothing of a rollout before a wave that names it opens', () =>
-  play(async ({ dc1, dc3, values, open, level }) => {
+  playInThree(async ({ dc1, dc3, values, open, level }) => {
     const wavesAtArrival = [dc1, dc3].map(async (datacenter) => {
       await datacenter.shows('new');
       return (await datacenter.rollout())?.Wave;
@@ -24,7 +27,7 @@ test('1: a datacenter shows nothing of a rollout before a wave that names it ope
   }));
 
 test('2: all changes appear together and disappear together, however large they are', () =>
-  play(async ({ all, dc1, open, level }) => {
+  playInThree(async ({ id, all, dc1, open, level }) => {
     // Use values so large that the rollout's final write does not fit into one replication response.
     const names = ['global/app', 'global/app/b', 'global/app/c', 'global/app/d'];
     const large = (letter: string): object => ({
@@ -42,8 +45,8 @@ test('2: all changes appear together and disappear together, however large they 
     await dc1.steer('abort');
     await level();
     expect(seen).toEqual([[0], [0, 4, 0], [0]]);
-    await open({ ID: 'r2', ...large('y') });
-    await dc1.becomes('done', 'r2');
+    await open({ ID: `${id}-2`, ...large('y') });
+    await dc1.becomes('done', `${id}-2`);
     await level();
     expect(seen).toEqual([
       [0, 4],
@@ -70,25 +73,25 @@ test.each([
   ['new', { service: 'db', ...crash }],
   ['silent', { status: 'critical', output: '' }],
 ] as const)('4: a %s check counts after 10 s', (_, late) =>
-  play(async ({ dc2, open, time }) => {
+  playInTwo(async ({ dc2, open, time }) => {
     await open(LONG);
     const [tookMs] = await Promise.all([time(dc2.shows('old')), dc2.register(late)]);
     expect(Math.floor(tookMs / 1000)).toBe(10);
-  }, TWO),
+  }),
 );
 
 test('4: maintenance never counts', () =>
-  play(async ({ dc2, open, sleep }) => {
+  playInTwo(async ({ dc2, open, sleep }) => {
     await open(LONG);
     await dc2.register({ checkId: '_service_maintenance:web', ...crash });
     await dc2.register(crash);
     await dc2.register({ node: 'n2', service: '', checkId: '_node_maintenance', ...crash });
     await sleep(12_000);
     expect(await dc2.value()).toBe('new');
-  }, TWO));
+  }));
 
 test('5: if one datacenter takes it back, it ends everywhere with a readable reason', () =>
-  play(async ({ all, dc1, dc2, dc3, values }) => {
+  playInThree(async ({ all, dc1, dc2, dc3, values }) => {
     await dc1.start({ Waves: ['*'], ...LONG });
     await Promise.all(all.map((datacenter) => datacenter.shows('new')));
     await dc2.register(crash);
@@ -169,7 +172,7 @@ test('8: a rollout changes nothing if its first wave is lost between its start a
   }, TWO));
 
 test('9: other writes of its keys are refused at once with its name; other keys stay free', () =>
-  play(async ({ all, dc1, values, open, level, time }) => {
+  playInThree(async ({ id, all, dc1, values, open, level, time }) => {
     await open(LONG);
     for (const datacenter of all) {
       const index = await datacenter.modifyIndex();
@@ -181,7 +184,7 @@ test('9: other writes of its keys are refused at once with its name; other keys 
         () => datacenter.delete('/v1/kv/global/?recurse'),
       ]) {
         const refusal = expect(write()).rejects.toThrow(
-          /^400 .*rollout "r" is changing key "global\/app"/,
+          new RegExp(`^400 .*rollout "${id}" is changing key "global/app"`),
         );
         expect(await time(refusal)).toBeLessThan(200);
       }
@@ -195,7 +198,7 @@ test('9: other writes of its keys are refused at once with its name; other keys 
   }));
 
 test('11: abort works from any datacenter, and after the last wave', () =>
-  play(async ({ dc1, dc2, dc3, values, open, level }) => {
+  playInThree(async ({ id, dc1, dc2, dc3, values, open, level }) => {
     const Changes = keys({ 'global/app': 'new', 'global/b': 'new' });
     await open({ Changes });
     await dc3.becomes('done');
@@ -205,10 +208,10 @@ test('11: abort works from any datacenter, and after the last wave', () =>
       ['old', 'old', 'old'],
       undefined,
     ]);
-    await open({ ID: 'r2', Changes });
-    await dc2.becomes('done', 'r2');
+    await open({ ID: `${id}-2`, Changes });
+    await dc2.becomes('done', `${id}-2`);
     await dc2.put('/v1/kv/global/b', 'later');
-    await expect(dc1.steer('abort', 'r2')).rejects.toThrow(
+    await expect(dc1.steer('abort', `${id}-2`)).rejects.toThrow(
       'key "global/b" was changed after the rollout',
     );
   }));
@@ -225,7 +228,7 @@ test('11: abort works from a datacenter that has not received the rollout yet', 
   }, TWO));
 
 test('12: a start needs the rights to write each change, in any datacenter', () =>
-  play(async ({ all, dc1, dc2 }) => {
+  playInTwo(async ({ all, dc1, dc2 }) => {
     const operator = await dc2.createToken(
       'operator = "write" key "global/b" { policy = "write" }',
     );
@@ -239,10 +242,10 @@ test('12: a start needs the rights to write each change, in any datacenter', () 
     await dc2.becomes('done');
     for (const client of operators) await expect(client.steer('abort')).rejects.toThrow(denial);
     expect(await dc2.as(writer.SecretID).steer('abort')).toMatchObject({ State: 'reverted' });
-  }, TWO));
+  }));
 
 test('13: tokens cannot be rolled out, and a rollout does not delay their revocation', () =>
-  play(async ({ all, dc1, open, level, time }) => {
+  playInThree(async ({ all, dc1, open, level, time }) => {
     const { AccessorID, SecretID } = await dc1.createToken('key_prefix "" { policy = "write" }');
     await expect(dc1.start({ Changes: [{ Token: { AccessorID }, Delete: true }] })).rejects.toThrow(
       '400 tokens cannot be rolled out',
@@ -256,15 +259,15 @@ test('13: tokens cannot be rolled out, and a rollout does not delay their revoca
   }));
 
 test('14: indexes never fall, and the final write wakes no reader that has the value', () =>
-  play(async ({ dc1, dc2, open, sleep }) => {
+  playInTwo(async ({ id, dc1, dc2, open, sleep }) => {
     const Changes = keys({ 'global/app': undefined, 'global/b': 'new' });
     const indexes = await Promise.all(
       [APP, '/v1/kv/global/b', '/v1/kv/global/?recurse'].map((path) =>
         dc2.record(path, ({ headers }) => Number(headers['x-consul-index'])),
       ),
     );
-    await open({ ID: 'first', Changes, ...LONG });
-    await dc2.steer('abort', 'first');
+    await open({ ID: `${id}-1`, Changes, ...LONG });
+    await dc2.steer('abort', `${id}-1`);
     await open({ Changes });
     const index = await dc2.modifyIndex('global/b');
     let answerCount = 0;
@@ -277,4 +280,4 @@ test('14: indexes never fall, and the final write wakes no reader that has the v
     expect(await dc2.put(`/v1/kv/global/b?cas=${index}`, 'next')).toBe(true);
     await sleep(100);
     expect([await dc1.value('global/b'), answerCount]).toEqual(['next', 2]);
-  }, TWO));
+  }));

@@ -4,7 +4,8 @@ import {
   simulateFederation,
 } from '../../src/testing/index.js';
 import type { PairJson } from './datacenter.js';
-import { Datacenter } from './datacenter.js';
+import { type Caller, Datacenter } from './datacenter.js';
+import type { RolloutJson } from './rollout-json.js';
 
 /** The hold time of a rollout that must stay in its first wave until the test ends it. */
 export const LONG = { Hold: '10m' } as const;
@@ -16,7 +17,8 @@ const SCENE_MS_MAX = 60_000;
 
 /** Simulated datacenters with a healthy service `web`, in which `global/app` is `old`. */
 export interface Scene {
-  readonly federation: SimulatedFederation;
+  /** The id of the test's rollout. */
+  readonly id: string;
   readonly all: readonly Datacenter[];
   /** The primary. */
   readonly dc1: Datacenter;
@@ -37,33 +39,73 @@ export interface Scene {
   restart(datacenter: Datacenter): void;
 }
 
-/** Runs a test in a {@link Scene} of its own, on virtual time. */
-export async function play(
-  test: (scene: Scene) => Promise<void>,
+/** Runs a test in a {@link Scene}, on virtual time. */
+export type Play = (test: (scene: Scene) => Promise<void>) => Promise<void>;
+
+/** Runs a test in a federation of its own. Its rollout has the id `r`. */
+export function play(
+  test: Parameters<Play>[0],
   options: Partial<FederationOptions> = {},
 ): Promise<void> {
-  const federation = await simulateFederation({
-    seed: 1,
-    world: { tracesNetwork: false },
-    ...options,
-  });
-  const scene = sceneOf(federation);
-  await federation.run(async () => {
-    await Promise.all(scene.all.map((datacenter) => datacenter.register()));
-    await scene.dc1.put('/v1/kv/global/app', 'old');
-    await Promise.all(scene.all.map((datacenter) => datacenter.shows('old')));
-    await test(scene);
-  }, SCENE_MS_MAX);
+  return sharedFederation(options)(test);
 }
 
-function sceneOf(federation: SimulatedFederation): Scene {
-  const { world, agents } = federation;
-  const names = [...new Set(agents.map(({ datacenter }) => datacenter))];
-  const all = names.map((name) => new Datacenter(federation, name));
+/**
+ * Lets tests take turns in one federation, since its start costs as much as a short test. They must
+ * leave its links, its members and its primary alone, and name their policies, roles and config
+ * entries differently. Keys, nodes and rollout prefixes are reset.
+ */
+export function sharedFederation(options: Partial<FederationOptions> = {}): Play {
+  let started: Promise<SimulatedFederation> | undefined;
+  let testCount = 0;
+  return async (test) => {
+    started ??= simulateFederation({ seed: 1, world: { tracesNetwork: false }, ...options });
+    const federation = await started;
+    const isUsed = testCount > 0;
+    const ending = new AbortController();
+    const rolloutId = isUsed ? `r${testCount}` : 'r';
+    testCount += 1;
+    const scene = sceneOf({
+      federation,
+      token: federation.token,
+      rolloutId,
+      signal: ending.signal,
+    });
+    const work = async (): Promise<void> => {
+      if (isUsed) await reset(scene);
+      await Promise.all(scene.all.map((datacenter) => datacenter.register()));
+      await scene.dc1.put('/v1/kv/global/app', 'old');
+      await scene.level();
+      await test(scene);
+    };
+    await federation.run(work, SCENE_MS_MAX).finally(() => ending.abort());
+  };
+}
+
+async function reset({ all, dc1 }: Scene): Promise<void> {
+  for (const { ID, EndedAt } of (await dc1.get<RolloutJson[]>('/v1/rollouts')) ?? []) {
+    if (EndedAt === null) await dc1.steer('abort', ID);
+  }
+  for (const { Prefix } of (await dc1.get<{ Prefix: string }[]>('/v1/rollout-prefixes')) ?? []) {
+    await dc1.delete(`/v1/rollout-prefix/${Prefix}`);
+  }
+  await dc1.delete('/v1/kv/global/?recurse');
+  for (const datacenter of all) {
+    for (const { Node } of (await datacenter.get<{ Node: string }[]>('/v1/catalog/nodes')) ?? []) {
+      if (!Node.startsWith(datacenter.name))
+        await datacenter.put('/v1/catalog/deregister', { Node });
+    }
+  }
+}
+
+function sceneOf(caller: Caller): Scene {
+  const { federation, rolloutId: id } = caller;
+  const { world, datacenters: names } = federation;
+  const all = names.map((name) => new Datacenter(name, caller));
   const [dc1, dc2, dc3] = all as [Datacenter, Datacenter, Datacenter];
   let markCount = 0;
   return {
-    federation,
+    id,
     all,
     dc1,
     dc2,
@@ -84,14 +126,13 @@ function sceneOf(federation: SimulatedFederation): Scene {
     },
     async level() {
       markCount += 1;
-      const mark = String(markCount);
+      const mark = `${id} ${markCount}`;
       await dc1.put('/v1/kv/global/mark', mark);
       await Promise.all(all.map((datacenter) => datacenter.shows(mark, 'global/mark')));
     },
     cut({ name }) {
       const others = names.filter((other) => other !== name);
-      const rest = others.flatMap((other) => federation.namesIn(other));
-      return world.partition([federation.namesIn(name), rest]);
+      return world.partition([federation.namesIn(name), federation.namesIn(...others)]);
     },
     restart({ name }) {
       const server = federation.agent(name).name;
