@@ -6,6 +6,7 @@ import { localKeys } from './local-keys.js';
 import { names } from './names.js';
 import { recreatedKeys } from './recreated-keys.js';
 import { revocations } from './revocations.js';
+import { rollouts } from './rollouts.js';
 import { undo } from './undo.js';
 import { watches } from './watches.js';
 
@@ -19,6 +20,7 @@ export const workloads: readonly Workload[] = [
   revocations,
   undo,
   watches,
+  rollouts,
 ];
 
 export function workloadNamed(name: string): Workload {
