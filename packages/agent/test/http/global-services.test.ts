@@ -79,6 +79,17 @@ test('dc=* answers in the form of one datacenter, and names all in a header', as
   expect(flat).toEqual([expect.objectContaining({ Datacenter: 'dc2', ServicePort: 80 })]);
 });
 
+test('the index rises with every change of the list, also when a former list returns', async () => {
+  const all = pieces;
+  const indexes: number[] = [];
+  for (const list of [all, [], all, [], all]) {
+    pieces = list;
+    const { headers } = await api.get('/v1/health/service/web?dc=*');
+    indexes.push(Number(headers['X-Consul-Index']));
+  }
+  expect(indexes).toEqual([...new Set(indexes)].sort((one, other) => one - other));
+});
+
 test('a caller that knows the list waits until it changes', async () => {
   const first = await api.get('/v1/health/service/web?dc=*');
   const index = first.headers['X-Consul-Index'];

@@ -37,7 +37,7 @@ export function listInstances<Instance>(
   const passingOnly = isPassingOnly?.(request) ?? false;
   if (globalViewOf !== undefined) {
     const scope = globalScopeOf(request);
-    const shown = { service, passingOnly, filter, viewOf: globalViewOf };
+    const shown = { service, passingOnly, filter, form: endpoint.name, viewOf: globalViewOf };
     if (scope !== undefined) return answerGlobally(context, request, { scope, ...shown });
   }
   const addresses = { isTranslated: isTranslated(request, context.config) };

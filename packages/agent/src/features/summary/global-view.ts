@@ -10,6 +10,7 @@ import type { AddressView } from '../catalog/reachable-address.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import type { ServiceTags } from '../catalog/service-tags.js';
 import { summaryInstances, summaryServices } from './endpoints.js';
+import { ListIndexes } from './list-indexes.js';
 import type { GlobalLookup, GlobalPiece } from './lookup-messages.js';
 
 /** The datacenters in which a request looks for a service. */
@@ -21,11 +22,16 @@ export interface GlobalRoute {
   readonly service: string;
   readonly passingOnly: boolean;
   readonly filter: ListFilter;
+  /** Names the form of the instances in the answer, which differs between routes. */
+  readonly form: string;
   readonly viewOf: (instance: ServiceHealth, addresses: AddressView) => unknown;
 }
 
 /** The polling interval of a blocking query. */
 const LOOK_INTERVAL_MS = 1000;
+
+/** The indexes that each agent in this process has given out. */
+const indexesOfAgents = new WeakMap<AnswerContext['gateway'], ListIndexes>();
 
 /**
  * Reads the parameters `?dc=*` and `?failover=`. Returns undefined if the request is for a single
@@ -57,7 +63,7 @@ export function globalScopeOf(request: ApiRequest): GlobalScope | undefined {
 export async function answerGlobally(
   { gateway, config, clock }: AnswerContext,
   request: ApiRequest,
-  { scope, service, passingOnly, filter, viewOf }: GlobalRoute,
+  { scope, service, passingOnly, filter, form, viewOf }: GlobalRoute,
 ): Promise<ApiResponse> {
   refuseLocalParameters(request, ['near', 'node-meta']);
   const options = readOptionsOf(request, { ...config, maxStaleMs: config.discoveryMaxStaleMs });
@@ -65,6 +71,10 @@ export async function answerGlobally(
   const tags = request.query.getAll('tag');
   const lookup = { ...scope, service, tags, passingOnly, consistency, maxStaleMs };
   const own = { ...request.options, datacenter: '' };
+  const indexes = indexesOfAgents.get(gateway) ?? new ListIndexes();
+  indexesOfAgents.set(gateway, indexes);
+  const asked = [scope, service, tags, passingOnly, request.text('filter'), own.token, form];
+  const query = createHash('sha256').update(JSON.stringify(asked)).digest('base64');
   const untilMs = clock.nowMs() + waitMs;
   for (;;) {
     const pieces = await gateway.serve(summaryInstances, lookup, own);
@@ -73,8 +83,9 @@ export async function answerGlobally(
       viewOf(instance, { isTranslated: instance.node.datacenter !== config.datacenter }),
     );
     const found = filter.list(views);
-    const index = indexOf(found);
-    if (index !== minIndex || clock.nowMs() >= untilMs) {
+    const list = { query, hash: hashOf(found), wallMs: clock.wallMs() };
+    const { index, isNew } = indexes.indexOf(list, minIndex);
+    if (isNew || clock.nowMs() >= untilMs) {
       return json(found, {
         'X-Consul-Index': String(index),
         'X-Konsul-Datacenters': pieces.flatMap(datacenterText).join(', '),
@@ -109,16 +120,12 @@ function datacenterText({ covered }: GlobalPiece): readonly string[] {
   return [`${datacenter};age=${ageMs}ms;way=${way};passing=${passing};warning=${warning}`];
 }
 
-/**
- * The index of a list: a hash of its content, because the datacenters have no common index of
- * changes. A different index means a different list, not a later one.
- */
-function indexOf(views: readonly unknown[]): number {
+function hashOf(views: readonly unknown[]): number {
   const hash = createHash('sha256');
   // Sort before hashing: the order is random while traffic is shifted back to a recovered
   // datacenter.
   for (const text of views.map((view) => JSON.stringify(view)).sort()) hash.update(`${text}\n`);
-  return hash.digest().readUIntBE(0, 6) + 1;
+  return hash.digest().readUIntBE(0, 6);
 }
 
 function pause(clock: AnswerContext['clock'], ms: number, signal: AbortSignal): Promise<void> {
