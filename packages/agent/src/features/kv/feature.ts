@@ -12,10 +12,12 @@ import { acquireKvCommand, endLockDelaysCommand, releaseKvCommand } from './lock
 import { kvRoutes } from './routes.js';
 import { kvServer } from './server/kv-server.js';
 import { kvTable, lockDelayTable, lockTable, tombstoneTable } from './table.js';
+import { kvDeleteUnlocked } from './unlocked-endpoint.js';
+import { forgetUnlockedCommand, unlockedKeyTable } from './unlocked-keys.js';
 
 /** The key-value store. */
 export const kv: Feature = defineFeature({
-  tables: [kvTable, tombstoneTable, lockTable, lockDelayTable],
+  tables: [kvTable, tombstoneTable, lockTable, lockDelayTable, unlockedKeyTable],
   commands: [
     setKvCommand,
     casKvCommand,
@@ -26,8 +28,9 @@ export const kv: Feature = defineFeature({
     acquireKvCommand,
     releaseKvCommand,
     endLockDelaysCommand,
+    forgetUnlockedCommand,
   ],
-  endpoints: [kvApply, kvGet, kvKeys, kvList],
+  endpoints: [kvApply, kvGet, kvKeys, kvList, kvDeleteUnlocked],
   routes: kvRoutes,
   server: kvServer,
 });

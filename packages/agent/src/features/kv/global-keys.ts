@@ -3,6 +3,7 @@ import { type ByteString, isByteString } from '../../store/byte-string.js';
 import type { GlobalKind } from '../federation/global-kind.js';
 import { deleteKv, deleteKvTree, setKv, unlockAll } from './pairs.js';
 import { type KvPair, kvTable } from './table.js';
+import { noteAllUnlocked } from './unlocked-keys.js';
 
 /** Prefix of the keys that are the same in every datacenter of a federation. */
 export const GLOBAL_PREFIX: ByteString = 'global/';
@@ -28,7 +29,10 @@ export const globalKeys: GlobalKind<KvPair> = {
   contentOf: readGlobalValue,
   put: (transaction, key, bytes) => setKv(transaction, { key, ...readGlobalValue(bytes) }),
   delete: (transaction, key) => deleteKv(transaction, key),
-  follow: (transaction) => unlockAll(transaction, GLOBAL_PREFIX),
+  follow(transaction) {
+    noteAllUnlocked(transaction, GLOBAL_PREFIX);
+    unlockAll(transaction, GLOBAL_PREFIX);
+  },
   deletePrefix: (transaction, prefix) => deleteKvTree(transaction, prefix),
 };
 

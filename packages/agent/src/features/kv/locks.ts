@@ -11,6 +11,7 @@ import { type Session, sessionTable } from '../sessions/table.js';
 import { deleteLocked, isGlobal, publishLocked, refuseElsewhere } from './global-locks.js';
 import { deleteKv, type KvWrite, unlock, writeKv } from './pairs.js';
 import { keyCodec, kvTable, type LockDelay, lockDelayTable, lockTable } from './table.js';
+import { noteUnlocked } from './unlocked-keys.js';
 
 const LOCK_DELAY_MAX_MS = 60_000;
 const NANOSECONDS_PER_MS = 1e6;
@@ -78,6 +79,7 @@ export function* loseLocks(transaction: StateTransaction, session: Session): Gen
   for (const { key } of held.map(({ value }) => value)) {
     const pair = transaction.table(kvTable).get(key);
     const isDeleted = session.isDeletingKeys && deleteHeld(transaction, key);
+    if (!isDeleted && session.isDeletingKeys) noteUnlocked(transaction, key);
     if (!isDeleted && pair !== undefined) unlock(transaction, pair);
     delayLock(transaction, key, session);
     yield;

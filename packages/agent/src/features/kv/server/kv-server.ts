@@ -4,16 +4,18 @@ import { TombstoneClock } from '../../../cluster/tombstone-clock.js';
 import { entryOf } from '../../../store/command-set.js';
 import { federationServer } from '../../federation/server/federation-server.js';
 import { reapTombstonesCommand } from '../commands.js';
+import { unlockedKeysServer } from './unlocked-keys-server.js';
 
 /**
  * The server part of the KV store: deletes tombstones once they are too old to matter to any
- * blocking query.
+ * blocking query, and global keys that ended sessions have left behind.
  */
 export function kvServer(server: ServerParts): ServerHalf {
   const onExpired = (upToIndex: number): void =>
     server.use(federationServer).federation.forget(upToIndex);
   const reaper = new TombstoneReaper({ ...server, onExpired });
-  return { begin: () => reaper.begin(), end: () => reaper.end() };
+  const unlockedKeys = unlockedKeysServer(server);
+  return { ...unlockedKeys, begin: () => reaper.begin(), end: () => reaper.end() };
 }
 
 /** The dependencies of {@link TombstoneReaper}. */
