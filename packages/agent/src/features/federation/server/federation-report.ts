@@ -3,6 +3,7 @@ import {
   drawId,
   drawSecret,
   isOpen,
+  isSameClaim,
   type Patience,
   type ReplicatorStatus,
   type RoleAction,
@@ -128,7 +129,10 @@ function conditionOf(role: RoleState, datacenter: string, { lagMs }: ReplicatorS
   // An undefined `catchUp` alone does not prove that the datacenter is in sync (`level`): it is
   // also undefined right after joining, before anything was replicated. So also require a known
   // `lagMs`.
-  return role.catchUp === undefined && lagMs !== undefined ? 'level' : 'catching-up';
+  if (role.catchUp !== undefined || lagMs === undefined) return 'catching-up';
+  // Right after a change of the primary, the lag is still that behind the former one.
+  const last = role.line.at(-1);
+  return last !== undefined && isSameClaim(last, role.record) ? 'level' : 'catching-up';
 }
 
 function secondsOf(durationMs: number | undefined): number | undefined {
