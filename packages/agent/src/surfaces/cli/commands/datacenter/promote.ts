@@ -116,6 +116,7 @@ export async function planOfPromotion(
       ? `It was not proven equal to ${primary} since its leader was elected.`
       : `It was last proven equal to ${primary} ${proof} ago; what ${primary} accepted since then may be missing.`,
     `Whatever ${primary} alone holds is listed there when it returns ("datacenter set-aside").`,
+    `Rights that only ${primary} has revoked are valid until then.`,
     ...(isThere
       ? [`${primary} answers: "datacenter switch ${own}" moves the primary without any loss.`]
       : []),
