@@ -1,6 +1,7 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { GlobalKind } from '../federation/global-kind.js';
 import { recordKind } from '../federation/record-kind.js';
+import { objectionToDuplicates } from '../federation/unique-names.js';
 import { anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
 import { noteManager } from './managers.js';
 import type { AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
@@ -29,6 +30,8 @@ export const globalPolicies: GlobalKind<AclPolicy> = {
     view: (policy) => policy,
   }),
   commonKeys: builtInPolicies.map(({ id }) => policyKey(id)),
+  // Covers roles and tokens, too.
+  objectionToWrite: objectionToDuplicates,
 };
 
 /** Roles, which are the same in all datacenters. */

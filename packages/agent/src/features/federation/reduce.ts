@@ -6,6 +6,7 @@ import {
   type RoleOutcome,
   type RoleRefusal,
   reduceRole,
+  type Version,
 } from '@konsul/replicator/core';
 import { writtenFormatIn } from '../../store/log-format.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
@@ -18,6 +19,7 @@ import {
   objectionTo,
   replaceItem,
 } from './replace-items.js';
+import { sharedBefore } from './shared-writes.js';
 import {
   currentRole,
   federationRoleTable,
@@ -93,7 +95,8 @@ export function reduceFederation(
   for (const prefix of outcome.cleared) clearBelow(transaction, kinds, prefix);
   for (const [key, item] of outcome.changes) replaceItem(transaction, rules, { key, item });
   for (const item of companions) replaceItem(transaction, rules, { key: item.key, item });
-  keepRest(transaction, { setAside, writeId: outcome.writeId });
+  const shared = setAside.length === 0 ? undefined : sharedBefore(before, command, rules.format);
+  keepRest(transaction, { setAside, writeId: outcome.writeId }, shared);
   if (outcome.state !== before) {
     transaction.table(federationRoleTable).put(outcome.state);
     const isFollowing = outcome.state.record !== undefined && !isPrimary(outcome.state, datacenter);
@@ -172,6 +175,7 @@ function isWritable(kinds: readonly GlobalKind[], { action }: RoleCommand): bool
 function keepRest(
   transaction: StateTransaction,
   { setAside, writeId }: Pick<RoleOutcome, 'setAside' | 'writeId'>,
+  shared: Version | undefined,
 ): void {
   const { index } = transaction;
   setAside.forEach(({ item, reason }, place) => {
@@ -185,6 +189,7 @@ function keepRest(
       isDeleted: item.value === undefined,
       value: item.value ?? new Uint8Array(0),
       setAsideMs: 0,
+      shared,
     });
   });
   if (writeId !== undefined) {

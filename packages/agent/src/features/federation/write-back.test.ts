@@ -39,7 +39,7 @@ function setAside(key: string, text: string | undefined): void {
 function fates(keys: readonly string[], isForced = false): readonly string[] {
   const atIndex = log.index;
   const names = keys.map((key) => ({ key, atIndex }));
-  return planWriteBack(log.state, { names, isForced, isPlan: true }).map(({ fate }) => fate);
+  return planWriteBack(log.state, { names, isForced, isPlan: true }, 'dc1').map(({ fate }) => fate);
 }
 
 beforeEach(() => {
@@ -61,7 +61,8 @@ test('an item that was set aside is written back unless the key was written sinc
   const atIndex = log.index;
   write('global/a', 'later');
   const names = [{ key: 'global/a', atIndex }];
-  const plan = (isForced: boolean) => planWriteBack(log.state, { names, isForced, isPlan: true });
+  const plan = (isForced: boolean) =>
+    planWriteBack(log.state, { names, isForced, isPlan: true }, 'dc1');
   expect(plan(false)).toEqual([{ fate: 'changed' }]);
   // Even a forced write is conditional on the version that was read during planning.
   expect(plan(true)).toMatchObject([

@@ -1,10 +1,16 @@
-import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
+import { compareVersions, isSameValue, type WriteOperation } from '@konsul/replicator/core';
 import type { Codec } from '../../store/codec.js';
 import { count, flag, many, messageCodec, text } from '../../store/message.js';
 import { type State, treeOf } from '../../store/state.js';
+import { StateTransaction } from '../../store/state-transaction.js';
+import { changesOfEntry } from '../global-history/revisions.js';
+import { changeKey, changeTable } from '../global-history/table.js';
 import { GlobalItems, stateReader } from './global-items.js';
 import { globalKinds } from './kinds.js';
-import { type SetAsideItem, setAsideAt, versionTable } from './table.js';
+import { sharedWith } from './shared-writes.js';
+import { withoutStaged } from './staged-items.js';
+import { type ItemVersion, roleOf, type SetAsideItem, setAsideAt, versionTable } from './table.js';
+import { duplicatesIn } from './unique-names.js';
 
 /** Names a set-aside item. */
 export interface SetAsideName {
@@ -16,7 +22,7 @@ export interface SetAsideName {
 /** The request to write set-aside items again, with the values that they had. */
 export interface WriteBackRequest {
   readonly names: readonly SetAsideName[];
-  /** Whether to also overwrite items that somebody has written since they were set aside. */
+  /** Whether to also overwrite items that somebody else has written or deleted. */
   readonly isForced: boolean;
   /** Only report what would happen to each item, and write nothing. */
   readonly isPlan: boolean;
@@ -27,7 +33,8 @@ export interface WriteBackRequest {
  *
  * - `written`: the item has its old value again, or would have it if this were not a dry run.
  * - `same`: the item had that value already.
- * - `changed`: somebody has written the item since, so it was not restored.
+ * - `changed`: the item was not restored, because somebody else has written or deleted it during
+ *   the split or since, or because another item has its name or secret.
  * - `unknown`: no such item was set aside.
  */
 export type WriteBackFate = 'written' | 'same' | 'changed' | 'unknown';
@@ -54,28 +61,66 @@ export interface WriteBackStep {
 export function planWriteBack(
   state: State,
   { names, isForced }: WriteBackRequest,
+  datacenter: string,
 ): readonly WriteBackStep[] {
   const found = new Map<number, ReadonlyMap<string, SetAsideItem>>();
-  return names.map(({ atIndex, key }) => {
+  const steps = names.map(({ atIndex, key }): WriteBackStep => {
     const items =
       found.get(atIndex) ??
       new Map(Array.from(setAsideAt(state, atIndex), (one) => [one.key, one]));
     found.set(atIndex, items);
     const item = items.get(key);
-    return item === undefined ? { fate: 'unknown' } : stepOf(state, item, isForced);
+    return item === undefined ? { fate: 'unknown' } : stepOf(state, item, { isForced, datacenter });
   });
+  return withoutDuplicates(withoutStaged(state, globalKinds), steps);
 }
 
-function stepOf(state: State, item: SetAsideItem, isForced: boolean): WriteBackStep {
-  const { key, kind, atIndex, isDeleted } = item;
+/** Leaves out the writes that would duplicate a name. Such an item keeps its old name, in turn. */
+function withoutDuplicates(state: State, all: readonly WriteBackStep[]): readonly WriteBackStep[] {
+  const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
+  for (let steps = all; ; ) {
+    const operations = steps.flatMap(({ operation }) => operation ?? []);
+    const duplicates = duplicatesIn(transaction, operations);
+    if (duplicates.size === 0) return steps;
+    steps = steps.map((step) =>
+      step.operation?.type === 'set' && duplicates.has(step.operation.key)
+        ? { fate: 'changed' }
+        : step,
+    );
+  }
+}
+
+/** Whether the federation has a write of an item that the writer of its set-aside value never saw. */
+function isChanged(state: State, item: SetAsideItem, datacenter: string): boolean {
+  const last = lastWriteOf(state, item.key);
+  if (last === undefined) return false;
+  const { line } = roleOf(state);
+  // The log entry that set the item aside also wrote its replacement.
+  const isLater = last.key === item.key && last.atIndex > item.atIndex;
+  return isLater || compareVersions(line, last, sharedWith(item, line, datacenter)) > 0;
+}
+
+/**
+ * A comparison brings no tombstones, so a deletion may be known only by its record in the history,
+ * which has the same version.
+ */
+function lastWriteOf(state: State, key: string): ItemVersion | undefined {
+  const versions = treeOf(state, versionTable);
+  const change = changesOfEntry(treeOf(state, changeTable), key).at(-1);
+  return versions.get(key) ?? (change && versions.get(changeKey(change)));
+}
+
+function stepOf(
+  state: State,
+  item: SetAsideItem,
+  { isForced, datacenter }: { readonly isForced: boolean; readonly datacenter: string },
+): WriteBackStep {
+  const { key, kind, isDeleted } = item;
   const present = new GlobalItems(globalKinds, stateReader(state)).get(key);
   const value = isDeleted ? undefined : item.value;
   const isThere = present?.value !== undefined;
   if (isDeleted ? !isThere : isSameValue(present?.value, value)) return { fate: 'same' };
-  // The log entry that set the item aside also wrote its replacement. That is not a change by
-  // somebody else, so only writes at a later index count.
-  const writtenAt = treeOf(state, versionTable).get(key)?.atIndex ?? 0;
-  if (!isForced && writtenAt > atIndex) return { fate: 'changed' };
+  if (!isForced && isChanged(state, item, datacenter)) return { fate: 'changed' };
   const expected = isThere ? present.version : undefined;
   return {
     fate: 'written',

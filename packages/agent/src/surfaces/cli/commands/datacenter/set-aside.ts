@@ -22,10 +22,9 @@ export const datacenterSetAside: CliCommand = {
     ...changeFlags,
     ...booleanFlags({
       forget: 'Delete all listed items. There may be no other copy.',
-      overwrite:
-        'With -write-back: also replace keys that were written after the item was set aside.',
+      overwrite: 'With -write-back: also replace keys that somebody else has written or deleted.',
       'write-back':
-        'Write the items back, except keys that were written after the item was set aside.',
+        'Write the items back, except keys that somebody else has written or deleted during the split or since, and names that are taken.',
     }),
     ...valueFlags({ prefix: 'Only keys with this prefix, for example global/app/.' }),
   ],
@@ -104,7 +103,9 @@ async function writeItemsBack(
     ...(planned.same.length > 0 ? [`As they were already: ${planned.same.length}.`] : []),
     ...(planned.changed.length > 0
       ? [
-          `Written by somebody since, and left alone without -overwrite: ${countAndKeys(planned.changed)}.`,
+          flags.isOn('overwrite')
+            ? `Left alone, because another item has the name or the secret: ${countAndKeys(planned.changed)}.`
+            : `Written, deleted or named alike by somebody else, and left alone without -overwrite: ${countAndKeys(planned.changed)}.`,
         ]
       : []),
   ];

@@ -32,7 +32,7 @@ export function previewWriteBack(
 
 /**
  * Writes set-aside items again, with the values that they had. Without `-overwrite`, skips keys
- * that somebody has written since.
+ * that somebody else has written or deleted.
  */
 export function writeBack(context: CommandContext, items: readonly JsonView[]): Promise<Fates> {
   return ask(context, items, {});
