@@ -6,6 +6,8 @@ export type DiskOperation =
   | 'read'
   | 'write'
   | 'truncate'
+  /** A write or truncation that makes a file longer. On a full disk, only these fail. */
+  | 'grow'
   | 'sync'
   | 'rename'
   | 'remove'

@@ -162,6 +162,7 @@ const OPERATIONS: readonly DiskFault['operation'][] = [
   'read',
   'write',
   'truncate',
+  'grow',
   'sync',
   'rename',
   'remove',

@@ -168,6 +168,19 @@ describe('injected faults', () => {
     await file.write(0, new Uint8Array(10));
   });
 
+  it('of growth leave the bytes that a file has writable', async () => {
+    const disk = new VirtualDisk({ rng: seededRng(1) });
+    const file = await disk.open('/f', { create: true });
+    await file.write(0, new Uint8Array(10));
+    const undo = disk.inject({ operation: 'grow', code: 'ENOSPC' });
+    await expect(file.write(5, new Uint8Array(6))).rejects.toMatchObject({ code: 'ENOSPC' });
+    await expect(file.truncate(11)).rejects.toMatchObject({ code: 'ENOSPC' });
+    await file.write(0, new Uint8Array(10));
+    expect(await file.size()).toBe(10);
+    undo();
+    await file.truncate(11);
+  });
+
   it('that stall syncs end one by one, and outlast the process', async () => {
     const disk = new VirtualDisk({ rng: seededRng(1) });
     const undoFirst = disk.stallSyncs();

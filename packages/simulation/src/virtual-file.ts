@@ -59,7 +59,8 @@ export class VirtualFile implements DiskFile {
     return this.#perform('write', () => {
       this.#session.failIfInjected('truncate', this.#path);
       const grownBytes = Math.max(0, sizeBytes - this.#inode.sizeBytes);
-      if (this.#session.isFull(grownBytes)) throw diskError('ENOSPC', 'truncate', this.#path);
+      const code = this.#failureToGrow(grownBytes);
+      if (code !== undefined) throw diskError(code, 'truncate', this.#path);
       this.#inode.truncate(sizeBytes);
     });
   }
@@ -81,18 +82,21 @@ export class VirtualFile implements DiskFile {
   #write(position: number, bytes: Uint8Array): Promise<ContentChange> {
     return this.#perform('write', () => {
       const grownBytes = Math.max(0, position + bytes.length - this.#inode.sizeBytes);
-      const isFull = this.#session.isFull(grownBytes);
-      const code = this.#session.state.faults.next('write', this.#path);
-      if (code === undefined && !isFull) {
-        return this.#inode.write(position, bytes);
-      }
+      const growthCode = this.#failureToGrow(grownBytes);
+      const code = this.#session.state.faults.next('write', this.#path) ?? growthCode;
+      if (code === undefined) return this.#inode.write(position, bytes);
       // Model a failed write: a random prefix of the bytes is still written, or none if the disk is
       // full.
       const { rng } = this.#session.state.options;
-      const doneBytes = isFull ? 0 : randomBelow(rng, bytes.length + 1);
+      const doneBytes = growthCode === undefined ? randomBelow(rng, bytes.length + 1) : 0;
       this.#inode.write(position, bytes.subarray(0, doneBytes));
-      throw diskError(code ?? 'ENOSPC', 'write', this.#path);
+      throw diskError(code, 'write', this.#path);
     });
+  }
+
+  #failureToGrow(grownBytes: number): string | undefined {
+    if (this.#session.isFull(grownBytes)) return 'ENOSPC';
+    return grownBytes > 0 ? this.#session.state.faults.next('grow', this.#path) : undefined;
   }
 
   #sync(begin: () => () => void): Promise<void> {

@@ -192,11 +192,11 @@ function createStores({ context, dataDirectory, onDiskFull }: RaftGroupOptions):
   if (dataDirectory === undefined) {
     return { logStore: createMemoryLogStore(), snapshotStore: createMemorySnapshotStore() };
   }
-  const { config, nodeId, metrics, rng } = context;
+  const { config, nodeId, metrics, rng, clock } = context;
   return createDiskStores(
     dataDirectory,
     { datacenter: config.datacenter, nodeId, metrics, rng },
-    { onDiskFull },
+    { onDiskFull, clock },
   );
 }
 
@@ -209,7 +209,7 @@ export function createDiskStores(
     readonly metrics: Metrics;
     readonly rng: Rng;
   },
-  waiting: Pick<WalLogStoreOptions, 'onDiskFull'> = {},
+  waiting: Pick<WalLogStoreOptions, 'onDiskFull' | 'clock'> = {},
 ): { readonly logStore: LogStore; readonly snapshotStore: SnapshotStore } {
   const { datacenter, nodeId, metrics, rng } = owner;
   return {

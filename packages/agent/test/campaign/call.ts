@@ -100,6 +100,9 @@ export function describeCall(call: Call): string {
 }
 
 function shorten(text: string): string {
-  const line = text.replaceAll(/\s+/g, ' ').trim();
+  const line = text
+    .slice(0, 2 * TEXT_SHOWN_MAX)
+    .replaceAll(/\s+/g, ' ')
+    .trim();
   return line.length > TEXT_SHOWN_MAX ? `${line.slice(0, TEXT_SHOWN_MAX)}...` : line;
 }

@@ -92,6 +92,12 @@ const incidents: Readonly<Record<string, Incident>> = {
   powerFailure: faultOf((draft) => ({ type: 'crash', node: draft.agent(), how: 'power' })),
   pause: faultOf((draft) => ({ type: 'pause', node: draft.agent() })),
   slowDisk: faultOf((draft) => ({ type: 'slow-disk', node: draft.server() })),
+  fullDisk: faultOf((draft) => ({
+    type: 'disk-error',
+    node: draft.server(),
+    operation: 'grow',
+    code: 'ENOSPC',
+  })),
   isolation: faultOf((draft) => isolation(draft.oneOf(DATACENTERS))),
   /** Outlasts the ten seconds after which a rollout gives up on a datacenter. */
   longIsolation: (draft, atMs) => [

@@ -11,6 +11,7 @@ import { Timeline } from './timeline.js';
 import type { Check, Violation, WorkloadContext } from './workload.js';
 import { workloadNamed } from './workloads/all.js';
 
+const START_MS_MAX = 100;
 const RUN_MS_MAX = 300_000;
 const NO_FAILURE = 'no agent fails or hangs';
 
@@ -50,6 +51,9 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
   const { violations, counts } = run;
   for (const { name, exits } of federation.agents) {
     for (const { atMs, reason } of exits) {
+      // "An agent cannot start on a full disk."
+      const fullDisks = run.timeline.of('disk-error', atMs - START_MS_MAX, atMs);
+      if (reason !== '' && fullDisks.some(({ targets }) => targets.includes(name))) continue;
       const detail = `${name} ended by itself at ${atMs.toFixed(0)} ms. ${reason}`;
       violations.push({ promise: NO_FAILURE, detail, calls: [] });
     }
@@ -62,7 +66,7 @@ class Run {
   readonly counts: Record<string, number> = {};
   readonly #federation: SimulatedFederation;
   readonly #onLine: RunOptions['onLine'];
-  readonly #timeline = new Timeline();
+  readonly timeline = new Timeline();
   readonly #recovered: Promise<void>;
   #setRecovered = (): void => {};
 
@@ -83,14 +87,14 @@ class Run {
     await Promise.race([Promise.all(trouble), work]);
     const relapse = await awaitRecovery(context);
     if (relapse !== undefined) return void this.violations.push(relapse);
-    for (const one of this.#timeline.disturbances)
+    for (const one of this.timeline.disturbances)
       one.untilMs = Math.min(one.untilMs, context.nowMs());
     this.#setRecovered();
     const checks = await work;
     const end = await awaitEnding(context);
     if ('promise' in end) return void this.violations.push(end);
     context.count('items set aside', end.setAside.length);
-    if (end.setAside.length > 0 && this.#timeline.of('promote').length === 0) {
+    if (end.setAside.length > 0 && this.timeline.of('promote').length === 0) {
       const detail = end.setAside
         .map(({ datacenter, key }) => `${key} in ${datacenter}`)
         .join(', ');
@@ -138,7 +142,7 @@ class Run {
       federation,
       datacenters: DATACENTERS,
       rng,
-      timeline: this.#timeline,
+      timeline: this.timeline,
       recovered: this.#recovered,
       client: (name, place) => {
         const agents = federation.agents.filter(

@@ -19,7 +19,7 @@ test('the seeds use all kinds of faults and actions, and some use none', () => {
     steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
   );
   expect([...new Set(kinds)].sort().join(' ')).toBe(
-    'block crash partition pause promote restore slow-disk switch workload',
+    'block crash disk-error partition pause promote restore slow-disk switch workload',
   );
   expect(scripts.some(({ steps }) => steps.length === 1)).toBe(true);
 });
