@@ -1,6 +1,7 @@
 import type { Cancel } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
 import { findingPool } from './finding-pool.js';
+import { decodeServerTags } from './gossip/member-tags.js';
 import type { PoolContext } from './gossip/pools.js';
 import { keepServers } from './keep-servers.js';
 import { retryJoin } from './retry-join.js';
@@ -41,21 +42,33 @@ export function joinPools(
   });
   const again = keepServers({
     pool: { ...lanPool, members: () => lan.members() },
+    setting: 'retry_join',
     addresses: () => config.retryJoin,
-    nodeName: config.nodeName,
+    isOther: ({ name }) => name !== config.nodeName,
     intervalMs: config.retryIntervalMs,
     clock,
     rng,
     logger,
   });
   if (wan === undefined) return [ofLan, again, stopSearches];
+  const wanPool = finding(wan);
   const ofWan = retryJoin({
     ...shared,
-    pool: finding(wan),
+    pool: wanPool,
     poolName: 'WAN',
     addresses: [...config.startJoinWan, ...config.retryJoinWan],
     intervalMs: config.retryIntervalWanMs,
     attemptCountMax: config.retryMaxWan,
   });
-  return [ofLan, again, ofWan, stopSearches];
+  const wanAgain = keepServers({
+    pool: { ...wanPool, members: () => wan.members() },
+    setting: 'retry_join_wan',
+    addresses: () => config.retryJoinWan,
+    isOther: ({ tags }) => decodeServerTags(tags)?.datacenter !== config.datacenter,
+    intervalMs: config.retryIntervalWanMs,
+    clock,
+    rng,
+    logger,
+  });
+  return [ofLan, again, ofWan, wanAgain, stopSearches];
 }

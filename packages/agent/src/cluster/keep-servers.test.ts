@@ -23,8 +23,9 @@ function keep(pool: Pool, addresses: () => readonly string[]) {
   const clock = new VirtualClock();
   const stop = keepServers({
     pool: { members: () => pool.members, join: (wanted) => pool.join(wanted) },
+    setting: 'retry_join',
     addresses,
-    nodeName: 'own',
+    isOther: ({ name }) => name !== 'own',
     intervalMs: 30_000,
     clock,
     rng: seededRng(1),

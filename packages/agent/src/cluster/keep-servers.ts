@@ -5,10 +5,12 @@ import { createRepeater } from './repeater.js';
 
 export interface KeepServersOptions {
   readonly pool: Pick<Serf, 'members' | 'join'>;
-  /** The present value of `retry_join`. */
+  /** The key of the configuration that lists the addresses. */
+  readonly setting: 'retry_join' | 'retry_join_wan';
+  /** The present value of the setting. */
   readonly addresses: () => readonly string[];
-  /** The name of this agent. */
-  readonly nodeName: string;
+  /** Whether a server is one of those that the setting is meant to find. */
+  readonly isOther: (server: SerfMember) => boolean;
   /** The longest time between two checks. */
   readonly intervalMs: number;
   readonly clock: Clock;
@@ -25,9 +27,9 @@ export interface KeepServersOptions {
  * @returns a function that stops the checks.
  */
 export function keepServers(options: KeepServersOptions): Cancel {
-  const { pool, addresses, nodeName, logger, ...timing } = options;
+  const { pool, setting, addresses, isOther, logger, ...timing } = options;
   const isAlone = (): boolean =>
-    !pool.members().some((member) => member.name !== nodeName && isLivingServer(member));
+    !pool.members().some((member) => isLivingServer(member) && isOther(member));
   let joined = addresses().join();
   const { stop } = createRepeater({
     ...timing,
@@ -38,10 +40,10 @@ export function keepServers(options: KeepServersOptions): Cancel {
       const joinedCount = await pool.join(wanted, { ignoreOldEvents: true });
       joined = wanted.join();
       if (isAlone()) return;
-      const reason = wasAlone ? 'no other server was known' : 'retry_join has changed';
+      const reason = wasAlone ? 'no other server was known' : `${setting} has changed`;
       logger.info(`joined again, as ${reason}`, { joinedCount });
     },
-    onError: (error) => logger.warn('nobody that retry_join names answers', { error }),
+    onError: (error) => logger.warn(`nobody that ${setting} names answers`, { error }),
   });
   return stop;
 }

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { simulateFederation } from '../../src/testing/index.js';
+
+test('a server that reached only its own WAN address at its start keeps trying the others', async () => {
+  const federation = await simulateFederation({ seed: 1, datacenters: ['dc1', 'dc2'] });
+  const { world, sleep } = federation;
+  const status = await federation.run(async () => {
+    world.crash('dc2-server1');
+    await world.disk('dc2-server1').remove('/data/serf/remote.snapshot');
+    const heal = world.partition([['dc1-server1'], ['dc2-server1']]);
+    world.restart('dc2-server1');
+    // Long enough for the first join to give up on dc1.
+    await sleep(32_000);
+    heal();
+    await sleep(12_000);
+    return (await federation.agent('dc2').request('GET', '/v1/catalog/nodes?dc=dc1')).status;
+  });
+  expect(status).toBe(200);
+});
