@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { mistakes, plant } from './mistakes.mjs';
+import { mistakes, plantedSource } from './mistakes.mjs';
 
 const COMMAND = 'npm run sim:federation --';
 const USAGE = `${COMMAND} [options]
@@ -18,7 +18,8 @@ const USAGE = `${COMMAND} [options]
   --jobs N              processes; default: one for each core
   --verbose             print the agents' logs and the clients' calls
   --no-shrink           do not shrink the script of the first seed that fails
-  --mistakes            plant each mistake of mistakes.mjs, and search for it`;
+  --mistakes            plant each mistake of mistakes.mjs, and search for it
+  --mistake TEXT        the same for the mistakes whose names contain the text`;
 /** A planted mistake must be found within this many seeds. */
 const SEARCHED_SEEDS = 60;
 
@@ -45,6 +46,7 @@ function readOptions() {
     verbose: flag,
     'no-shrink': flag,
     mistakes: flag,
+    mistake: text(),
   };
   try {
     return parseArgs({ options }).values;
@@ -66,8 +68,12 @@ const cache = pathOf('../../../../node_modules/.cache');
 await mkdir(cache, { recursive: true });
 const folder = await mkdtemp(`${cache}/campaign-`);
 
-async function bundle(name, plugins = []) {
-  const outfile = `${folder}/${name}.mjs`;
+/** Bundles the worker with the agent's sources, of which `planted` may replace one. */
+async function bundle(planted) {
+  const outfile = `${folder}/worker.mjs`;
+  const load = ({ path }) =>
+    path === planted.path ? { contents: planted.contents, loader: 'ts' } : undefined;
+  const plugin = { name: 'plant', setup: ({ onLoad }) => onLoad({ filter: /agent.src/ }, load) };
   await build({
     entryPoints: [pathOf('worker.ts')],
     outfile,
@@ -78,7 +84,7 @@ async function bundle(name, plugins = []) {
     platform: 'node',
     target: 'node20',
     logLevel: 'error',
-    plugins,
+    plugins: planted === undefined ? [] : [plugin],
   });
   return outfile;
 }
@@ -87,7 +93,7 @@ async function bundle(name, plugins = []) {
  * Gives each job to the next free process, until `onResult` returns true. A process that dies
  * counts as a result, too.
  */
-async function runAll(program, jobs, onResult, processCount = jobCount) {
+async function runAll(program, jobs, onResult) {
   const queue = [...jobs];
   const work = async () => {
     let child;
@@ -98,7 +104,7 @@ async function runAll(program, jobs, onResult, processCount = jobCount) {
     }
     if (child?.connected) child.disconnect();
   };
-  await Promise.all(Array.from({ length: processCount }, work));
+  await Promise.all(Array.from({ length: jobCount }, work));
 }
 
 async function ask(child, job) {
@@ -124,7 +130,7 @@ function seedJobs(count, workloads) {
 }
 
 async function runCampaign() {
-  const program = await bundle('worker');
+  const program = await bundle();
   const jobs =
     values.script === undefined
       ? seedJobs(seedCount, values.workloads?.split(','))
@@ -174,9 +180,11 @@ async function runCampaign() {
 
 /** Searches for each mistake with the workloads that use the code in which it is planted. */
 async function findMistakes() {
+  const chosen = mistakes.filter(({ name }) => name.includes(values.mistake ?? ''));
+  if (chosen.length === 0) throw new Error(`no mistake has "${values.mistake}" in its name`);
   let foundCount = 0;
-  for (const mistake of mistakes) {
-    const program = await bundle('planted', [plant(mistake)]);
+  for (const mistake of chosen) {
+    const program = await bundle(await plantedSource(mistake));
     let found;
     await runAll(program, seedJobs(SEARCHED_SEEDS, mistake.workloads), (result, { seed }) => {
       if (result.broken.includes(mistake.breaks)) found ??= `seed ${seed}\n${result.report}`;
@@ -187,12 +195,14 @@ async function findMistakes() {
       found === undefined ? `NOT FOUND: ${mistake.name}` : `found: ${mistake.name}: ${found}`,
     );
   }
-  console.log(`${foundCount} of ${mistakes.length} planted mistakes were found`);
-  return foundCount === mistakes.length;
+  console.log(`${foundCount} of ${chosen.length} planted mistakes were found`);
+  return foundCount === chosen.length;
 }
 
 try {
-  process.exitCode = (await (values.mistakes ? findMistakes() : runCampaign())) ? 0 : 1;
+  process.exitCode = (await (values.mistakes || values.mistake ? findMistakes() : runCampaign()))
+    ? 0
+    : 1;
 } finally {
   await rm(folder, { recursive: true });
 }
