@@ -5,6 +5,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
 import { defaultSettings } from '../src/config/defaults.js';
+import { globalRequestCodec } from '../src/features/federation/requests/messages.js';
 import { kvApply } from '../src/features/kv/endpoints.js';
 import { globalValue } from '../src/features/kv/global-keys.js';
 import { allEndpoints } from '../src/features/registry.js';
@@ -119,6 +120,13 @@ const globalWrite = commandCodec.encode({
   random: '0123456789abcdef',
   pool: [],
 });
+const globalRequest = globalRequestCodec.encode({
+  id: 'x',
+  claim: { cuts: 0, epoch: 1, primary: 'dc1' },
+  endpoint: kvApply.name,
+  request: kvApply.request.encode({ ...key, key: 'global/x' }),
+  versions: [],
+});
 const area = {
   type: 'area-create',
   id: 'x',
@@ -219,6 +227,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Federation.SetAside': aclWrite,
   'Federation.Status': operatorRead,
   'Federation.Trial': operatorWrite,
+  'Federation.Execute': refused('key:write')({ command: globalRequest }),
   'Federation.Write': refused('key:write')({ command: globalWrite }),
   'Federation.WriteBack': aclWrite,
   'GlobalBounds.Usage': operatorRead,
@@ -231,6 +240,7 @@ const endpointRights: Readonly<Record<string, Rights>> = {
   'Health.ServiceNodes': instances({ service: 'web' }),
   'Intention.Apply': refused('intention:write')(intention),
   'Intention.Check': refused('service:read')({ source: 'x', destination: 'x' }),
+  'Intention.Edit': refused('intention:write')({ command: intention, condition: 'new' }),
   'Intention.List': less('intention:read')(),
   'Intention.Match': refused('intention:read')({ by: 'destination', names: ['x'] }),
   'Internal.EventFire': refused('event:write')({ name: 'x' }),

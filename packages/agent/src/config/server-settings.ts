@@ -65,7 +65,7 @@ export const backupFields = {
 
 export type BackupSettings = SettingsOf<typeof backupFields>;
 
-/** `global_data`: the quota and the history of global data. The primary's leader applies them. */
+/** `global_data`: the quota, the history and the write path of global data. The primary's leader applies them. */
 export const globalDataFields = {
   maxBytes: [
     'count',
@@ -85,6 +85,11 @@ export const globalDataFields = {
   history: [
     'text',
     'Whether changes of global data are recorded. `auto` records them, except in an upgraded federation whose servers could still be downgraded. `off` also deletes the existing history.',
+    { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
+  ],
+  primaryExecutes: [
+    'text',
+    'Whether the primary executes global writes in its log. `auto` does so in a new federation, and leaves an upgraded one as it is. `on` makes every datacenter write log format 4, so that its servers cannot be downgraded.',
     { default: 'auto', words: ['auto', 'on', 'off'], isReloaded: true },
   ],
   historyBytes: [

@@ -11,7 +11,6 @@ import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
 import { autopilotState } from '../features/autopilot/endpoints.js';
-import { federationCommand } from '../features/federation/commands.js';
 import { federationWrite } from '../features/federation/endpoints.js';
 import { kvApply, kvGet } from '../features/kv/endpoints.js';
 import { operatorRaftTransferLeader } from '../features/operator/endpoints.js';
@@ -20,7 +19,6 @@ import { stateEndpoints } from '../features/registry.js';
 import { snapshotSave } from '../features/snapshots/endpoints.js';
 import { applyCommand } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
-import { entryOf } from '../store/command-set.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
 import { CROWD_PER_TURN } from './crowd.js';
@@ -46,7 +44,7 @@ class FakeRole implements ServerRole {
   isReadyLeader = true;
   leaderEndpoint: ServerRole['leaderEndpoint'] = undefined;
   lastContactMs: number | undefined = 0;
-  writeGlobally?: NonNullable<ServerRole['writeGlobally']>;
+  globalRequests: ServerRole['globalRequests'];
   verifications = 0;
   readonly leaderListeners = new Set<() => void>();
   #index = 0;
@@ -216,11 +214,10 @@ describe('on the leader', () => {
     'the answer to a write of a global key says whether it is pending: %s',
     async (isHeld) => {
       const path = createPath({ isServer: true });
-      const action = { type: 'found', secret: 'x' } as const;
-      const command = { action, random: '0'.repeat(16), pool: [] };
-      const found = { datacenter: 'dc1', command };
-      await role.propose(entryOf(federationCommand, found));
-      role.writeGlobally = async () => ({ isDone: true, isHeld });
+      role.globalRequests = {
+        takes: () => true,
+        write: async () => ({ answer: true as never, isHeld }),
+      };
       const onPending = vi.fn();
       expect(await path.write(kvApply, put('global/k', 'v'), { onPending })).toBe(true);
       expect(onPending).toHaveBeenCalledTimes(isHeld ? 0 : 1);
@@ -421,12 +418,6 @@ describe('on a follower', () => {
     );
     expect(pool.calls.length).toBeGreaterThan(3);
   });
-});
-
-test.each([true, false])('an empty global write is done only if it is held: %s', async (isHeld) => {
-  role.writeGlobally = async () => ({ isDone: true, isHeld });
-  const endpoint = { ...kvApply, global: () => [] };
-  expect(await createPath({ isServer: true }).write(endpoint, put('k', 'v'))).toBe(isHeld);
 });
 
 describe('repeating a request', () => {

@@ -224,6 +224,11 @@ const globalData: readonly MetricDescription[] = [
     ],
   ]),
   ...metrics('counter', '', [
+    ['global.requests.executed', 'Global writes of this datacenter that the primary executed.'],
+    [
+      'global.requests.fallback',
+      'Global writes that this datacenter planned on its own copy, because the primary does not execute them.',
+    ],
     ['global.refused.quota', 'Global writes refused because of the quota.'],
     ['global.refused.rate', 'Global writes refused because their token wrote too often.'],
   ]),

@@ -1,8 +1,8 @@
-import type { WriteOperation } from '@konsul/replicator';
 import { expect, onTestFinished, test } from 'vitest';
 import { configApply, configDelete } from '../../src/features/config-entries/endpoints.js';
 import { intentionApply } from '../../src/features/intentions/endpoints.js';
 import { FederatedDatacenters } from '../support/federated-datacenters.js';
+import { fallbackWrites } from '../support/global-requests.js';
 import { stopAgentsAfterEach } from './agents.js';
 import { startPair } from './global-pair.js';
 
@@ -60,10 +60,10 @@ test('a change that has no effect on an outdated copy is not reported as done', 
   const { state } = dc2.holder;
   const ends = { source: 'web', destination: 'db' };
   const planned = [
-    configApply.global?.(change('web', 'http'), state),
-    configDelete.global?.({ kind: 'service-defaults', name: 'api', ...always }, state),
-    intentionApply.global?.({ type: 'intention-delete', ...ends }, state),
-  ] as WriteOperation[][];
+    fallbackWrites(configApply, change('web', 'http'), state),
+    fallbackWrites(configDelete, { kind: 'service-defaults', name: 'api', ...always }, state),
+    fallbackWrites(intentionApply, { type: 'intention-delete', ...ends }, state),
+  ];
   const send = (): Promise<boolean[]> =>
     Promise.all(planned.map(async (writes) => (await dc2.federation.write(writes)).isDone));
   expect(await send()).toEqual([true, true, true]);

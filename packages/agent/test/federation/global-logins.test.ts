@@ -37,7 +37,7 @@ async function logIn(datacenter: 'dc1' | 'dc2'): Promise<AclToken> {
     datacenter,
     holder,
     consensus: { propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1) },
-    writeGlobally: (operations) => federation.writeOwn(operations),
+    writeGlobally: (endpoint, input) => federation.requests.writeOwn(endpoint, input),
     clock: systemClock,
     logger: { ...silentLogger, warn },
     metrics: silentMetrics,

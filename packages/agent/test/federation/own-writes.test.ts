@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ServerParts } from '../../src/cluster/server-half.js';
 import { globalLogOf } from '../../src/features/federation/server/federation-server.js';
-import type { GlobalWriteReceipt } from '../../src/request/server-role.js';
+import { kvApply } from '../../src/features/kv/endpoints.js';
+import type { Committed } from '../../src/request/global-rule.js';
 import { FederatedDatacenters } from '../support/federated-datacenters.js';
 
 let both: FederatedDatacenters;
@@ -13,14 +14,19 @@ beforeEach(async () => {
 afterEach(() => both.stop());
 
 /** Writes without a token, as the certificate authority, logins and the ACL bootstrap do. */
-function writeAt(datacenter: 'dc1' | 'dc2'): Promise<GlobalWriteReceipt> {
+function writeAt(datacenter: 'dc1' | 'dc2'): Promise<Committed> {
   const site = both.of(datacenter);
   const log = globalLogOf({ ...site, use: () => site } as unknown as ServerParts);
-  return log.writeGlobally([{ type: 'set', key: 'global/a', kind: 0, value: new Uint8Array(8) }]);
+  return log.writeGlobally(kvApply, {
+    type: 'kv-set',
+    key: 'global/a',
+    flags: 0n,
+    value: new Uint8Array(1),
+  });
 }
 
 test("the primary's leader writes global data without a token", async () => {
-  await expect(writeAt('dc1')).resolves.toMatchObject({ isDone: true });
+  await expect(writeAt('dc1')).resolves.toMatchObject({ answer: true });
 });
 
 test('a server that has lost the leadership reports that, and no missing permission', async () => {

@@ -43,7 +43,7 @@ test('the number for another first token can be used once, also in a federation'
           return holder.apply(entry, holder.appliedIndex + 1);
         },
       },
-      writeGlobally: federation.write.bind(federation),
+      writeGlobally: federation.requests.writeOwn.bind(federation.requests),
       logger: silentLogger,
     };
     return bootstrap(options, { ...emptyToken, accessorId, secretId, policies });

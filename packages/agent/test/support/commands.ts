@@ -11,6 +11,7 @@ import type { DeregisterCommand, RegisterCommand } from '../../src/features/cata
 import type { setEntry } from '../../src/features/config-entries/commands.js';
 import type { CoordinateCommand } from '../../src/features/coordinates/commands.js';
 import type { FederationInput } from '../../src/features/federation/commands.js';
+import type { requestCommand } from '../../src/features/federation/requests/command.js';
 import type { IntentionCommand } from '../../src/features/intentions/commands.js';
 import type { KvCommand, ReapCommand } from '../../src/features/kv/commands.js';
 import type { endLockDelaysCommand, LockCommand } from '../../src/features/kv/locks.js';
@@ -43,6 +44,7 @@ export type Command =
   | Tagged<typeof loginToken>
   | Tagged<typeof setEntry>
   | IntentionCommand
+  | Tagged<typeof requestCommand>
   | ({ readonly type: 'federation' } & FederationInput);
 
 /** The log entry of a command. */

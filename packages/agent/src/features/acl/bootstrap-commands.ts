@@ -1,8 +1,9 @@
 import { formatOfPlain } from '../../config/plain-fields.js';
 import { isFailure } from '../../store/apply-entry.js';
+import type { Codec } from '../../store/codec.js';
 import { type Command, defineCommand } from '../../store/command.js';
 import { commandFailure } from '../../store/command-failure.js';
-import { count, many, messageCodec, nested } from '../../store/message.js';
+import { count, many, maybeNested, messageCodec, nested } from '../../store/message.js';
 import { sharedBody } from '../../store/shared-body.js';
 import { refuseMember } from '../federation/member-refusal.js';
 import { type NamedLookup, policiesIn, tokensIn } from './lookup.js';
@@ -19,6 +20,7 @@ import {
   policyDefinitionCodec,
   policyTable,
   tokenDefinitionCodec,
+  tokenTable,
 } from './table.js';
 import { ownIdsProblem, putToken } from './token-commands.js';
 
@@ -102,6 +104,12 @@ export interface BootstrapResult {
   readonly token: AclToken | undefined;
   readonly resetIndex: number;
 }
+
+/** Codec of {@link BootstrapResult}. */
+export const bootstrapResultCodec: Codec<BootstrapResult> = messageCodec<BootstrapResult>({
+  token: maybeNested(1, tokenTable.record),
+  resetIndex: count(2),
+});
 
 /**
  * Records the log index of a repeated ACL bootstrap. It is a separate command because in a

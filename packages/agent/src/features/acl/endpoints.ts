@@ -2,23 +2,16 @@ import { type NoRequest, noRequestCodec } from '../../kit/plain-codecs.js';
 import { openRule } from '../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../request/endpoint.js';
 import type { Codec } from '../../store/codec.js';
-import {
-  count,
-  flag,
-  listCodec,
-  maybeDecimal,
-  maybeNested,
-  messageCodec,
-  text,
-} from '../../store/message.js';
+import { count, flag, listCodec, maybeDecimal, messageCodec, text } from '../../store/message.js';
 import { listValues } from '../../store/read-table.js';
 import { type Sifted, sift } from '../../store/sifted.js';
 import { type State, tablesIndex } from '../../store/state.js';
 import type { WatchSet } from '../../store/watch-set.js';
 import type { FederationReport } from '../federation/messages.js';
 import { anybody, reader, tokenReader } from './access-rules.js';
-import type { BootstrapResult } from './bootstrap-commands.js';
-import { type NamedLookup, policiesOf, rolesOf, tokensOf } from './lookup.js';
+import { type BootstrapResult, bootstrapResultCodec } from './bootstrap-commands.js';
+import { hiddenTarget, type LinkKind } from './hidden-links.js';
+import { policiesOf, rolesOf, tokensOf } from './lookup.js';
 import type { AclLink, AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
 import { policyTable, roleTable, tokenDefinitionCodec, tokenTable } from './table.js';
 import type { AccessorInput } from './token-commands.js';
@@ -147,7 +140,11 @@ function oneToken(
   return { index, value: found === undefined ? [] : [naming.token(found)] };
 }
 
-/** Fills in the current names of linked policies and roles, and drops links to deleted ones. */
+/**
+ * Fills in the current names of linked policies and roles, and drops links to deleted ones. A link
+ * stays while a rollout of the deletion is under way, so that a client which writes back what it has
+ * read does not remove it.
+ */
 export function namesOf(
   state: State,
   watch: WatchSet,
@@ -156,17 +153,14 @@ export function namesOf(
   // wakes few queries.
   listValues(state, policyTable, watch);
   listValues(state, roleTable, watch);
-  const name = (
-    links: readonly AclLink[],
-    things: NamedLookup<{ readonly name: string }>,
-  ): readonly AclLink[] =>
+  const name = (links: readonly AclLink[], kind: LinkKind): readonly AclLink[] =>
     links.flatMap(({ id }) => {
-      const found = things.byId(id);
+      const things = kind === 'policy' ? policiesOf(state) : rolesOf(state);
+      const found = things.byId(id) ?? hiddenTarget(state, kind, id);
       return found === undefined ? [] : [{ id, name: found.name }];
     });
-  const policies = (links: readonly AclLink[]): readonly AclLink[] =>
-    name(links, policiesOf(state));
-  const roles = (links: readonly AclLink[]): readonly AclLink[] => name(links, rolesOf(state));
+  const policies = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'policy');
+  const roles = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'role');
   return {
     role: (role) => ({ ...role, policies: policies(role.policies) }),
     token: (token) => ({
@@ -183,10 +177,7 @@ export const aclBootstrap: ServerEndpoint<TokenDefinition, BootstrapResult> = {
   kind: 'server',
   rule: anybody,
   request: tokenDefinitionCodec,
-  response: messageCodec<BootstrapResult>({
-    token: maybeNested(1, tokenTable.record),
-    resetIndex: count(2),
-  }),
+  response: bootstrapResultCodec,
   isLeaderOnly: true,
   isRepeatable: false,
 };

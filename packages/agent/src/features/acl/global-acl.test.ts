@@ -2,14 +2,14 @@ import type { Message } from '@konsul/replicator/core';
 import { messageCodec, sealedCodec } from '@konsul/replicator/wire';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { StateLog } from '../../../test/support/state-log.js';
-import type { WriteEndpoint } from '../../request/endpoint.js';
-import { isFailure } from '../../store/apply-entry.js';
+import type { GlobalEndpoint } from '../../request/global-rule.js';
 import { treeOf } from '../../store/state.js';
 import { federationCall } from '../federation/endpoints.js';
 import { GlobalItems, stateReader } from '../federation/global-items.js';
 import { globalKinds } from '../federation/kinds.js';
 import type { FederationCall } from '../federation/messages.js';
 import { ownItemCount } from '../federation/server/federation-report.js';
+import { versionTable } from '../federation/table.js';
 import { anonymousToken, builtInPolicies, emptyToken, managementPolicy } from './built-in.js';
 import { globalTokens } from './global-acl.js';
 import { policiesOf, tokensOf } from './lookup.js';
@@ -46,17 +46,11 @@ let log: StateLog;
  * own log.
  */
 function ask<Request, Response>(
-  endpoint: WriteEndpoint<Request, Response>,
+  endpoint: GlobalEndpoint<Request, Response>,
   request: Request,
 ): unknown {
-  const before = log.state;
-  const operations = endpoint.global?.(request, log.state);
-  if (operations === undefined || operations === 'conflict') return undefined;
-  if (isFailure(operations)) return operations.message;
-  expect(log.act({ type: 'write', claim: undefined, id: undefined, operations })).toMatchObject({
-    value: { refusal: undefined },
-  });
-  return endpoint.answerGlobal?.(request, { before, after: log.state, isDone: true });
+  const isGlobal = endpoint.global.isGlobal?.(request, log.state) ?? true;
+  return isGlobal ? log.execute(endpoint, request) : undefined;
 }
 
 const keys = (): readonly string[] =>
@@ -103,9 +97,11 @@ describe('in a federation', () => {
     expect(ask(policyImport, policy)).toMatchObject({ id: policy.id });
     expect(ask(tokenImport, { ...old, policies })).toMatchObject({ secretId: 'old' });
     expect(tokensOf(log.state).bySecret('old')).toMatchObject({ ...old, policies });
-    expect(policyImport.global?.(policy, log.state)).toEqual([]);
-    expect(tokenImport.global?.({ ...old, policies }, log.state)).toEqual([]);
-    expect(tokenImport.global?.({ ...old, isLocal: true }, log.state)).toBeUndefined();
+    const versions = treeOf(log.state, versionTable);
+    expect(ask(policyImport, policy)).toMatchObject({ id: policy.id });
+    expect(ask(tokenImport, { ...old, policies })).toMatchObject({ secretId: 'old' });
+    expect(treeOf(log.state, versionTable)).toBe(versions);
+    expect(ask(tokenImport, { ...old, isLocal: true })).toBeUndefined();
   });
 
   test("the datacenter's own log accepts local tokens and refuses global ones", () => {

@@ -1,7 +1,6 @@
 import { defineFeature, type Feature } from '../feature.js';
 import {
   aclLogin,
-  aclLogout,
   authMethodDelete,
   authMethodGet,
   authMethodList,
@@ -24,6 +23,7 @@ import {
 } from './rule-commands.js';
 import { loginServer } from './server/login-server.js';
 import { authMethodTable, bindingRuleTable } from './table.js';
+import { aclLogout } from './token-writes.js';
 
 /** Auth methods: tokens for callers who prove their identity to another system. */
 export const authMethods: Feature = defineFeature({

@@ -6,7 +6,8 @@ import { bodyOf } from '../acl/named-routes.js';
 import { tokenView } from '../acl/views.js';
 import type { RouteContext } from '../route-context.js';
 import { loginBody } from './auth-method-body.js';
-import { aclLogin, aclLogout } from './endpoints.js';
+import { aclLogin } from './endpoints.js';
+import { aclLogout } from './token-writes.js';
 
 /** The routes for login and logout. */
 export function loginRoutes(context: RouteContext): readonly Route[] {

@@ -50,10 +50,9 @@ export const activateRoot: Command<'authority-activate', NewRoot, boolean> = def
 
 /**
  * Replaces the active root and its signer. Returns false and changes nothing if the active root is
- * not `formerId`. Used both for a command in the datacenter's own log and for a global write in a
- * federation.
+ * not `formerId`.
  */
-export function applyRoot(
+function applyRoot(
   transaction: StateTransaction,
   { formerId, root, signer, atMs }: NewRoot,
 ): boolean {
@@ -103,11 +102,8 @@ export const forgetRoots: Command<'authority-forget', { readonly ids: readonly s
       refuseMember(transaction) ?? applyForgetting(transaction, input),
   });
 
-/**
- * Deletes roots, but never the active one. Used both for a command in the datacenter's own log and
- * for a global write in a federation.
- */
-export function applyForgetting(
+/** Deletes roots, but never the active one. */
+function applyForgetting(
   transaction: StateTransaction,
   { ids }: { readonly ids: readonly string[] },
 ): number {

@@ -6,6 +6,7 @@ import { globalKeys } from '../kv/global-keys.js';
 import { globalQueries } from '../queries/global-queries.js';
 import { globalRolloutPrefixes, globalRollouts } from '../rollouts/global-rollouts.js';
 import type { GlobalKind } from './global-kind.js';
+import { executionMark } from './requests/execution-mark.js';
 
 /** Every kind of global data, one line each. */
 export const globalKinds: readonly GlobalKind[] = [
@@ -20,4 +21,5 @@ export const globalKinds: readonly GlobalKind[] = [
   globalHistoryHead as GlobalKind,
   globalRollouts as GlobalKind,
   globalRolloutPrefixes as GlobalKind,
+  executionMark as GlobalKind,
 ];

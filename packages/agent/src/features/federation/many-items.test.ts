@@ -4,12 +4,12 @@ import { type Command, encodeCommand } from '../../../test/support/commands.js';
 import { emptyState, type State, treeOf } from '../../store/state.js';
 import type { TouchedKeys } from '../../store/watch-set.js';
 import { globalValue } from '../kv/global-keys.js';
-import { globalWriteOf } from '../kv/global-write.js';
 import { kvTable, tombstoneTable } from '../kv/table.js';
 import { applyCommand } from '../state-machine.js';
 import { GlobalItems, stateReader } from './global-items.js';
 import { globalKinds } from './kinds.js';
 import { NAMED_MAX } from './reduce.js';
+import { versionAt } from './requests/indexes.js';
 import { roleOf, versionTable } from './table.js';
 
 const COUNT = 4 * NAMED_MAX;
@@ -61,11 +61,7 @@ describe('with many global keys', () => {
     expect(item('global/b')).toMatchObject({ version: origin });
     expect(act({ type: 'cold-start' })).toBeLessThan(5);
     expect(item('global/b')).toMatchObject({ version: origin });
-    const command = { type: 'kv-cas', key: 'global/b', value: VALUE, flags: 0n } as const;
-    const expectedIndex = COUNT + 1;
-    expect(globalWriteOf({ ...command, expectedIndex }, state)).toMatchObject([
-      { expected: origin },
-    ]);
+    expect(versionAt(state, 'global/b', COUNT + 1)).toEqual(origin);
   });
 
   it('deleting many keys writes no tombstones, and datacenters that missed the deletion compare all keys', () => {

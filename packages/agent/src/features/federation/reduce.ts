@@ -19,6 +19,7 @@ import {
   objectionTo,
   replaceItem,
 } from './replace-items.js';
+import { forgetAllWrites } from './requests/stored-results.js';
 import { sharedBefore } from './shared-writes.js';
 import {
   currentRole,
@@ -53,6 +54,8 @@ export interface FederationChange {
    * applied.
    */
   readonly readKeys?: readonly string[];
+  /** Whether no kind of global data may veto the write. */
+  readonly skipsObjections?: boolean;
 }
 
 /** The result of a change. */
@@ -65,8 +68,9 @@ export interface FederationResult extends CommitResult {
 export function reduceFederation(
   transaction: StateTransaction,
   kinds: readonly GlobalKind[],
-  { datacenter, command, format = 1, readKeys = [], setAsideMax = SET_ASIDE_MAX }: FederationChange,
+  wanted: FederationChange,
 ): FederationResult {
+  const { datacenter, command, format = 1, readKeys = [], setAsideMax = SET_ASIDE_MAX } = wanted;
   const rules: ItemRules = { kinds, format: Math.max(format, writtenFormatIn(transaction)) };
   const items = new GlobalItems(kinds, transactionReader(transaction));
   for (const key of readKeys) replaceItem(transaction, rules, { key, item: items.get(key) });
@@ -83,7 +87,8 @@ export function reduceFederation(
     isKnownWrite: (id) => transaction.table(knownWriteTable).get(id) !== undefined,
     namedMax: NAMED_MAX,
   });
-  const objection = objectionOf(transaction, kinds, { command, refusal: outcome.refusal });
+  const vetoing = wanted.skipsObjections === true ? [] : kinds;
+  const objection = objectionOf(transaction, vetoing, { command, refusal: outcome.refusal });
   if (objection !== undefined) return { ...refused('unfit'), objection };
   // Use only the kinds that all servers know, so that older servers set the same items aside.
   const commonKinds = kinds.filter((kind) => kind.format <= rules.format);
@@ -107,7 +112,7 @@ export function reduceFederation(
     // versions. Delete the versions: if the datacenter joined again, outdated ones would hide those
     // changes.
     transaction.table(versionTable).deletePrefix('');
-    transaction.table(knownWriteTable).deletePrefix('');
+    forgetAllWrites(transaction);
   }
   const { refusal, reply, version, cleared } = outcome;
   const keys = [...readKeys, ...outcome.changes.keys()];

@@ -56,13 +56,20 @@ export function unstageItem(
 }
 
 /**
- * The state with the federation's values in place of all staged ones. Writes for the primary are
- * computed from it, so that a staged value never leaks into them.
+ * The state with the federation's values in place of the staged ones below these prefixes. Global
+ * writes are planned on it, so that a staged value never leaks into them.
  */
-export function withoutStaged(state: State, kinds: readonly GlobalKind[]): State {
+export function withoutStaged(
+  state: State,
+  kinds: readonly GlobalKind[],
+  prefixes: readonly ByteString[] = [''],
+): State {
   const staged = treeOf(state, stagedTable);
   if (staged.size === 0) return state;
+  // The index differs from that of every real change, and from that of a dry run.
   const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
-  for (const { value } of staged.entries()) unstageItem(transaction, kinds, value);
+  for (const prefix of prefixes) {
+    for (const { value } of staged.entries(prefix)) unstageItem(transaction, kinds, value);
+  }
   return transaction.commit().state;
 }

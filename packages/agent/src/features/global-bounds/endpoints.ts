@@ -11,6 +11,9 @@ export interface UsageReport extends Usage, Quotas {
   readonly isRecording: boolean;
   readonly historyBytes: number;
   readonly historyBytesMax: number;
+  /** Whether the primary executes this datacenter's global writes. If not, the reason follows. */
+  readonly isExecuting: boolean;
+  readonly fallbackReason: string;
 }
 
 /** The size of global data in a datacenter. Only the primary's limits have an effect. */
@@ -30,6 +33,8 @@ export const globalUsage: ServerEndpoint<object, UsageReport> = {
     isRecording: flag(8),
     historyBytes: count(9),
     historyBytesMax: count(10),
+    isExecuting: flag(11),
+    fallbackReason: text(12),
   }),
   isLeaderOnly: true,
   isRepeatable: true,

@@ -9,21 +9,22 @@ export function boundsRoutes({ gateway }: RouteContext): readonly Route[] {
     {
       path: '/v1/global/usage',
       summary:
-        'The size of global data and of its history, with the limits of the primary; 0: no limit.',
+        'The size of global data and of its history, the limits of the primary (0: no limit), and whether it executes global writes.',
       methods: {
         GET: async ({ options }) => {
           const near = await gateway.serve(globalUsage, {}, options);
           const { datacenter, primary } = near;
-          if (primary === datacenter) return json(usageView(near));
+          if (primary === datacenter) return json(usageView(near, near));
           const far = await gateway.serve(globalUsage, {}, { ...options, datacenter: primary });
-          return json(usageView(far));
+          return json(usageView(far, near));
         },
       },
     },
   ];
 }
 
-function usageView(report: UsageReport): object {
+function usageView(report: UsageReport, near: UsageReport): object {
+  const fallback = [report, near].find(({ isExecuting }) => !isExecuting);
   return {
     Primary: report.primary,
     Bytes: report.bytes,
@@ -36,5 +37,10 @@ function usageView(report: UsageReport): object {
       Bytes: report.historyBytes,
       MaxBytes: report.historyBytesMax,
     },
+    PrimaryExecutes: fallback === undefined,
+    FallbackReason:
+      fallback === undefined
+        ? ''
+        : fallback.fallbackReason || `the leader of "${fallback.datacenter}" runs an older release`,
   };
 }

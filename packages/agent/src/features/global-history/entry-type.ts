@@ -1,12 +1,10 @@
-import type { WriteOperation } from '@konsul/replicator/core';
 import type { AclDemand } from '../../request/access-rule.js';
 import type { ByteString } from '../../store/byte-string.js';
-import type { CommandFailure } from '../../store/command-failure.js';
 import type { State } from '../../store/state.js';
+import type { StateTransaction } from '../../store/state-transaction.js';
 
 /** The request to give an entry an earlier value. */
 export interface Restoration {
-  readonly state: State;
   readonly key: ByteString;
   /** The present value; undefined: the entry does not exist. */
   readonly present: Uint8Array | undefined;
@@ -15,9 +13,6 @@ export interface Restoration {
   /** Milliseconds since 1970. */
   readonly nowMs: number;
 }
-
-/** The writes of a restoration, or the reason why it is refused. */
-export type RestoringWrites = readonly WriteOperation[] | CommandFailure | undefined;
 
 /**
  * The rules for the history of one kind of global entry. In all methods, `name` is the user's text
@@ -31,6 +26,6 @@ export interface EntryType {
   readDemands(name: ByteString, values: readonly Uint8Array[]): readonly AclDemand[];
   /** Returns the value without its secrets. Kinds without secrets omit this method. */
   redact?(value: Uint8Array): Uint8Array;
-  /** Plans the writes, under the same rules as any other change of such an entry. */
-  restore(restoration: Restoration): RestoringWrites;
+  /** Runs the reducer of any other change of such an entry, and returns its result or failure. */
+  restore(transaction: StateTransaction, restoration: Restoration): unknown;
 }

@@ -1,4 +1,3 @@
-import { itemKinds } from '@konsul/replicator/core';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import { commandFailure } from '../../store/command-failure.js';
 import { demand } from '../../store/message.js';
@@ -6,10 +5,7 @@ import { ROOT_PREFIX, rootKey } from '../authority/table.js';
 import { applyChange, applyRemoval } from '../config-entries/commands.js';
 import { kindNamed } from '../config-entries/kinds.js';
 import { ENTRY_PREFIX, entryDefinitionCodec, entryKey } from '../config-entries/table.js';
-import { GlobalItems, stateReader } from '../federation/global-items.js';
-import { globalWritesOf } from '../federation/global-writes.js';
-import { globalKinds } from '../federation/kinds.js';
-import { GLOBAL_PREFIX } from '../kv/global-keys.js';
+import { GLOBAL_PREFIX, globalKeys } from '../kv/global-keys.js';
 import { deleteQuery, setQuery } from '../queries/commands.js';
 import { HIDDEN_TOKEN } from '../queries/objection.js';
 import { GLOBAL_QUERIES, globalQueryKey, queryDefinitionCodec } from '../queries/table.js';
@@ -20,14 +16,10 @@ const keyType: EntryType = {
   prefix: GLOBAL_PREFIX,
   keyOf: (name) => GLOBAL_PREFIX + name,
   readDemands: (name) => [{ resource: 'key', name: GLOBAL_PREFIX + name, access: 'read' }],
-  restore({ state, key, present, wanted }) {
-    const head = present && new GlobalItems(globalKinds, stateReader(state)).head(key);
-    const expected = head?.version;
-    if (wanted === undefined) return [{ type: 'delete', key, expected }];
-    return [
-      { type: 'set', key, kind: itemKinds.kv, value: wanted, expected: expected ?? 'absent' },
-    ];
-  },
+  restore: (transaction, { key, wanted }) =>
+    wanted === undefined
+      ? globalKeys.delete(transaction, key)
+      : globalKeys.put(transaction, key, wanted),
 };
 
 /** Splits `KIND/NAME`. */
@@ -52,14 +44,12 @@ const configType: EntryType = {
       ({ kind, name }) =>
         kindNamed(kind)?.read(name) ?? [{ resource: 'operator', name: '', access: 'read' }],
     ),
-  restore({ state, present, wanted }) {
+  restore(transaction, { present, wanted }) {
     const entry = demand(entryDefinitionCodec.decode(wanted ?? present ?? new Uint8Array(0)));
     const always = { isConditional: false, expectedIndex: 0 };
-    return globalWritesOf(state, (transaction) =>
-      wanted === undefined
-        ? applyRemoval(transaction, { ...entry, ...always })
-        : applyChange(transaction, { entry, ...always }),
-    );
+    return wanted === undefined
+      ? applyRemoval(transaction, { ...entry, ...always })
+      : applyChange(transaction, { entry, ...always });
   },
 };
 
@@ -77,15 +67,13 @@ const queryType: EntryType = {
       ? value
       : queryDefinitionCodec.encode({ ...query, token: HIDDEN_TOKEN });
   },
-  restore({ state, present, wanted }) {
+  restore(transaction, { present, wanted }) {
     const [old, query] = [present, wanted].map(
       (one) => one && demand(queryDefinitionCodec.decode(one)),
     );
-    return globalWritesOf(state, (transaction) => {
-      // A different query may have taken the name since. Delete that query first.
-      if (old !== undefined && old.id !== query?.id) deleteQuery(transaction, old);
-      return query && setQuery(transaction, { query, isNew: true, isCalledLocal: false });
-    });
+    // A different query may have taken the name since. Delete that query first.
+    if (old !== undefined && old.id !== query?.id) deleteQuery(transaction, old);
+    return query && setQuery(transaction, { query, isNew: true, isCalledLocal: false });
   },
 };
 

@@ -1,10 +1,12 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { fallbackWrites } from '../../../test/support/global-requests.js';
 import { keyWrite, PrimaryLog } from '../../../test/support/primary-log.js';
 import { writtenFormat } from '../../store/log-format.js';
 import { treeOf } from '../../store/state.js';
 import { versionTable } from '../federation/table.js';
+import { historyUndo } from './endpoints.js';
 import { EntryHistory } from './entry-history.js';
 import { globalHistoryHead } from './global-kinds.js';
 import { VALUE_BYTES_MAX } from './revisions.js';
@@ -45,9 +47,7 @@ class StampingLog extends PrimaryLog {
   }
 
   undoOf(key: string): readonly WriteOperation[] {
-    const plan = new EntryHistory(this.holder.state, key).planUndo(PREVIOUS, 0);
-    if (plan.type !== 'write') throw new Error(JSON.stringify(plan));
-    return plan.operations;
+    return fallbackWrites(historyUndo, { entry: key, ...PREVIOUS }, this.holder.state);
   }
 
   get storedBytes(): number {

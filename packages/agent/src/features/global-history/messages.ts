@@ -35,8 +35,8 @@ export interface UndoRequest extends HistoryRequest {
   /** The revision to restore. If undefined, the revision before the current one is restored. */
   readonly to: number | undefined;
   /**
-   * The undo happens only if this is the entry's current revision. If undefined, the revision in
-   * this datacenter's copy is expected.
+   * The undo happens only if this is the entry's current revision. If undefined, an undo without
+   * `to` expects the revision that this datacenter shows.
    */
   readonly expected: number | undefined;
 }

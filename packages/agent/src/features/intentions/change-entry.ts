@@ -7,37 +7,64 @@ import {
   configGet,
   type EntryQuery,
 } from '../config-entries/endpoints.js';
-import type { ConfigEntry, EntryDefinition } from '../config-entries/table.js';
+import type { ConfigEntry } from '../config-entries/table.js';
 import type { RouteContext } from '../route-context.js';
+import { type EditOutcome, editedEntry, type IntentionEdit } from './edit.js';
+import { intentionEdit, NO_FEDERATION } from './endpoints.js';
 import { INTENTIONS_KIND } from './model.js';
 
 /** Maximum number of attempts to change an entry while other callers change it, too. */
 const ATTEMPTS = 16;
 
 /**
- * Changes the config entry that contains all intentions for a destination. It does so in one step,
- * so that no other caller's intention is lost. If the entry changes meanwhile, `change` is called
- * again with the new one.
- *
- * @returns whether there was something to change.
+ * Changes one intention if a condition holds, in one step, so that no other caller's intention is
+ * lost. @returns whether the condition held.
  */
-export async function changeEntry(
+export async function editIntention(
+  context: RouteContext,
+  request: ApiRequest,
+  wanted: Pick<IntentionEdit, 'command' | 'condition'> & Partial<IntentionEdit>,
+): Promise<boolean> {
+  const edit = { expectedIndex: 0, id: '', isMoved: false, ...wanted };
+  const outcome = await context.gateway
+    .write(intentionEdit, edit, request.options)
+    .catch((error: unknown) => {
+      if (!isUnsupported(error)) throw error;
+      return changeEntry(context, request, edit);
+    });
+  if (outcome !== 'duplicate') return outcome === 'done';
+  const { source, destination } = edit.command;
+  throw new HttpError(500, `duplicate intention found: ${source} => ${destination}`);
+}
+
+/** Whether the datacenter belongs to no federation, or a server runs a release without edits. */
+function isUnsupported(error: unknown): boolean {
+  if (!(error instanceof RequestError)) return false;
+  const texts = [NO_FEDERATION, `can't find method ${intentionEdit.name}`];
+  return texts.some((text) => error.detail.endsWith(text));
+}
+
+/**
+ * Makes an edit by a check-and-set of the config entry that contains all intentions of the
+ * destination. If the entry changes meanwhile, the edit is made again on the new one.
+ */
+async function changeEntry(
   { gateway }: RouteContext,
   { options }: ApiRequest,
-  name: string,
-  change: (entry: ConfigEntry | undefined) => EntryDefinition | 'deleted' | 'unchanged',
-): Promise<boolean> {
+  edit: IntentionEdit,
+): Promise<EditOutcome> {
+  const name = edit.command.destination;
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const key = { kind: INTENTIONS_KIND, name };
     const entry = await readToChange(gateway, key, options);
-    const changed = change(entry);
-    if (changed === 'unchanged') return false;
+    const changed = editedEntry(entry, edit);
+    if (changed === 'unchanged' || changed === 'duplicate') return changed;
     const condition = { isConditional: true, expectedIndex: entry?.modifyIndex ?? 0 };
     const isDone =
       changed === 'deleted'
         ? await gateway.write(configDelete, { ...key, ...condition }, options)
         : await gateway.write(configApply, { entry: changed, ...condition }, options);
-    if (isDone) return true;
+    if (isDone) return 'done';
   }
   const subject = `the intentions of ${JSON.stringify(name)}`;
   throw new HttpError(500, `${subject} keep changing, or are in a rollout; try again`);

@@ -97,7 +97,7 @@ export function settingOf({ permissions, ...others }: IntentionDefinition): Inte
 }
 
 /** The intention in a command. */
-function definitionOf({ permissions, ...others }: Logged): IntentionDefinition {
+export function definitionOf({ permissions, ...others }: Logged): IntentionDefinition {
   const { all } = permissions;
   return { ...others, permissions: Array.isArray(all) ? all : [] };
 }

@@ -1,6 +1,12 @@
 import { defineFeature, type Feature } from '../feature.js';
 import { deleteIntention, setIntention } from './commands.js';
-import { intentionApply, intentionCheck, intentionList, intentionMatch } from './endpoints.js';
+import {
+  intentionApply,
+  intentionCheck,
+  intentionEdit,
+  intentionList,
+  intentionMatch,
+} from './endpoints.js';
 import { intentionRoutes } from './routes.js';
 
 /**
@@ -9,6 +15,6 @@ import { intentionRoutes } from './routes.js';
  */
 export const intentions: Feature = defineFeature({
   commands: [setIntention, deleteIntention],
-  endpoints: [intentionList, intentionMatch, intentionCheck, intentionApply],
+  endpoints: [intentionList, intentionMatch, intentionCheck, intentionApply, intentionEdit],
   routes: intentionRoutes,
 });

@@ -4,19 +4,12 @@ import { type ApiResponse, json, text } from '../../kit/http/api-response.js';
 import { HttpError } from '../../kit/http/http-error.js';
 import { uuidObjection } from '../../kit/http/uuid.js';
 import type { RequestOptions } from '../../request/gateway.js';
-import type { ConfigEntry } from '../config-entries/table.js';
 import type { RouteContext } from '../route-context.js';
 import { readDefinition } from './body.js';
-import { changeEntry } from './change-entry.js';
+import { editIntention } from './change-entry.js';
+import { settingOf } from './commands.js';
 import { EVERY_INTENTION, intentionList, intentionMatch } from './endpoints.js';
-import {
-  type Intention,
-  type IntentionDefinition,
-  intentionsOf,
-  WILDCARD,
-  withIntention,
-  withoutIntention,
-} from './model.js';
+import { type Intention, WILDCARD } from './model.js';
 import { intentionView } from './views.js';
 
 /**
@@ -34,10 +27,7 @@ export async function createIntention(
       throw new HttpError(400, 'SourceName and DestinationName must be set');
     },
   );
-  await changeEntry(context, request, definition.destination, (entry) => {
-    refuseDuplicate(entry, definition);
-    return withIntention(entry, definition);
-  });
+  await editIntention(context, request, { command: settingOf(definition), condition: 'new' });
   return json({ ID: definition.id });
 }
 
@@ -67,12 +57,9 @@ export async function changeIntention(
     }
     return { source: named.source === '' ? found.source : named.source, destination };
   });
-  const isThere = await changeEntry(context, request, destination, (entry) => {
-    const former = withId(entry, id);
-    if (former === undefined) return 'unchanged';
-    refuseDuplicate(entry, definition);
-    return withIntention(entry, definition, former.source);
-  });
+  const isMoved = definition.source !== found.source;
+  const edit = { command: settingOf(definition), condition: 'id', id, isMoved } as const;
+  const isThere = await editIntention(context, request, edit);
   return isThere ? json({ ID: id }) : missing();
 }
 
@@ -80,30 +67,15 @@ export async function changeIntention(
 export async function deleteById(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
   const found = await findToChange(context, request);
   if (found === undefined) return json(true);
-  await changeEntry(context, request, found.destination, (entry) => {
-    const former = withId(entry, found.id);
-    if (entry === undefined || former === undefined) return 'unchanged';
-    return withoutIntention(entry, former.source) ?? 'deleted';
-  });
+  const { id, source, destination } = found;
+  const command = { type: 'intention-delete', source, destination } as const;
+  await editIntention(context, request, { command, condition: 'id', id });
   return json(true);
 }
 
 /** The answer for a missing intention. */
 export function missing(): ApiResponse {
   return text(404, 'Intention not found');
-}
-
-function withId(entry: ConfigEntry | undefined, id: string): Intention | undefined {
-  return entry && intentionsOf(entry).find((one) => one.id === id);
-}
-
-function refuseDuplicate(
-  entry: ConfigEntry | undefined,
-  { id, source, destination }: IntentionDefinition,
-): void {
-  const known = entry === undefined ? [] : intentionsOf(entry);
-  if (!known.some((one) => one.source === source && one.id !== id)) return;
-  throw new HttpError(500, `duplicate intention found: ${source} => ${destination}`);
 }
 
 async function findById(

@@ -7,12 +7,12 @@ import { onlyDefault, record, text as textField } from '../../kit/http/json-deco
 import type { Route } from '../../kit/http/route.js';
 import { foldCase } from '../../store/byte-string.js';
 import { filterOf } from '../catalog/list-query.js';
+import type { Condition } from '../config-entries/commands.js';
 import { conditionOf } from '../config-entries/routes.js';
-import type { ConfigEntry } from '../config-entries/table.js';
 import type { RouteContext } from '../route-context.js';
 import { readDefinition, serviceName } from './body.js';
-import { changeEntry } from './change-entry.js';
-import { type Ends, settingOf } from './commands.js';
+import { editIntention } from './change-entry.js';
+import { type Ends, type IntentionCommand, settingOf } from './commands.js';
 import { defaultDecision } from './default-rule.js';
 import {
   EVERY_INTENTION,
@@ -28,13 +28,7 @@ import {
   missing,
   readIntention,
 } from './id-routes.js';
-import {
-  concerns,
-  type Intention,
-  intentionsOf,
-  withIntention,
-  withoutIntention,
-} from './model.js';
+import { concerns, type Intention } from './model.js';
 import { intentionSchema, intentionView, reasonOf } from './views.js';
 
 const authorizeBody = record({
@@ -128,33 +122,27 @@ function readExact(context: RouteContext, request: ApiRequest): Promise<ApiRespo
 }
 
 async function setExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
-  const { isConditional, expectedIndex } = conditionOf(request);
+  const condition = conditionOf(request);
   const ends = endsOf(request);
-  const definition = await readDefinition(request, '', () => ends);
-  const isDone = isConditional
-    ? await changeEntry(context, request, ends.destination, (entry) =>
-        indexOf(entry, ends) === expectedIndex ? withIntention(entry, definition) : 'unchanged',
-      )
-    : await context.gateway.write(intentionApply, settingOf(definition), request.options);
-  return json(isDone);
+  const command = settingOf(await readDefinition(request, '', () => ends));
+  return await writeExact(context, request, { ...condition, command });
 }
 
 async function deleteExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
-  const { isConditional, expectedIndex } = conditionOf(request);
-  const ends = endsOf(request);
-  const command = { type: 'intention-delete', ...ends } as const;
-  const isDone = isConditional
-    ? await changeEntry(context, request, ends.destination, (entry) => {
-        if (indexOf(entry, ends) !== expectedIndex) return 'unchanged';
-        return (entry && withoutIntention(entry, ends.source)) ?? 'deleted';
-      })
-    : await context.gateway.write(intentionApply, command, request.options);
-  return json(isDone);
+  const condition = conditionOf(request);
+  const command = { type: 'intention-delete', ...endsOf(request) } as const;
+  return await writeExact(context, request, { ...condition, command });
 }
 
-/** The `ModifyIndex` of an intention in its destination's config entry; 0 if it does not exist. */
-function indexOf(entry: ConfigEntry | undefined, { source }: Ends): number {
-  return (entry && intentionsOf(entry).find((one) => one.source === source))?.modifyIndex ?? 0;
+async function writeExact(
+  context: RouteContext,
+  request: ApiRequest,
+  { command, isConditional, expectedIndex }: Condition & { readonly command: IntentionCommand },
+): Promise<ApiResponse> {
+  const isDone = isConditional
+    ? await editIntention(context, request, { command, condition: 'index', expectedIndex })
+    : await context.gateway.write(intentionApply, command, request.options);
+  return json(isDone);
 }
 
 function answerMatch(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {

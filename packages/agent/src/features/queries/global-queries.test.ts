@@ -1,10 +1,11 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { queryWith } from '../../../test/support/definitions.js';
+import { fallbackWrites } from '../../../test/support/global-requests.js';
 import { StateLog } from '../../../test/support/state-log.js';
-import { isFailure } from '../../store/apply-entry.js';
 import { ignoredWatches } from '../../store/watch-set.js';
 import { GlobalItems, stateReader } from '../federation/global-items.js';
 import { globalKinds } from '../federation/kinds.js';
+import { isFederated } from '../federation/table.js';
 import type { SetQuery } from './commands.js';
 import { type QueryCommand, queryApply } from './endpoints.js';
 import { findQuery, queryOfId } from './find.js';
@@ -19,10 +20,10 @@ beforeEach(() => {
 
 /** Executes a command as the request path of the primary does. */
 function ask(command: QueryCommand): unknown {
-  const operations = queryApply.global?.(command, log.state);
-  if (operations === undefined) return log.apply(command);
-  if (operations === 'conflict' || isFailure(operations)) return operations;
-  return log.act({ type: 'write', claim: undefined, id: undefined, operations });
+  const isGlobal = isFederated(log.state) && queryApply.global.isGlobal?.(command, log.state);
+  if (!isGlobal) return log.apply(command);
+  const answer = log.execute(queryApply, command);
+  return answer === true ? answer : { type: 'failure', message: answer };
 }
 
 const query = (id: string, changes: Partial<QueryDefinition> = {}): QueryDefinition =>
@@ -112,9 +113,8 @@ describe('a global query from another datacenter', () => {
   });
 
   it('is refused if its name was taken first', () => {
-    const operations = queryApply.global?.({ ...creation, query: query('1') }, log.state);
+    const operations = fallbackWrites(queryApply, { ...creation, query: query('1') }, log.state);
     set('2', {});
-    if (!Array.isArray(operations)) throw new Error('not about global data');
     const late = log.act({ type: 'write', claim: undefined, id: undefined, operations });
     expect(late).toMatchObject({ value: { refusal: 'conflict' } });
     expect(found('db')).toBe('2');

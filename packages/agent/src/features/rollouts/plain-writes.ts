@@ -20,6 +20,13 @@ export const NOT_BEGUN: Pick<RolloutRecord, 'openWaveCount' | 'state' | 'reason'
   endedAtMs: 0,
 };
 
+const DRAWN_ID_LENGTH = 10;
+
+/** Derives a rollout's id from a random id, such as that of a write, whose retry gets the same one. */
+export function rolloutIdOf(drawnId: string): string {
+  return drawnId.slice(0, DRAWN_ID_LENGTH);
+}
+
 /** The operations that replace a plain write below a rollout prefix. */
 export interface Conversion {
   readonly operations: readonly WriteOperation[];

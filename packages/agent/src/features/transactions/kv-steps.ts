@@ -118,7 +118,12 @@ function checkIndex(found: KvPair | undefined, given: KvPair): readonly KvPair[]
   const name = quoted(given.key);
   if (found === undefined) return `failed to check index, key ${name} doesn't exist`;
   if (found.modifyIndex === given.modifyIndex) return withoutValue(found);
-  return `failed index check for key ${name}, current modify index ${found.modifyIndex} != ${given.modifyIndex}`;
+  return failedIndexText(given, found.modifyIndex);
+}
+
+/** The error of a `check-index` on a key that has another modify index. */
+export function failedIndexText(given: KvPair, currentIndex: number): string {
+  return `failed index check for key ${quoted(given.key)}, current modify index ${currentIndex} != ${given.modifyIndex}`;
 }
 
 function checkSession(found: KvPair | undefined, given: KvPair): readonly KvPair[] | string {

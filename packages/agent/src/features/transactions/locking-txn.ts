@@ -8,7 +8,7 @@ import type { LoggedTxn, TxnItem, TxnOperation } from './messages.js';
 import { txnError } from './txn-error.js';
 
 /** The writes to send to all datacenters for an operation on a global key. */
-export function writesOf({ verb, kv }: TxnOperation): readonly WriteOperation[] {
+function writesOf({ verb, kv }: TxnOperation): readonly WriteOperation[] {
   if (kv === undefined) return [];
   const { key, flags, value } = kv;
   switch (verb) {
@@ -48,9 +48,15 @@ export function applyLockingTxn(
     const pair = isChanged && kv !== undefined ? transaction.table(kvTable).get(kv.key) : undefined;
     return pair === undefined ? [] : [pair];
   });
+  const pairs = transaction.table(kvTable);
+  const isLast = items.map(({ kv }) => kv && kv.modifyIndex === pairs.get(kv.key)?.modifyIndex);
   transaction.undo();
   const failure = publish(transaction, operations.flatMap(writesOf), datacenter);
   if (failure !== undefined) return refuse(failure.message);
   for (const pair of locked) putLock(transaction, pair);
-  return items;
+  // A write of the same bytes left the key as it was in the first run, but it is a new version.
+  return items.map(({ kv, ...item }, at) => {
+    const modifyIndex = kv && isLast[at] ? pairs.get(kv.key)?.modifyIndex : undefined;
+    return { ...item, kv: kv && { ...kv, modifyIndex: modifyIndex ?? kv.modifyIndex } };
+  });
 }

@@ -3,14 +3,16 @@ import type { RoleAction } from '@konsul/replicator/core';
 import { describe, expect } from 'vitest';
 import { kvCommand } from '../../../test/command-arbitraries.js';
 import { type Command, encodeCommand } from '../../../test/support/commands.js';
+import { fallbackWrites } from '../../../test/support/global-requests.js';
 import { entryOf } from '../../store/command-set.js';
 import { emptyState, type State, treeOf } from '../../store/state.js';
+import { basisOf, planOf } from '../federation/requests/plan.js';
 import { versionTable } from '../federation/table.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
 import { type KvPair, kvTable } from '../kv/table.js';
 import { applyCommand } from '../state-machine.js';
 import { txnCommand } from './commands.js';
-import { answerGlobalTxn, globalTxnOf } from './global-txn.js';
+import { txnApply } from './endpoints.js';
 import { noRecord, type TxnItem, type TxnOperation } from './messages.js';
 import { TREE_COUNT_MAX } from './run.js';
 
@@ -102,6 +104,7 @@ describe('a transaction', () => {
 });
 
 describe('a transaction in a federation', () => {
+  const { global: rule } = txnApply;
   const state = founded(
     { type: 'kv-set', key: 'global/a', ...pair },
     { type: 'kv-set', key: 'own', ...pair },
@@ -109,7 +112,7 @@ describe('a transaction in a federation', () => {
 
   test('over global keys and other keys is refused', () => {
     const operations = [operation('set', 'own'), operation('set', 'global/a')];
-    expect(globalTxnOf({ operations }, state)).toBeUndefined();
+    expect(rule.isGlobal?.({ operations, datacenter: '' }, state)).toBe(false);
     const { state: after, items } = transact(state, operations, 9);
     expect(pairsOf(after)).toEqual(pairsOf(state));
     const what = `keys below "${GLOBAL_PREFIX}" belong to the federation: change them in a transaction of their own`;
@@ -121,35 +124,32 @@ describe('a transaction in a federation', () => {
     expect(pairsOf(after).map(({ key }) => key)).toEqual(['global/a']);
   });
 
-  test('over global keys only is sent to the primary, with the data that it found here as conditions', () => {
+  test('over global keys only is sent by the fallback with the data that it found here as conditions', () => {
     const operations = [
       operation('cas', 'global/a', { modifyIndex: 1 }),
       operation('get', 'global/a'),
       operation('check-not-exists', 'global/b'),
       operation('delete-tree', 'global/c/'),
     ];
-    expect(globalTxnOf({ operations }, state)).toMatchObject([
+    const request = { operations, datacenter: '' };
+    expect(fallbackWrites(txnApply, request, state)).toMatchObject([
       { type: 'check', key: 'global/a', expected: { run: 'a'.repeat(16), index: 3 } },
       { type: 'check', key: 'global/b', expected: 'absent' },
-      { type: 'set', key: 'global/a' },
       { type: 'delete-prefix', prefix: 'global/c/' },
+      { type: 'set', key: 'global/a' },
     ]);
-    const after = founded(
-      { type: 'kv-set', key: 'x', ...pair },
-      { type: 'kv-set', key: 'global/a', ...pair },
-    );
-    const written = answerGlobalTxn({ operations }, { before: state, after, isDone: true });
-    expect(written.map(({ kv }) => kv?.modifyIndex)).toEqual([2, 2]);
-    const refused = answerGlobalTxn({ operations }, { before: state, after, isDone: false });
-    expect(refused).toMatchObject([{ error: { operationIndex: 0 } }]);
+    const basis = { ...basisOf(rule, request, state), index: 9, nowMs: 0 };
+    const written = { kv: { key: 'global/a', modifyIndex: 9 } };
+    expect(planOf(rule, request, basis).response).toMatchObject([written, written]);
   });
 
-  test('whose condition fails here is not sent, and the answer names the condition', () => {
+  test('whose condition fails writes nothing, and the answer names the condition', () => {
     const operations = [operation('set', 'global/b'), operation('get', 'global/none')];
-    expect(globalTxnOf({ operations }, state)).toBe('conflict');
-    expect(
-      answerGlobalTxn({ operations }, { before: state, after: state, isDone: false }),
-    ).toMatchObject([{ error: { operationIndex: 1, what: 'key "global/none" doesn\'t exist' } }]);
+    const request = { operations, datacenter: '' };
+    expect(planOf(rule, request, { ...basisOf(rule, request, state), nowMs: 0 })).toEqual({
+      response: [{ error: { operationIndex: 1, what: 'key "global/none" doesn\'t exist' } }],
+      operations: [],
+    });
   });
 
   test('that locks keys must go to the primary, and all datacenters get its writes', () => {
@@ -172,7 +172,7 @@ describe('a transaction in a federation', () => {
       operation('set', 'global/b', pair),
       operation('delete', 'global/old'),
     ];
-    expect(globalTxnOf({ operations }, primary)).toBeUndefined();
+    expect(rule.isGlobal?.({ operations, datacenter: '' }, primary)).toBe(false);
     const { state: after, items } = transact(primary, operations, 9);
     expect(items.every(({ error }) => error === undefined)).toBe(true);
     expect(pairsOf(after)).toMatchObject([

@@ -5,8 +5,9 @@ import { entryOf } from '../../../store/command-set.js';
 import { treeOf } from '../../../store/state.js';
 import { primaryOfTokens } from '../../federation/server/federation-report.js';
 import { type GlobalLog, writeEverywhere } from '../../federation/server/write-everywhere.js';
-import { type BootstrapResult, bootstrapAcl, noteBootstrap } from '../bootstrap-commands.js';
+import { type BootstrapResult, noteBootstrap } from '../bootstrap-commands.js';
 import type { TokenDefinition } from '../model.js';
+import { bootstrapWrite } from '../own-writes.js';
 import { bootstrapTable } from '../table.js';
 
 /**
@@ -42,7 +43,7 @@ export async function bootstrap(
   }
   const last = treeOf(holder.state, bootstrapTable).get('')?.resetIndex;
   if (last === undefined)
-    return await writeEverywhere(options, bootstrapAcl, { token, resetIndex: 0 });
+    return await writeEverywhere(options, bootstrapWrite, { token, resetIndex: 0 });
   const path = dataDirectory === undefined ? undefined : join(dataDirectory, RESET_FILE);
   const text = path && (await disk.readFile(path).then(decodeText, () => undefined));
   if (path === undefined || text === undefined) return { token: undefined, resetIndex: last };
@@ -55,7 +56,7 @@ export async function bootstrap(
   // backup can bring back the log index that the file names.
   await disk.remove(path);
   logger.warn('making another bootstrap token, as the reset file allows', { path });
-  const made = await writeEverywhere(options, bootstrapAcl, { token, resetIndex });
+  const made = await writeEverywhere(options, bootstrapWrite, { token, resetIndex });
   // In a federation, the token is written as global data, which does not record the log index of
   // the bootstrap. Record a new index separately in that case. Otherwise a reset file with the old
   // index would allow yet another bootstrap.

@@ -6,7 +6,7 @@ import type { StateHolder } from '../../../store/state-holder.js';
 import { primaryOfTokens } from '../../federation/server/federation-report.js';
 import { type GlobalLog, writeEverywhere } from '../../federation/server/write-everywhere.js';
 import { roleOf } from '../../federation/table.js';
-import { ensureBuiltIns } from '../bootstrap-commands.js';
+import { builtInsWrite, reapingWrite } from '../own-writes.js';
 import { reapTokens } from '../token-commands.js';
 import { agentToken, expiredTokens, initialToken, missingBuiltIns } from '../upkeep.js';
 
@@ -99,7 +99,7 @@ export class AclKeeper {
     ];
     const missing = missingBuiltIns(holder.state, configured);
     if (missing === undefined) return;
-    await writeEverywhere(this.#options, ensureBuiltIns, missing);
+    await writeEverywhere(this.#options, builtInsWrite, missing);
     const policies = missing.policies.map(({ name }) => name);
     const accessorIds = missing.tokens.map(({ accessorId }) => accessorId);
     logger.info('built-in policies and tokens written', { policies, accessorIds });
@@ -119,7 +119,7 @@ export class AclKeeper {
         if (accessorIds.length === 0 || !this.#work.isLeading) break;
         const input = { accessorIds, nowMs };
         if (isLocal) await this.#options.consensus.propose(entryOf(reapTokens, input));
-        else await writeEverywhere(this.#options, reapTokens, input);
+        else await writeEverywhere(this.#options, reapingWrite, input);
       }
     }
   }

@@ -25,6 +25,7 @@ import { acceptsAnyAudience, claimsProblem, identityOfClaims } from '../proof/cl
 import { type Identity, identityOfAccount, selectorSchema } from '../proof/identity.js';
 import { type MethodConfig, readMethodConfig } from '../proof/method-config.js';
 import { authMethodTable, bindingRuleTable, methodKey } from '../table.js';
+import { loginWrite } from '../token-writes.js';
 import { reviewedAccount } from './account-review.js';
 import { createFetchDocument, DocumentError, type FetchDocument } from './fetch-document.js';
 import { signedClaims } from './jwt-proof.js';
@@ -112,7 +113,7 @@ export class LoginDesk {
       expirationTimeMs: method.maxTokenTtlMs === 0 ? 0 : nowMs + method.maxTokenTtlMs,
     };
     const input = { token, methodIndex: method.modifyIndex };
-    if (!token.isLocal) return await writeEverywhere(this.#options, loginToken, input);
+    if (!token.isLocal) return await writeEverywhere(this.#options, loginWrite, input);
     const result = await this.#options.consensus.propose(entryOf(loginToken, input));
     if (result.type === 'value') return result.value as AclToken;
     const reason = result.type === 'failure' ? result.message : 'the leader does not know logins';

@@ -1,4 +1,3 @@
-import type { WriteOperation } from '@konsul/replicator/core';
 import { type Clock, type Logger, type Rng, randomUuid } from '@konsul/runtime';
 import type { KeyedCertificate } from '../../../certificates/agent-certificates.js';
 import { withLibrary } from '../../../certificates/load-library.js';
@@ -6,24 +5,16 @@ import { createRepeater, type Repeater } from '../../../cluster/repeater.js';
 import type { AgentConfig } from '../../../config/agent-config.js';
 import type { RequestGateway } from '../../../request/gateway.js';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalWriteReceipt } from '../../../request/server-role.js';
-import { isFailure } from '../../../store/apply-entry.js';
 import type { CommandResult } from '../../../store/command-result.js';
 import { entryOf } from '../../../store/command-set.js';
 import { type State, treeOf } from '../../../store/state.js';
-import type { StateTransaction } from '../../../store/state-transaction.js';
-import { globalWritesOf } from '../../federation/global-writes.js';
-import { roleOf } from '../../federation/table.js';
-import {
-  activateRoot,
-  applyForgetting,
-  applyRoot,
-  configureAuthority,
-  forgetRoots,
-  replaceSigner,
-} from '../commands.js';
+import type { OwnWrite } from '../../federation/requests/own-write.js';
+import { accepted, type GlobalLog } from '../../federation/server/write-everywhere.js';
+import { isFederated, roleOf } from '../../federation/table.js';
+import { activateRoot, configureAuthority, forgetRoots, replaceSigner } from '../commands.js';
 import { caFound } from '../endpoints.js';
 import type { AuthorityChange, SigningRequest } from '../messages.js';
+import { forgettingWrite, rootWrite } from '../own-writes.js';
 import {
   authoritySettings,
   defaultAuthority,
@@ -52,7 +43,7 @@ export interface AuthorityOptions {
   /** Proposes an entry to the datacenter's own log. */
   readonly propose: (entry: Uint8Array) => Promise<CommandResult>;
   /** Writes data that all datacenters of a federation share. */
-  readonly writeGlobally: (operations: readonly WriteOperation[]) => Promise<GlobalWriteReceipt>;
+  readonly writeGlobally: GlobalLog['writeGlobally'];
   readonly clock: Clock;
   readonly rng: Rng;
   readonly logger: Logger;
@@ -277,7 +268,7 @@ export class Authority {
     const signer = treeOf(state, signerTable).get('');
     const made = await makeRoot(wanted, { signer, roots: trustedRoots(state) }, atMs);
     const input = { ...made, formerId: former?.id ?? '', atMs };
-    const isShared = await this.#share((transaction) => applyRoot(transaction, input));
+    const isShared = await this.#share(rootWrite, input);
     await this.#commit(
       isShared ? entryOf(replaceSigner, made.signer) : entryOf(activateRoot, input),
     );
@@ -304,7 +295,7 @@ export class Authority {
       .filter(({ isActive, replacedAtMs }) => !isActive && replacedAtMs < endMs)
       .map(({ id }) => id);
     if (ids.length === 0) return;
-    const isShared = await this.#share((transaction) => applyForgetting(transaction, { ids }));
+    const isShared = await this.#share(forgettingWrite, { ids });
     if (!isShared) await this.#commit(entryOf(forgetRoots, { ids }));
   }
 
@@ -329,12 +320,9 @@ export class Authority {
    * Writes a change of the roots as global data, which reaches all datacenters.
    * @returns false, without writing anything, if there is no federation.
    */
-  async #share(change: (transaction: StateTransaction) => unknown): Promise<boolean> {
-    const writes = globalWritesOf(this.#options.state(), change);
-    if (writes === undefined) return false;
-    if (isFailure(writes)) throw new RequestError('INTERNAL', writes.message);
-    const { isDone } = await this.#options.writeGlobally(writes);
-    if (!isDone) throw new RequestError('INTERNAL', 'the roots were changed at the same time');
+  async #share<Input, Value>(write: OwnWrite<Input, Value>, input: Input): Promise<boolean> {
+    if (!isFederated(this.#options.state())) return false;
+    accepted((await this.#options.writeGlobally(write, input)).answer);
     return true;
   }
 

@@ -4,7 +4,7 @@ import type { AgentConfig } from '../../../config/agent-config.js';
 import { treeOf } from '../../../store/state.js';
 import { primaryOfTokens } from '../../federation/server/federation-report.js';
 import { type GlobalLog, writeEverywhere } from '../../federation/server/write-everywhere.js';
-import { setEntry } from '../commands.js';
+import { firstEntryWrite } from '../own-writes.js';
 import { configTable, entryKey } from '../table.js';
 import { firstEntries } from './first-entry-rule.js';
 
@@ -68,7 +68,7 @@ export class FirstEntries {
       if (!this.#isDue) return;
       const { kind, name } = entry;
       if (treeOf(holder.state, configTable).get(entryKey(kind, name)) !== undefined) continue;
-      const isWritten = await writeEverywhere(this.#options, setEntry, {
+      const isWritten = await writeEverywhere(this.#options, firstEntryWrite, {
         entry,
         isConditional: true,
         expectedIndex: 0,

@@ -32,6 +32,10 @@ const BATCH_BYTES = 262_144;
 /** Time between two scans for undecoded items that have become decodable. */
 const READ_INTERVAL_MS = 5000;
 
+const KINDS_BY_FORMAT: readonly (readonly GlobalKind[])[] = [
+  ...new Set(globalKinds.map(({ format }) => format).sort((one, other) => one - other)),
+].map((format) => globalKinds.filter((kind) => kind.format === format));
+
 export interface FederationUpkeepOptions {
   readonly context: PoolContext;
   readonly consensus: Consensus;
@@ -114,9 +118,13 @@ export class FederationUpkeep {
   async #readKept(): Promise<void> {
     const { holder, replicator, context } = this.#options;
     if (replicator() === undefined) return;
-    for await (const readKeys of readableKeys(holder.state, globalKinds, paceOf(context.clock))) {
-      if (replicator() === undefined) return;
-      await this.#propose([], { readKeys });
+    const pace = paceOf(context.clock);
+    // Decode older formats first, and apart: the log may still refuse a newer one.
+    for (const kinds of KINDS_BY_FORMAT) {
+      for await (const readKeys of readableKeys(holder.state, kinds, pace)) {
+        if (replicator() === undefined) return;
+        await this.#propose([], { readKeys });
+      }
     }
   }
 

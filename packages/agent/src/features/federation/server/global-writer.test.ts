@@ -3,8 +3,8 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { RequestError } from '../../../request/request-error.js';
-import type { GlobalWriteReceipt } from '../../../request/server-role.js';
 import type { GlobalWriteResult } from '../messages.js';
+import type { GlobalWriteReceipt } from './global-writer.js';
 import { type GlobalWriteRequest, GlobalWriter } from './global-writer.js';
 
 const HOLD_TIMEOUT_MS = 7000;
@@ -113,5 +113,9 @@ describe('a global write that was certainly not executed', () => {
 test("a write is reported as pending if the caller's datacenter does not hold it yet", async () => {
   isHeld = false;
   answers = [{ refusal: '', run: 'r', index: 9 }];
-  await expect(write()).resolves.toEqual({ isDone: true, isHeld: false });
+  await expect(write()).resolves.toEqual({
+    isDone: true,
+    isHeld: false,
+    version: { run: 'r', index: 9 },
+  });
 });

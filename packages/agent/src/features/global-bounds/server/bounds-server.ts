@@ -103,10 +103,11 @@ class LeaderMeter {
 }
 
 function reportOf(
-  { context: { config }, holder: { state } }: ServerParts,
+  { context: { config }, holder: { state }, use }: ServerParts,
   usage: Usage,
 ): UsageReport {
   const { maxBytes, maxItems, writesPerSecond, historyBytes } = config.globalData;
+  const reason = use(federationServer).fallbackReason();
   return {
     ...usage,
     ...{ maxBytes, maxItems, writesPerSecond },
@@ -115,5 +116,7 @@ function reportOf(
     isRecording: treeOf(state, headTable).size > 0,
     historyBytes: treeOf(state, historySizeTable).get('')?.bytes ?? 0,
     historyBytesMax: historyBytes,
+    isExecuting: reason === undefined,
+    fallbackReason: reason ?? '',
   };
 }

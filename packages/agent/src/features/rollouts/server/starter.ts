@@ -8,13 +8,19 @@ import type { AdmittedWrite, PassingWrite, WriteGate } from '../../federation/se
 import { roleOf } from '../../federation/table.js';
 import { quotaRefusal, rolloutGrowth } from '../../global-bounds/usage.js';
 import { changesOf } from '../changes.js';
-import { activeRollouts, claimOn, claimText, rolloutIn, targetsOf } from '../claims.js';
+import { rolloutIn } from '../claims.js';
 import { quoteKey } from '../item-types.js';
 import { HOLD_MS_DEFAULT } from '../limits.js';
 import type { Overview, PrefixRequest, StartRequest } from '../messages.js';
 import { type RolloutRecord, type Schedule, withoutValues } from '../model.js';
 import { objectionToWrite } from '../objections.js';
-import { convertWrite, NOT_BEGUN, type Origin, stagedObjection } from '../plain-writes.js';
+import {
+  convertWrite,
+  NOT_BEGUN,
+  type Origin,
+  rolloutIdOf,
+  stagedObjection,
+} from '../plain-writes.js';
 import { allPrefixes, prefixOver, settingProblem } from '../prefixes.js';
 import { findRollout, startOperations } from '../records.js';
 import type { DatacenterReport } from '../reports.js';
@@ -25,7 +31,6 @@ import type { RolloutParts } from './rollout-parts.js';
 import type { Surveyor } from './surveyor.js';
 
 const ID = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
-const DRAWN_ID_LENGTH = 10;
 const DESCRIPTION_LENGTH_MAX = 512;
 
 /** Starts rollouts: on request, and for plain writes below rollout prefixes. */
@@ -44,7 +49,7 @@ export class Starter implements WriteGate {
    */
   async start(request: StartRequest, token: string): Promise<Overview> {
     const { holder, context, federation } = this.#parts;
-    const id = request.id || drawId(context.rng).slice(0, DRAWN_ID_LENGTH);
+    const id = request.id || rolloutIdOf(drawId(context.rng));
     const origin = { ...this.#originOf(id, token), description: request.description };
     const rollout = planRollout(holder.state, request, origin);
     const reports = await this.#survey(request);
@@ -93,9 +98,7 @@ export class Starter implements WriteGate {
     // in the history of the items.
     const reverted = write.operations.map(rolloutIn).find((one) => one?.state === 'reverted');
     if (reverted !== undefined) return { operations: write.operations, rolloutId: reverted.id };
-    // Derive the rollout's id from the write's id, so that a retry of the write gets the same
-    // answer.
-    const originOf = (): Origin => this.#originOf(write.id.slice(0, DRAWN_ID_LENGTH), write.token);
+    const originOf = (): Origin => this.#originOf(rolloutIdOf(write.id), write.token);
     const conversion = convertWrite(this.#parts.holder.state, write.operations, originOf);
     if (typeof conversion === 'string') throw new RequestError('INVALID', conversion);
     return conversion;
@@ -148,11 +151,6 @@ function planRollout(state: State, request: StartRequest, origin: Origin): Rollo
   if (findRollout(state, origin.id) !== undefined) refuse(`rollout "${origin.id}" exists already`);
   const operations = operationsOf(request.writes, state);
   if (typeof operations === 'string') throw new RequestError('INVALID', operations);
-  // Check for conflicts with active rollouts before dropping unchanged items: another rollout may
-  // be about to change those.
-  const active = activeRollouts(stateReader(state));
-  const [claim] = targetsOf(operations).flatMap((target) => claimOn(active, target) ?? []);
-  refuse(claim && claimText(claim));
   const changes = changesOf(state, operations);
   if (typeof changes === 'string') throw new RequestError('INVALID', changes);
   if (changes.length === 0) refuse('the rollout would change nothing');

@@ -7,7 +7,7 @@ import type { JsonView } from '../../json-view.js';
 /** `global usage`. */
 export const globalUsage: CliCommand = {
   usage: '[options]',
-  help: 'Shows the size of global data and of its history, with the limits that the primary datacenter applies.',
+  help: 'Shows the size of global data and of its history, with the limits that the primary datacenter applies, and whether it executes global writes.',
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
@@ -33,6 +33,10 @@ export const globalUsage: CliCommand = {
         ],
       ]),
     );
+    // An agent of an older release says nothing about the write path.
+    const reason = usage.field('FallbackReason').text();
+    if (usage.field('PrimaryExecutes').isTrue()) say('Global writes are executed by the primary.');
+    else if (reason !== '') say(`Global writes are planned in the caller's datacenter: ${reason}.`);
     return 0;
   },
 };

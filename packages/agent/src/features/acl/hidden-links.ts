@@ -1,0 +1,64 @@
+import { tableKey } from '../../store/byte-string.js';
+import { type CommandFailure, commandFailure } from '../../store/command-failure.js';
+import { demand } from '../../store/message.js';
+import { type State, treeOf } from '../../store/state.js';
+import { stagedTable } from '../federation/table.js';
+import { policiesOf, rolesOf } from './lookup.js';
+import type { AclLink } from './model.js';
+import { policyDefinitionCodec, policyKey, roleDefinitionCodec, roleKey } from './table.js';
+
+/** The two kinds of objects that tokens and roles link. */
+export type LinkKind = 'policy' | 'role';
+
+const kinds = {
+  policy: { keyOf: policyKey, lookup: policiesOf, codec: policyDefinitionCodec },
+  role: { keyOf: roleKey, lookup: rolesOf, codec: roleDefinitionCodec },
+} as const;
+
+/**
+ * Finds a policy or role that the federation has, but that a rollout hides here because it is about
+ * to delete it. Links to it must survive, since the rollout may be aborted.
+ */
+export function hiddenTarget(
+  state: State,
+  kind: LinkKind,
+  id: string,
+): { readonly name: string; readonly rolloutId: string } | undefined {
+  const { keyOf, lookup, codec } = kinds[kind];
+  const staged = treeOf(state, stagedTable).get(keyOf(id));
+  if (staged === undefined || staged.isAbsent || lookup(state).byId(id) !== undefined) {
+    return undefined;
+  }
+  return {
+    name: demand<{ name: string }>(codec.decode(staged.value)).name,
+    rolloutId: staged.owner,
+  };
+}
+
+/** Refuses an update that leaves out a link to a hidden object: its caller may not have seen it. */
+export function droppedLink(
+  state: State,
+  links: {
+    readonly kind: LinkKind;
+    readonly held: readonly AclLink[] | undefined;
+    readonly wanted: readonly AclLink[];
+  },
+): CommandFailure | undefined {
+  const { kind, held = [], wanted } = links;
+  for (const { id } of held) {
+    const hidden = hiddenTarget(state, kind, id);
+    if (hidden === undefined) continue;
+    const isSame = (link: AclLink): boolean =>
+      link.id === ''
+        ? tableKey(link.name) === tableKey(hidden.name)
+        : tableKey(link.id) === tableKey(id);
+    if (wanted.some(isSame)) continue;
+    const target = `the linked ${kind} ${JSON.stringify(hidden.name)}`;
+    const advice = 'keep the link, or wait for the end of the rollout';
+    return commandFailure(
+      'INVALID',
+      `rollout "${hidden.rolloutId}" is deleting ${target}: ${advice}`,
+    );
+  }
+  return undefined;
+}

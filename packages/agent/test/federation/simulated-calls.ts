@@ -1,0 +1,124 @@
+import { expect } from 'vitest';
+import {
+  type ApiAnswer,
+  type FederationOptions,
+  type SimulatedFederation,
+  simulateFederation,
+} from '../../src/testing/index.js';
+
+/** The two ways of a global write: the primary executes it, or the caller's datacenter plans it. */
+export const WRITE_PATHS = ['executed', 'fallback'] as const;
+export type WritePath = (typeof WRITE_PATHS)[number];
+
+/** A key as a read shows it. */
+export interface ShownKey {
+  readonly value: string;
+  readonly index: number;
+}
+
+/** Calls the HTTP API of one datacenter of a simulated federation. */
+export class DatacenterCalls {
+  readonly name: string;
+  readonly #federation: SimulatedFederation;
+  readonly #token: string;
+
+  constructor(federation: SimulatedFederation, name: string, token: string = federation.token) {
+    this.name = name;
+    this.#federation = federation;
+    this.#token = token;
+  }
+
+  as(token: string): DatacenterCalls {
+    return new DatacenterCalls(this.#federation, this.name, token);
+  }
+
+  /** Sends a request such as `PUT kv/a`. */
+  ask(line: string, body?: string | object): Promise<ApiAnswer> {
+    const [method = '', path = ''] = line.split(' ');
+    const options = { token: this.#token, ...(body === undefined ? {} : { body }) };
+    return this.#federation.agent(this.name).request(method, `/v1/${path}`, options);
+  }
+
+  /** Sends a request that must succeed. @returns the JSON of its answer, if it has one. */
+  async ok<Answer = unknown>(line: string, body?: string | object): Promise<Answer> {
+    const { status, text } = await this.ask(line, body);
+    expect(status, `${this.name}: ${line}: ${text}`).toBe(200);
+    return (text === '' ? undefined : JSON.parse(text)) as Answer;
+  }
+
+  async key(key: string): Promise<ShownKey | undefined> {
+    const answer = await this.ask(`GET kv/${key}`);
+    if (answer.status === 404) return undefined;
+    const [pair] = answer.json() as [{ Value: string | null; ModifyIndex: number }];
+    return { value: Buffer.from(pair.Value ?? '', 'base64').toString(), index: pair.ModifyIndex };
+  }
+
+  /** The actions of a destination's intentions, by source. */
+  async intentions(destination: string): Promise<Record<string, string>> {
+    const all = await this.ok<Record<string, string>[]>('GET connect/intentions');
+    const own = all.filter((one) => one['DestinationName'] === destination);
+    return Object.fromEntries(own.map((one) => [one['SourceName'], one['Action']]));
+  }
+}
+
+/** A running federation, whose primary is dc1. */
+export interface Scenario {
+  readonly federation: SimulatedFederation;
+  readonly dc1: DatacenterCalls;
+  readonly dc2: DatacenterCalls;
+  /** Exists only if the options name it. */
+  readonly dc3: DatacenterCalls;
+  /** Waits on virtual time, for at most a minute, until a condition holds. */
+  until(condition: () => Promise<boolean>): Promise<void>;
+  /** Runs `work` while nothing gets from the primary to dc2. */
+  whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
+}
+
+/** Runs a test in a federation of two datacenters, unless the options name others. */
+export async function inFederation(
+  options: Partial<FederationOptions> & { readonly path?: WritePath },
+  play: (scenario: Scenario) => Promise<void>,
+): Promise<void> {
+  const { path, config, ...others } = options;
+  const setting = path === 'fallback' ? 'global_data { primary_executes = "off" }' : '';
+  const federation = await simulateFederation({
+    seed: 1,
+    datacenters: ['dc1', 'dc2'],
+    ...others,
+    config: (agent) => `${agent.isServer ? setting : ''}\n${config?.(agent) ?? ''}`,
+  });
+  const calls = (name: string): DatacenterCalls => new DatacenterCalls(federation, name);
+  const scenario: Scenario = {
+    federation,
+    dc1: calls('dc1'),
+    dc2: calls('dc2'),
+    dc3: calls('dc3'),
+    async until(condition) {
+      for (let count = 0; !(await condition()); count += 1) {
+        if (count === 600) throw new Error(`a minute has passed without ${condition}`);
+        await federation.sleep(100);
+      }
+    },
+    async whileDc2Lags(work) {
+      const heal = federation.world.block(federation.namesIn('dc1'), federation.namesIn('dc2'));
+      try {
+        return await work();
+      } finally {
+        heal();
+      }
+    },
+  };
+  await federation.run(() => play(scenario));
+}
+
+/** An operation of a transaction on a key. */
+export function kvOperation(
+  verb: string,
+  key: string,
+  more: { value?: string; index?: number } = {},
+): object {
+  const { value = '', index = 0 } = more;
+  return {
+    KV: { Verb: verb, Key: key, Value: Buffer.from(value).toString('base64'), Index: index },
+  };
+}
