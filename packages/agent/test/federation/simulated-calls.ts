@@ -1,12 +1,10 @@
 import { expect } from 'vitest';
-import type { State } from '../../src/store/state.js';
 import {
   type ApiAnswer,
   type FederationOptions,
   type SimulatedFederation,
   simulateFederation,
 } from '../../src/testing/index.js';
-import { stateOfBackup } from '../support/backup-state.js';
 
 /** The two ways of a global write: the primary executes it, or the caller's datacenter plans it. */
 export const WRITE_PATHS = ['executed', 'fallback'] as const;
@@ -55,11 +53,6 @@ export class DatacenterCalls {
     return { value: Buffer.from(pair.Value ?? '', 'base64').toString(), index: pair.ModifyIndex };
   }
 
-  /** The replicated state of the datacenter. */
-  async state(): Promise<State> {
-    return stateOfBackup((await this.ask('GET snapshot')).bytes);
-  }
-
   /** The actions of a destination's intentions, by source. */
   async intentions(destination: string): Promise<Record<string, string>> {
     const all = await this.ok<Record<string, string>[]>('GET connect/intentions');
@@ -77,25 +70,15 @@ export interface Scenario {
   readonly dc3: DatacenterCalls;
   /** Waits on virtual time, for at most a minute, until a condition holds. */
   until(condition: () => Promise<boolean>): Promise<void>;
-  /** Waits until dc2 holds all that dc1 holds. */
-  level(): Promise<void>;
   /** Runs `work` while nothing gets from the primary to dc2. */
   whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
 }
 
-type ScenarioOptions = Partial<FederationOptions> & { readonly path?: WritePath };
-
-/** Runs a test in a federation of its own. */
+/** Runs a test in a federation of two datacenters, unless the options name others. */
 export async function inFederation(
-  options: ScenarioOptions,
+  options: Partial<FederationOptions> & { readonly path?: WritePath },
   play: (scenario: Scenario) => Promise<void>,
 ): Promise<void> {
-  const scenario = await startScenario(options);
-  await scenario.federation.run(() => play(scenario));
-}
-
-/** Starts a federation of two datacenters, unless the options name others. */
-export async function startScenario(options: ScenarioOptions = {}): Promise<Scenario> {
   const { path, config, ...others } = options;
   const setting = path === 'fallback' ? 'global_data { primary_executes = "off" }' : '';
   const federation = await simulateFederation({
@@ -105,7 +88,7 @@ export async function startScenario(options: ScenarioOptions = {}): Promise<Scen
     config: (agent) => `${agent.isServer ? setting : ''}\n${config?.(agent) ?? ''}`,
   });
   const calls = (name: string): DatacenterCalls => new DatacenterCalls(federation, name);
-  return {
+  const scenario: Scenario = {
     federation,
     dc1: calls('dc1'),
     dc2: calls('dc2'),
@@ -113,15 +96,6 @@ export async function startScenario(options: ScenarioOptions = {}): Promise<Scen
     async until(condition) {
       for (let count = 0; !(await condition()); count += 1) {
         if (count === 600) throw new Error(`a minute has passed without ${condition}`);
-        await federation.sleep(100);
-      }
-    },
-    async level() {
-      // A write is answered without `pending` once its datacenter holds it, and all before it.
-      for (;;) {
-        const body = `${federation.world.clock.nowMs()}`;
-        const { status, headers } = await calls('dc2').ask('PUT kv/global/level', body);
-        if (status === 200 && headers['x-konsul-global-write'] === undefined) return;
         await federation.sleep(100);
       }
     },
@@ -134,6 +108,7 @@ export async function startScenario(options: ScenarioOptions = {}): Promise<Scen
       }
     },
   };
+  await federation.run(() => play(scenario));
 }
 
 /** An operation of a transaction on a key. */

@@ -16,7 +16,7 @@ export { headIn, headOf, headsIn } from './item-head.js';
 export { ItemIndex } from './item-index.js';
 export type { Line, Run } from './line.js';
 export { compareVersions, covers, LINE_LENGTH_MAX, levelOf, uniteLines } from './line.js';
-export { newestLostWrite } from './lost-deletions.js';
+export { hasForeignCopy, newestLostWrite } from './lost-deletions.js';
 export type { PullStep } from './make-pull.js';
 export { makePull } from './make-pull.js';
 export type {

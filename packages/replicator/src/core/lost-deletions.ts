@@ -4,19 +4,17 @@ import { covers, type Line, placeOf } from './line.js';
 import type { Version } from './version.js';
 
 /**
- * The newest write in a datacenter's history that its source never received. A key that the
- * datacenter lacks may have been deleted by such a write.
- *
- * @returns undefined if the source has all its writes. Also undefined if the datacenter has begun
- * to copy a history that the source does not know, since that copy may have removed the key.
+ * Whether a datacenter has begun to copy a history that its present source does not know. A key
+ * that it lacks may then have been removed by that copy, and not by a write.
  */
+export function hasForeignCopy(own: Line, source: Line): boolean {
+  return own.some(({ run, end }) => end === 0 && placeOf(source, run) < 0);
+}
+
+/** The newest write in a datacenter's history that its source never received, if there is one. */
 export function newestLostWrite(own: Line, source: Line): Version | undefined {
-  let newest: Version | undefined;
-  for (const { run, end } of own) {
-    if (end === 0 && placeOf(source, run) < 0) return undefined;
-    if (end > 0 && !covers(source, { run, index: end })) newest = { run, index: end };
-  }
-  return newest;
+  const ends = own.map(({ run, end }) => ({ run, index: end }));
+  return ends.filter((end) => end.index > 0 && !covers(source, end)).at(-1);
 }
 
 /**
@@ -33,7 +31,7 @@ export function withLostDeletions(
   own: { readonly line: Line; readonly items: ItemReader },
 ): readonly Item[] {
   const version = newestLostWrite(own.line, source);
-  if (version === undefined) return items;
+  if (version === undefined || hasForeignCopy(own.line, source)) return items;
   const isDeletedHere = (item: Item): boolean =>
     item.value !== undefined &&
     covers(own.line, item.version) &&

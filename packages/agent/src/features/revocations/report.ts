@@ -1,4 +1,11 @@
-import { covers, type Item, newestLostWrite, type TakeOver } from '@konsul/replicator/core';
+import {
+  covers,
+  hasForeignCopy,
+  type Item,
+  newestLostWrite,
+  type TakeOver,
+  type Version,
+} from '@konsul/replicator/core';
 import type { ByteString } from '../../store/byte-string.js';
 import type { State } from '../../store/state.js';
 import { GLOBAL_POLICIES, GLOBAL_ROLES, GLOBAL_TOKENS } from '../acl/table.js';
@@ -14,34 +21,38 @@ const ACCESS_PREFIXES = [GLOBAL_TOKENS, GLOBAL_POLICIES, GLOBAL_ROLES, INTENTION
 const REPORT_BYTES = 262_144;
 
 /**
- * Lists the access rules in which an answer of the primary would undo writes that the primary never
- * received. The list is empty unless another datacenter was promoted without those writes.
+ * Lists the access rules in which an answer of the primary may undo writes of this datacenter. In
+ * ordinary replication the list is empty.
  */
 export function reportsBefore(state: State, answer: TakeOver): readonly RevocationReport[] {
   const { line } = roleOf(state);
   const reader = stateReader(state);
   const items = new GlobalItems(globalKinds, reader);
   const applied = line.flatMap(({ run, end }) => (end > 0 ? [{ run, index: end }] : []));
-  const mayHaveDeleted = newestLostWrite(line, answer.line) !== undefined;
-  const isUndone = (key: ByteString, theirs: Item | undefined): boolean => {
+  const isWhole = applied.length > 0 && !hasForeignCopy(line, answer.line);
+  const hasLostWrites = newestLostWrite(line, answer.line) !== undefined;
+  // A version of another run is older than the membership, or comes from an unfinished copy.
+  const isLost = (version: Version): boolean =>
+    !covers(answer.line, version) && applied.some(({ run }) => run === version.run);
+  const isReported = (key: ByteString, theirs: Item | undefined): boolean => {
     if (!ACCESS_PREFIXES.some((prefix) => key.startsWith(prefix))) return false;
-    const isThere = theirs?.value !== undefined;
-    const isKnown = isThere && covers(line, theirs.version);
-    // Intentions are merged source by source. Any other item stays as the primary has changed it.
-    if (!isKnown && !key.startsWith(INTENTIONS_PREFIX)) return false;
-    const version = items.head(key)?.version;
-    if (version === undefined) return isThere && mayHaveDeleted;
-    // An item of another run is older than the membership, or comes from an unfinished copy.
-    return !covers(answer.line, version) && applied.some(({ run }) => run === version.run);
+    const mine = items.head(key)?.version;
+    const isLostHere = mine === undefined ? isWhole && hasLostWrites : isLost(mine);
+    if (theirs?.value !== undefined && covers(line, theirs.version)) return isLostHere;
+    // The primary has changed the item itself. Only intentions are merged then, source by source.
+    if (!key.startsWith(INTENTIONS_PREFIX)) return false;
+    // A primary that has merged this datacenter's history counts all its writes as received, even
+    // those that lost against its own. A comparison follows every merge.
+    return isLostHere || (answer.isCompared && isWhole && theirs?.value !== undefined);
   };
   const keys = [
-    ...answer.items.filter((item) => isUndone(item.key, item)).map(({ key }) => key),
-    ...answer.absent.filter((key) => isUndone(key, undefined)),
+    ...answer.items.filter((item) => isReported(item.key, item)).map(({ key }) => key),
+    ...answer.absent.filter((key) => isReported(key, undefined)),
   ];
   const reported = [...new Set(keys)].map((key): ReportedItem => {
     const mine = items.get(key);
     const versions = mine === undefined ? [] : [...sourceVersionsOf(reader, mine)];
-    const lost = versions.filter(([, version]) => !covers(answer.line, version));
+    const lost = versions.filter(([, version]) => isLost(version));
     return { key, value: mine?.value, newSources: lost.map(([name]) => name) };
   });
   return inParts(reported).map((part) => ({ applied, items: part }));

@@ -1,6 +1,5 @@
 import { createPublicKey } from 'node:crypto';
 import type { CompactVerifyGetKey, JSONWebKeySet, JWK } from 'jose';
-import type { Turns } from '../../../request/turns.js';
 import type { Claims } from '../proof/claims.js';
 import { type JwtConfig, SIGNATURE_ALGORITHMS } from '../proof/jwt-config.js';
 import type { KeySets } from './key-sets.js';
@@ -12,20 +11,18 @@ import type { KeySets } from './key-sets.js';
 export async function signedClaims(
   token: string,
   config: JwtConfig,
-  { keySets, turns }: { readonly keySets: KeySets; readonly turns: Pick<Turns, 'offload'> },
+  keySets: KeySets,
 ): Promise<Claims | string> {
   const { keys } = config;
-  const verify = (set: JSONWebKeySet): Promise<Claims | string> =>
-    turns.offload(() => claimsBy(set, token, config));
   if (keys.type === 'keys') {
     const known = keys.pems.map((pem) => createPublicKey(pem).export({ format: 'jwk' }) as JWK);
-    return await verify({ keys: known });
+    return await claimsBy({ keys: known }, token, config);
   }
-  const claims = await verify(await keySets.get(keys));
+  const claims = await claimsBy(await keySets.get(keys), token, config);
   if (typeof claims !== 'string') return claims;
   // The token may be signed with a newer key, so fetch the keys again.
   const newer = await keySets.renew(keys);
-  return newer === undefined ? claims : await verify(newer);
+  return newer === undefined ? claims : await claimsBy(newer, token, config);
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { RoleAction, WriteOperation } from '@konsul/replicator';
+import { newestLostWrite, type RoleAction, type WriteOperation } from '@konsul/replicator';
 import { paceOf } from '@konsul/runtime';
 import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
 import { RequestError } from '../../../request/request-error.js';
@@ -55,6 +55,7 @@ async function sendRevocations(
       isChanged ||= keys.length > 0;
     } catch (error) {
       if (!isUnknownEndpoint(error)) throw error;
+      if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
       context.logger.warn(
         'the primary, or a hub on the way to it, runs an older release, so revoked rights may be back; see "konsul datacenter set-aside"',
         { primary: to },
