@@ -68,7 +68,7 @@ describe.each(WRITE_PATHS)('on the %s path', (path) => {
       expect(Object.keys(await dc1.intentions('db'))).toHaveLength(60);
     }));
 
-  test('a failed index check names indexes of the caller’s datacenter', () =>
+  test("a failed index check names indexes of the caller's datacenter", () =>
     inFederation({ path }, async ({ dc1, dc2 }) => {
       for (const at of numbers(20)) await dc1.ok(`PUT kv/local/${at}`, '');
       await dc2.ok('PUT kv/global/k', 'v');
@@ -155,7 +155,7 @@ describe('a primary that executes requests', () => {
     }),
   );
 
-  test('answers a failed check-and-set once the caller’s datacenter shows the reason', () =>
+  test("answers a failed check-and-set once the caller's datacenter shows the reason", () =>
     inFederation({}, async ({ dc1, dc2 }) => {
       await dc2.ok('PUT kv/global/k', 'old');
       const old = await dc2.key('global/k');
