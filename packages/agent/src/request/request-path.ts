@@ -156,6 +156,7 @@ export class RequestPath implements RequestGateway {
     const call = Call.ofRequest(endpoint as Endpoint, request, options);
     const answer = await this.#route(call);
     tellRoute(answer, options);
+    if (answer.metadata.isPending === true) options.onPending?.();
     if (endpoint.standsIn !== undefined) options.onFreshness?.(answer.metadata);
     if (answer.metadata.isTrimmed === true) options.onTrimmed?.();
     return (await answer.value()) as Response;

@@ -289,6 +289,23 @@ test('one token cannot use up the rollouts of all, or read an entry by another s
     await expect(client.steer('abort')).rejects.toThrow('on "db"');
   }));
 
+test('a start, an abort and a prefix say when their write has not reached the caller yet', () =>
+  play(async ({ dc2, stallDisk }) => {
+    const schedule = { Waves: ['dc1'], ...LONG };
+    const pendingOf = async (path: string, body?: object): Promise<unknown> => {
+      const { status, headers } = await dc2.request('PUT', path, body);
+      return status === 200 ? headers['x-konsul-global-write'] : status;
+    };
+    expect(await pendingOf('/v1/rollout', { ID: 'r', Changes: NEW, ...schedule })).toBeUndefined();
+    stallDisk(dc2);
+    const other = { ID: 'other', Changes: keys({ 'global/b': 'new' }), ...schedule };
+    expect([
+      await pendingOf('/v1/rollout', other),
+      await pendingOf('/v1/rollout/other/abort'),
+      await pendingOf('/v1/rollout-prefix/global/c', schedule),
+    ]).toEqual(['pending', 'pending', 'pending']);
+  }, TWO));
+
 test('an abort without a primary says that the rollout goes back by itself', () =>
   play(async ({ dc1, dc2, open, cut }) => {
     await open(LONG);

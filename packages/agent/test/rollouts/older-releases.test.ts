@@ -19,6 +19,7 @@ import { keyWrite } from '../support/primary-log.js';
 import { DatacenterLog, openedLogs, partsOf, primaryLog } from './logs.js';
 
 const MIXED = 'this needs servers that read log format 3; upgrade or remove first: old.dc3 (2)';
+const writer = { token: '', onPending: (): void => undefined };
 const members = ['dc1', 'dc2', 'dc3', 'dc4'];
 
 function reportOf(datacenter: string, objection?: string): DatacenterReport {
@@ -50,7 +51,7 @@ function start(dc1: DatacenterLog, request: Partial<StartRequest>): Promise<Over
   const schedule = { waves: [['dc2']], holdMs: 0, hasHold: true };
   const whole = { id: 'r', description: '', allowsOlder: false, isDryRun: false, ...schedule };
   const starter = new Starter(parts, new Surveyor(parts, () => reportOf('dc1')));
-  return starter.start({ ...whole, writes, ...request }, '');
+  return starter.start({ ...whole, writes, ...request }, writer);
 }
 
 test('10: a staged value gives way to any other version, and the rollout ends', () => {
@@ -78,7 +79,7 @@ test.each([
     return { isDone: dc1.write(...operations).refusal === undefined };
   };
   const request = { id: 'r', action: 'abort', conflictCount: 0 } as const;
-  const aborted = await steer(partsOf(dc2, { federation: { write } }), request, '');
+  const aborted = await steer(partsOf(dc2, { federation: { write } }), request, writer);
   dc2.follow(dc1);
   expect([aborted.state, dc1.value(), dc2.value()]).toEqual(['aborted', 'old', 'old']);
 });
@@ -88,7 +89,7 @@ test('an unknown rollout is reported as such under an older primary, too', async
     Promise.reject(new RequestError('INVALID', "rpc: can't find method Rollout.Steer"));
   const parts = partsOf(openedLogs().dc2, { gateway: () => ({ serve }) });
   await expect(
-    steer(parts, { id: 'other', action: 'abort', conflictCount: 0 }, ''),
+    steer(parts, { id: 'other', action: 'abort', conflictCount: 0 }, writer),
   ).rejects.toThrow('there is no rollout "other"');
 });
 

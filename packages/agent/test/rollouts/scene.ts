@@ -35,6 +35,8 @@ export interface Scene {
   level(): Promise<void>;
   /** Cuts a datacenter off from the others. @returns a function that mends the cut. */
   cut(datacenter: Datacenter): () => void;
+  /** Stalls a datacenter's disk. It still answers requests, but replication cannot write. */
+  stallDisk(datacenter: Datacenter): void;
   /** Restarts a datacenter's only server. Its new leader knows only the replicated state. */
   restart(datacenter: Datacenter): void;
 }
@@ -133,6 +135,9 @@ function sceneOf(caller: Caller): Scene {
     cut({ name }) {
       const others = names.filter((other) => other !== name);
       return world.partition([federation.namesIn(name), federation.namesIn(...others)]);
+    },
+    stallDisk({ name }) {
+      world.disk(federation.agent(name).name).stallSyncs();
     },
     restart({ name }) {
       const server = federation.agent(name).name;

@@ -3,6 +3,7 @@ import type { Client } from '../client.js';
 import type { Ending, Violation } from '../workload.js';
 import type { Course } from './course.js';
 import { broken } from './promises.js';
+import { idOf } from './start-trial.js';
 import { hasIntention, intentionPath, keyOf, NEW, policyPath, type Rival } from './trial.js';
 import { actionOf } from './value-checks.js';
 
@@ -39,6 +40,9 @@ export async function checkEnd(course: Course, end: Ending, client: Client): Pro
   }
   // A transaction is a plain write if its rollout prefix was lost.
   if (trial.cargo === 'prefix' && !isPrepared) return violations;
+  if (isDone(trial.start) && idOf(trial) === undefined) {
+    violations.push(broken(1, 'a write below a rollout prefix names no rollout', trial.start));
+  }
   for (const [item, isItemNew] of isNew) {
     if (isItemNew === (state === 'done')) continue;
     const detail = `it ends as ${state ?? 'absent'}, and ${item} as ${isItemNew ? 'new' : 'old'}`;

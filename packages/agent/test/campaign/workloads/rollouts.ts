@@ -44,7 +44,7 @@ export const rollouts: Workload = {
         if (trial === undefined) continue;
         trials.push(trial);
         context.count(`starts ${outcomeOf(trial.start)}`);
-        if (!isDone(trial.start)) continue;
+        if (!isDone(trial.start) || idOf(trial) === undefined) continue;
         meddling.push(meddle(context, trial));
         await within(context, PATIENCE_MS, async () => hasEnded(observers, trial));
       }

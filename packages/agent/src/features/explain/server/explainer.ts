@@ -1,6 +1,7 @@
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
-import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import type { ServerParts } from '../../../cluster/server-half.js';
 import { GLOBAL_DATA_SERVICE } from '../../../config/agent-services.js';
+import type { Asker } from '../../../request/server-role.js';
 import { readValues } from '../../../store/read-table.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { areaServer } from '../../areas/server/area-server.js';

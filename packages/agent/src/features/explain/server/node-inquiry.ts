@@ -1,7 +1,8 @@
 import type { RouterServer } from '@konsul/federation-router';
 import { decodeServerTags } from '../../../cluster/gossip/member-tags.js';
 import type { PoolMember } from '../../../cluster/gossip/pool-member.js';
-import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import type { ServerParts } from '../../../cluster/server-half.js';
+import type { Asker } from '../../../request/server-role.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { allOf } from '../../../store/sifted.js';
 import { treeOf } from '../../../store/state.js';

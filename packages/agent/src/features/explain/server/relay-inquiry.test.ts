@@ -1,3 +1,4 @@
+import { ManualClock } from '@konsul/runtime/testing';
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../test/support/commands.js';
 import type { ServerParts } from '../../../cluster/server-half.js';
@@ -25,7 +26,7 @@ async function causesBehind({ cause, isHeard, isVisible }: Hub): Promise<readonl
   const causes = [{ cause, subject: 'dc3', text: '', evidence: [] }];
   const ways = isHeard ? [{ datacenter: 'hub' }] : [];
   const server = {
-    context: { config: { datacenter: 'dc1' } },
+    context: { config: { datacenter: 'dc1' }, clock: new ManualClock() },
     holder: { state },
     gateway: () => ({ serve: async () => ({ kinds: ['datacenter'], causes }) }),
     use: () => ({ reach: { ways }, mayLearn: () => isVisible }),
@@ -33,7 +34,7 @@ async function causesBehind({ cause, isHeard, isVisible }: Hub): Promise<readonl
   const inquiry = new RelayInquiry(server, async () => ({ isWorking: true, causes: [] }));
   const found = await inquiry.ask(
     { datacenter: 'dc3', asked: [] },
-    { may: () => true, token: '', neighbour: 'far' },
+    { may: () => true, token: '', neighbour: 'far', onPending: () => undefined },
   );
   return found.causes.map((one) => one.cause);
 }

@@ -1,5 +1,6 @@
 import { timeoutSignal } from '@konsul/runtime';
-import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import type { ServerParts } from '../../../cluster/server-half.js';
+import type { Asker } from '../../../request/server-role.js';
 import { readValues } from '../../../store/read-table.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { type Area, areaTable } from '../../areas/table.js';

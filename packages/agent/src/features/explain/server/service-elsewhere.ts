@@ -1,5 +1,6 @@
-import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import type { ServerParts } from '../../../cluster/server-half.js';
 import { shortDuration } from '../../../config/schema/values.js';
+import type { Asker } from '../../../request/server-role.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { summaryPlaces } from '../../summary/endpoints.js';
 import type { CoveredDatacenter } from '../../summary/lookup-messages.js';

@@ -1,4 +1,5 @@
-import type { Asker, ServerParts } from '../../../cluster/server-half.js';
+import type { ServerParts } from '../../../cluster/server-half.js';
+import type { Asker } from '../../../request/server-role.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import type { Cause } from '../causes.js';
 import type { Verdict } from '../explain-datacenter.js';

@@ -49,9 +49,9 @@ export function rolloutHalf(parts: RolloutParts): ServerHalf {
   };
   return {
     answers: [
-      bind(rolloutStart, (request, { token }) => starter.start(request, token)),
-      bind(rolloutSteer, (request, { token }) => steer(parts, request, token)),
-      bind(rolloutPrefixApply, (request, { token }) => starter.applyPrefix(request, token)),
+      bind(rolloutStart, (request, asker) => starter.start(request, asker)),
+      bind(rolloutSteer, (request, asker) => steer(parts, request, asker)),
+      bind(rolloutPrefixApply, (request, asker) => starter.applyPrefix(request, asker)),
       bind(rolloutOverview, async (id) => {
         const rollout = withoutValues(requireRollout(parts.holder.state, id));
         // Leave out the other rollouts, which the caller may have no right to see.

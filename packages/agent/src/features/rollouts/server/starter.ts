@@ -29,6 +29,7 @@ import { PREFIX_KEYS, prefixSettingCodec, prefixTable } from '../table.js';
 import { membersProblem, scheduleProblem, waveOf, wavesOf } from '../waves.js';
 import type { RolloutParts } from './rollout-parts.js';
 import type { Surveyor } from './surveyor.js';
+import { type Writer, writeFor } from './write-for.js';
 
 const ID = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 const DESCRIPTION_LENGTH_MAX = 512;
@@ -47,10 +48,10 @@ export class Starter implements WriteGate {
    * Checks a rollout and asks all datacenters whether they are ready. Then records the rollout,
    * unless the request is a dry run.
    */
-  async start(request: StartRequest, token: string): Promise<Overview> {
-    const { holder, context, federation } = this.#parts;
+  async start(request: StartRequest, writer: Writer): Promise<Overview> {
+    const { holder, context } = this.#parts;
     const id = request.id || rolloutIdOf(drawId(context.rng));
-    const origin = { ...this.#originOf(id, token), description: request.description };
+    const origin = { ...this.#originOf(id, writer.token), description: request.description };
     const rollout = planRollout(holder.state, request, origin);
     const reports = await this.#survey(request);
     const firstWave = reports.filter(({ datacenter }) => waveOf(rollout.waves, datacenter) === 1);
@@ -58,7 +59,7 @@ export class Starter implements WriteGate {
       refuse(`no datacenter of the first wave can be watched: ${obstaclesOf(firstWave)}`);
     }
     if (request.isDryRun) checkQuota(holder.state, { rollout, reports });
-    if (!request.isDryRun && !(await federation.write(startOperations(rollout), token)).isDone) {
+    if (!request.isDryRun && !(await writeFor(this.#parts, startOperations(rollout), writer))) {
       refuse('the items were changed at the same time by somebody else; try again');
     }
     // Leave out the quotas and the other rollouts, which the caller may have no right to see.
@@ -69,13 +70,13 @@ export class Starter implements WriteGate {
   }
 
   /** Sets or deletes a rollout prefix. @returns false if the prefix to delete does not exist. */
-  async applyPrefix(request: PrefixRequest, token: string): Promise<boolean> {
-    const { holder, federation } = this.#parts;
+  async applyPrefix(request: PrefixRequest, writer: Writer): Promise<boolean> {
+    const { holder } = this.#parts;
     const members = membersOf(holder.state);
     const key = PREFIX_KEYS + request.prefix;
     if (request.isDeletion) {
       if (treeOf(holder.state, prefixTable).get(key) === undefined) return false;
-      return (await federation.write([{ type: 'delete', key }], token)).isDone;
+      return await writeFor(this.#parts, [{ type: 'delete', key }], writer);
     }
     if (request.prefix.endsWith('*')) {
       refuse(
@@ -86,7 +87,7 @@ export class Starter implements WriteGate {
     await this.#survey(request);
     const value = prefixSettingCodec.encode(request);
     const operation = { type: 'set', key, kind: itemKinds.rolloutPrefix, value } as const;
-    return (await federation.write([operation], token)).isDone;
+    return await writeFor(this.#parts, [operation], writer);
   }
 
   beforeSend({ operations }: PassingWrite): void {

@@ -10,6 +10,7 @@ import { isActive, type RolloutRecord, withoutValues } from '../model.js';
 import { findRollout, revertOperations, takenBack, updateOperation } from '../records.js';
 import { rolloutKey } from '../table.js';
 import type { RolloutParts } from './rollout-parts.js';
+import { type Writer, writeFor } from './write-for.js';
 
 /**
  * The pause before a retry. It lets a secondary replicate a record that has just changed in the
@@ -34,16 +35,16 @@ interface Step {
 export async function steer(
   parts: RolloutParts,
   request: SteerRequest,
-  token: string,
+  writer: Writer,
 ): Promise<RolloutRecord> {
   const { holder, context, gateway } = parts;
   const again = { ...request, conflictCount: request.conflictCount + 1 };
   const isUnknown = findRollout(holder.state, request.id) === undefined;
   // Only the first attempt goes on, so that two datacenters cannot pass a request back and forth.
-  if (isUnknown && request.conflictCount === 0) return await steerAtPrimary(parts, again, token);
+  if (isUnknown && request.conflictCount === 0) return await steerAtPrimary(parts, again, writer);
   const rollout = requireRollout(holder.state, request.id);
   const step = stepOf(holder.state, rollout, request.action, Math.round(context.clock.wallMs()));
-  if (step.operations.length === 0 || (await write(parts, step, token))) {
+  if (step.operations.length === 0 || (await write(parts, step, writer))) {
     return withoutValues(step.next);
   }
   if (request.conflictCount >= CONFLICTS_MAX) {
@@ -54,18 +55,24 @@ export async function steer(
   await new Promise<void>((resolve) => clock.schedule(clock.nowMs() + RETRY_INTERVAL_MS, resolve));
   // Send a new request, so that the rights are checked again: the rollout may be done by now, and
   // aborting it then needs the rights to write its items.
-  return await gateway().serve(rolloutSteer, again, { token });
+  const { token, onPending } = writer;
+  return await gateway().serve(rolloutSteer, again, { token, onPending });
 }
 
 /** Steers a rollout that may have started, but has not been replicated to this datacenter yet. */
 async function steerAtPrimary(
   { holder, context, gateway }: RolloutParts,
   request: SteerRequest,
-  token: string,
+  writer: Writer,
 ): Promise<RolloutRecord> {
   const datacenter = roleOf(holder.state).record?.primary ?? context.config.datacenter;
   try {
-    return await gateway().serve(rolloutSteer, request, { token, datacenter });
+    const rollout = await gateway().serve(rolloutSteer, request, {
+      token: writer.token,
+      datacenter,
+    });
+    writer.onPending();
+    return rollout;
   } catch (error) {
     const isOlder = error instanceof RequestError && error.detail.includes("can't find method");
     throw isOlder ? notFound(request.id) : error;
@@ -110,12 +117,12 @@ function stepOf(state: State, rollout: RolloutRecord, action: SteerAction, wallM
  * @returns false if the record or one of the items has changed in the primary.
  */
 async function write(
-  { federation }: RolloutParts,
+  parts: RolloutParts,
   { next, operations }: Step,
-  token: string,
+  writer: Writer,
 ): Promise<boolean> {
   try {
-    return (await federation.write(operations, token)).isDone;
+    return await writeFor(parts, operations, writer);
   } catch (error) {
     if (
       next.state === 'aborted' &&
@@ -133,7 +140,7 @@ async function write(
       const isRecord = one.type === 'set' && one.key === key && one.expected !== 'absent';
       return isRecord ? { type: 'delete', key, expected: one.expected } : one;
     });
-    return (await federation.write(deleting, token)).isDone;
+    return await writeFor(parts, deleting, writer);
   }
 }
 

@@ -1,9 +1,5 @@
-import {
-  type Asker,
-  bind,
-  type ServerHalf,
-  type ServerParts,
-} from '../../../cluster/server-half.js';
+import { bind, type ServerHalf, type ServerParts } from '../../../cluster/server-half.js';
+import type { Asker } from '../../../request/server-role.js';
 import { reachServer } from '../../reach/server/reach-server.js';
 import { uiChanges } from '../endpoints.js';
 import type { Change } from '../messages.js';
