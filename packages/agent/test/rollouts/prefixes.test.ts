@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Datacenter } from './datacenter.js';
 import { keys } from './rollout-json.js';
-import { type Scene, sharedFederation } from './scene.js';
+import { type Play, type Scene, sharedFederation } from './scene.js';
 
 const APP = '/v1/kv/global/app';
 
-const play = sharedFederation();
+const shared = sharedFederation();
 
 /** Lets the keys below a prefix change in waves, first in dc2. */
 function setPrefix(datacenter: Datacenter, prefix: string): Promise<boolean> {
@@ -13,7 +13,7 @@ function setPrefix(datacenter: Datacenter, prefix: string): Promise<boolean> {
 }
 
 /** Runs a test in a scene in which keys that begin with `global/app` change in waves. */
-function playWithPrefix(test: (scene: Scene) => Promise<void>): Promise<void> {
+function playWithPrefix(test: (scene: Scene) => Promise<void>, play: Play = shared): Promise<void> {
   return play(async (scene) => {
     await setPrefix(scene.dc2, 'global/app');
     await scene.level();
@@ -43,7 +43,16 @@ async function createSession(datacenter: Datacenter): Promise<string> {
   return (await datacenter.put<{ ID: string }>('/v1/session/create', session)).ID;
 }
 
-test.each(['dc2', 'dc3'] as const)('a plain write in %s becomes a rollout', (name) =>
+// Older releases send the primary the items to write, as all do while it executes no requests.
+test.each([
+  ['in the first wave', 'dc2', shared],
+  ['in a later wave', 'dc3', shared],
+  [
+    'of items',
+    'dc3',
+    sharedFederation({ config: () => 'global_data { primary_executes = "off" }' }),
+  ],
+] as const)('a plain write %s becomes a rollout', (_, name, play) =>
   playWithPrefix(async (scene) => {
     const { dc1, dc2, values, level } = scene;
     const [answer, id] = await plain(scene[name], 'PUT', APP, 'new');
@@ -57,7 +66,7 @@ test.each(['dc2', 'dc3'] as const)('a plain write in %s becomes a rollout', (nam
     await dc1.becomes('done', id);
     await level();
     expect(await values()).toEqual(['new', 'new', 'new']);
-  }),
+  }, play),
 );
 
 test('cas is checked when the rollout is recorded, and an unchanged value needs none', () =>
@@ -106,7 +115,7 @@ test('mixed requests and locks are refused with the reason', () =>
   }));
 
 test('a locked key gets neither a rollout nor a prefix, and a staged key no lock', () =>
-  play(async ({ dc1, dc2, open }) => {
+  shared(async ({ dc1, dc2, open }) => {
     const session = await createSession(dc1);
     await transact(dc1, ['lock', 'global/lock', session]);
     await expect(setPrefix(dc2, 'global/l')).rejects.toThrow('key "global/lock" is locked');
@@ -131,7 +140,7 @@ test('a start without waves uses those of the prefix, and a deleted prefix frees
   }));
 
 test('a transaction may read a tree in which a rollout has staged a new key', () =>
-  play(async ({ dc1, dc2, open }) => {
+  shared(async ({ dc1, dc2, open }) => {
     await open({ Changes: keys({ 'global/app': 'new', 'global/app/added': 'new' }) });
     await transact(dc2, ['get-tree', 'global/app/'], ['set', 'global/other']);
     expect(await dc1.value('global/other')).toBe('');
