@@ -1,110 +1,66 @@
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
-import { hostOutputs, seededRng, silentLogger, systemClock } from '@konsul/runtime';
-import { type Answer, decode, encode, type RecordType } from 'dns-packet';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { freePort } from '../../../test-support/free-port.js';
-import type { AgentConfig } from '../src/config/agent-config.js';
-import { defaultSettings } from '../src/config/defaults.js';
-import { emptyToken } from '../src/features/acl/built-in.js';
-import { policyCreate, tokenCreate } from '../src/features/acl/write-endpoints.js';
-import { catalogRegister } from '../src/features/catalog/endpoints.js';
-import { queryApply } from '../src/features/queries/endpoints.js';
-import { createDnsListeners, type DnsListeners } from '../src/surfaces/dns/dns-listeners.js';
-import { queryWith, serviceWith } from './support/definitions.js';
-import { FederatedDatacenters, ROOT } from './support/federated-datacenters.js';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { type Scenario, startScenario } from './federation/simulated-calls.js';
 
-const HOST = '127.0.0.1';
-const closed = { defaultPolicy: 'deny' } as const;
-
-let both: FederatedDatacenters;
-let listeners: DnsListeners;
-let port: number;
-/** The agent's own tokens. A change applies from the next question on. */
-const tokens: { dns?: string; default?: string } = {};
+let scenario: Scenario;
 
 beforeAll(async () => {
-  both = await new FederatedDatacenters({ dc1: closed, dc2: closed }).start();
-  for (const [datacenter, node, address] of [
-    ['dc1', 'n1', '10.0.0.1'],
-    ['dc1', 'n2', '10.0.0.2'],
-    ['dc2', 'n3', '10.0.0.3'],
-  ] as const) {
-    const where = { node, id: '', address, datacenter, taggedAddresses: {}, meta: {} };
-    const service = serviceWith({ id: 'web', service: 'web' });
-    const { path } = both.of(datacenter);
-    const request = { type: 'register', node: where, skipNodeUpdate: false, service } as const;
-    await path.write(catalogRegister, { ...request, checks: [] }, { token: ROOT });
-  }
-  const { path } = both.of('dc1');
-  for (const [id, name, token] of [
-    ['11111111-1111-4111-8111-111111111111', 'q', ''],
-    ['22222222-2222-4222-8222-222222222222', 'own', ROOT],
-  ] as const) {
-    const { service } = queryWith({ id });
-    const query = queryWith({ id, name, token, service: { ...service, service: 'web' } });
-    const making = { type: 'query-set', query, isNew: true, isCalledLocal: false } as const;
-    await path.write(queryApply, making, { token: ROOT });
-  }
-  port = await freePort();
-  listeners = createDnsListeners({
-    config: {
-      ...defaultSettings,
-      datacenter: 'dc1',
-      nodeName: 'n1',
-      acl: { tokens },
-      listeners: { dns: [{ host: HOST, port }] },
-    } as unknown as AgentConfig,
-    gateway: path,
-    context: {
-      clock: systemClock,
-      rng: seededRng(1),
-      ...hostOutputs({ logger: silentLogger }),
-    },
+  scenario = await startScenario();
+  const { federation, dc1, dc2 } = scenario;
+  await federation.run(async () => {
+    for (const [datacenter, Node, Address] of [
+      [dc1, 'n1', '10.0.0.1'],
+      [dc1, 'n2', '10.0.0.2'],
+      [dc2, 'n3', '10.0.0.3'],
+    ] as const) {
+      await datacenter.ok('PUT catalog/register', {
+        Node,
+        Address,
+        Service: { Service: 'web', Port: 80 },
+      });
+    }
+    await dc1.ok('POST query', { Name: 'q', Service: { Service: 'web' } });
+    await dc1.ok('POST query', {
+      Name: 'own',
+      Token: federation.token,
+      Service: { Service: 'web' },
+    });
   });
-  await listeners.start();
 });
 
-afterAll(async () => {
-  await listeners.stop();
-  both.stop();
-});
+const simulated = (name: string, play: () => Promise<void>): void =>
+  test(name, () => scenario.federation.run(play));
 
 let count = 0;
 
 /** Creates a token with these rules. @returns its secret. */
-async function tokenWith(rules: string, isLocal = false): Promise<string> {
-  const { path } = both.of('dc1');
+async function tokenWith(Rules: string, Local = false): Promise<string> {
   count += 1;
-  const [id, accessorId, secretId] = ['7', '8', '9'].map(
-    (digit) => `${digit.repeat(8)}-1111-4111-8111-${String(count).padStart(12, '0')}`,
-  ) as [string, string, string];
-  const policy = { id, name: `p${count}`, description: '', rules, datacenters: [] };
-  await path.write(policyCreate, policy, { token: ROOT });
-  const token = { ...emptyToken, accessorId, secretId, isLocal, policies: [{ id, name: '' }] };
-  await path.write(tokenCreate, token, { token: ROOT });
-  await both.level();
-  return secretId;
+  const { ID } = await scenario.dc1.ok<{ ID: string }>('PUT acl/policy', {
+    Name: `p${count}`,
+    Rules,
+  });
+  const token = await scenario.dc1.ok<{ SecretID: string }>('PUT acl/token', {
+    Policies: [{ ID }],
+    Local,
+  });
+  await scenario.level();
+  return token.SecretID;
 }
 
-function contentOf(answer: Answer): string {
-  if (answer.type === 'SRV') return `${answer.data.target}:${answer.data.port}`;
-  return 'data' in answer ? String(answer.data) : '';
+/** Sets one of the agent's own tokens. It applies from the next question on. */
+async function useToken(use: 'dns' | 'default', Token: string): Promise<void> {
+  await scenario.dc1.ok(`PUT agent/token/${use}`, { Token });
+}
+
+function contentOf(data: unknown): string {
+  const { target, port } = data as { target?: string; port?: number };
+  return target === undefined ? String(data) : `${target}:${port}`;
 }
 
 /** The records that DNS returns for a name, or the error code. */
-async function ask(name: string, type: RecordType = 'A'): Promise<readonly string[] | string> {
-  const socket = createSocket('udp4');
-  try {
-    const questions = [{ name, type }];
-    socket.send(encode({ type: 'query', id: 1, questions }), port, HOST);
-    const [reply] = (await once(socket, 'message')) as [Buffer];
-    const { answers = [], ...response } = decode(reply);
-    const { rcode } = response as unknown as { rcode: string };
-    return rcode === 'NOERROR' ? answers.map(contentOf).sort() : rcode;
-  } finally {
-    socket.close();
-  }
+async function ask(name: string, type = 'A'): Promise<readonly string[] | string> {
+  const { code, answers } = await scenario.federation.agent('dc1').resolve(name, type);
+  return code === 'NOERROR' ? answers.map(({ data }) => contentOf(data)).sort() : code;
 }
 
 const ABSENT = 'NXDOMAIN';
@@ -158,35 +114,40 @@ describe('DNS returns only what its token may see', () => {
         far: ABSENT,
       },
     ],
-  ])('%s', async (_, rules, told) => {
-    tokens.dns = await tokenWith(rules);
-    expect(await askAll()).toEqual(told);
-  });
+  ])('%s', (_, rules, told) =>
+    scenario.federation.run(async () => {
+      await useToken('dns', await tokenWith(rules));
+      expect(await askAll()).toEqual(told);
+    }),
+  );
 });
 
-test('a prepared query with its own token runs with that token', async () => {
-  tokens.dns = await tokenWith('');
+simulated('a prepared query with its own token runs with that token', async () => {
+  await useToken('dns', await tokenWith(''));
   expect(await ask('own.query.consul')).toEqual(everything.query);
 });
 
-test('a local token has no rights in another datacenter', async () => {
+simulated('a local token has no rights in another datacenter', async () => {
   const rules = 'node_prefix "" { policy = "read" } service_prefix "" { policy = "read" }';
-  tokens.dns = await tokenWith(rules, true);
+  await useToken('dns', await tokenWith(rules, true));
   expect(await askAll()).toEqual({ ...everything, far: ABSENT });
 });
 
-test('DNS uses its own token, otherwise the default token, otherwise the anonymous token', async () => {
-  tokens.dns = '';
-  tokens.default = ROOT;
-  expect(await ask('n1.node.consul')).toEqual(everything.node);
-  tokens.dns = await tokenWith('');
-  expect(await ask('n1.node.consul')).toBe(ABSENT);
-  tokens.dns = '';
-  tokens.default = '';
-  expect(await askAll()).toEqual(nothing);
-});
+simulated(
+  'DNS uses its own token, otherwise the default token, otherwise the anonymous token',
+  async () => {
+    await useToken('dns', '');
+    await useToken('default', scenario.federation.token);
+    expect(await ask('n1.node.consul')).toEqual(everything.node);
+    await useToken('dns', await tokenWith(''));
+    expect(await ask('n1.node.consul')).toBe(ABSENT);
+    await useToken('dns', '');
+    await useToken('default', '');
+    expect(await askAll()).toEqual(nothing);
+  },
+);
 
-test('an unknown token leads to a failure, not to an empty catalogue', async () => {
-  tokens.dns = '66666666-6666-4666-8666-666666666666';
+simulated('an unknown token leads to a failure, not to an empty catalogue', async () => {
+  await useToken('dns', '66666666-6666-4666-8666-666666666666');
   expect(await ask('web.service.consul')).toBe('SERVFAIL');
 });

@@ -1,83 +1,60 @@
-import { generateKeyPairSync } from 'node:crypto';
-import { createSystemRng, silentLogger, silentMetrics, systemClock } from '@konsul/runtime';
-import { SignJWT } from 'jose';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { eventually } from '../../../../test-support/eventually.js';
-import type { AclToken } from '../../src/features/acl/model.js';
-import { authMethodSet, bindingRuleCreate } from '../../src/features/auth-methods/endpoints.js';
-import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
-import { kvGet } from '../../src/features/kv/endpoints.js';
-import { FederatedDatacenters, ROOT } from '../support/federated-datacenters.js';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { inFederation } from './simulated-calls.js';
 
 const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
 const pem = keys.publicKey.export({ type: 'spki', format: 'pem' }).toString();
 const method = {
-  name: 'ci',
-  kind: 'jwt',
-  displayName: '',
-  description: '',
-  maxTokenTtlMs: 0,
-  tokenLocality: 'global',
-  config: JSON.stringify({ JWTValidationPubKeys: [pem], JWTSupportedAlgs: ['ES256'] }),
+  Name: 'ci',
+  Type: 'jwt',
+  TokenLocality: 'global',
+  Config: { JWTValidationPubKeys: [pem], JWTSupportedAlgs: ['ES256'] },
 };
 
-let both: FederatedDatacenters;
-const warn = vi.fn();
-
-beforeAll(async () => {
-  const closed = { defaultPolicy: 'deny' } as const;
-  both = await new FederatedDatacenters({ dc1: closed, dc2: closed }).start();
-});
-afterAll(() => both.stop());
-
-async function logIn(datacenter: 'dc1' | 'dc2'): Promise<AclToken> {
-  const { holder, federation } = both.of(datacenter);
-  const desk = new LoginDesk({
-    rng: createSystemRng(),
-    datacenter,
-    holder,
-    consensus: { propose: async (entry) => holder.apply(entry, holder.appliedIndex + 1) },
-    writeGlobally: (endpoint, input) => federation.requests.writeOwn(endpoint, input),
-    clock: systemClock,
-    logger: { ...silentLogger, warn },
-    metrics: silentMetrics,
+/** A JWT that is valid for an hour. A library would sign it in the thread pool, outside the simulation. */
+function proofAt(wallMs: number): string {
+  const iat = Math.floor(wallMs / 1000);
+  const signed = [{ alg: 'ES256' }, { iat, exp: iat + 3600 }]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  const signature = sign('sha256', Buffer.from(signed), {
+    key: keys.privateKey,
+    dsaEncoding: 'ieee-p1363',
   });
-  const proof = new SignJWT({}).setProtectedHeader({ alg: 'ES256' }).setIssuedAt();
-  const bearerToken = await proof.setExpirationTime('1h').sign(keys.privateKey);
-  return await desk.login({ authMethod: 'ci', bearerToken, meta: {} });
+  return `${signed}.${signature.toString('base64url')}`;
 }
 
-describe('an auth method that gives tokens for all datacenters', () => {
-  test('can be created in the primary only', async () => {
-    await expect(both.of('dc2').path.write(authMethodSet, method, { token: ROOT })).rejects.toThrow(
+test('an auth method gives tokens for all datacenters in the primary only', async () => {
+  const lines: string[] = [];
+  await inFederation({ onLog: (_, line) => lines.push(line) }, async (scenario) => {
+    const { federation, dc1, dc2, level, until } = scenario;
+    expect((await dc2.ask('PUT acl/auth-method', method)).text).toContain(
       `Invalid Auth Method: TokenLocality 'global' can only be used in the primary datacenter, which is "dc1"`,
     );
-    const { path } = both.of('dc1');
-    expect(await path.write(authMethodSet, method, { token: ROOT })).toMatchObject(method);
-    const rule = { authMethod: 'ci', selector: '', description: '', templateName: '' };
-    const bound = { ...rule, id: '99999999-9999-4999-8999-999999999999' };
-    const what = { bindType: 'service', bindName: 'web' };
-    await path.write(bindingRuleCreate, { ...bound, ...what }, { token: ROOT });
-  });
+    expect(await dc1.ok('PUT acl/auth-method', method)).toMatchObject(method);
+    await dc1.ok('PUT acl/binding-rule', {
+      AuthMethod: 'ci',
+      BindType: 'service',
+      BindName: 'web',
+    });
+    const logIn = () =>
+      dc1.as('').ok<{ Local: boolean; SecretID: string }>('POST acl/login', {
+        AuthMethod: 'ci',
+        BearerToken: proofAt(federation.world.clock.wallMs()),
+      });
 
-  test('gives tokens that are valid in another datacenter', async () => {
-    const { isLocal, secretId: token } = await logIn('dc1');
-    expect(isLocal).toBe(false);
-    await both.level();
-    await expect(both.of('dc2').path.read(kvGet, { key: 'a' }, { token })).rejects.toThrow(
-      /lacks permission 'key:read'/,
+    const { Local, SecretID } = await logIn();
+    expect(Local).toBe(false);
+    await level();
+    expect((await dc2.as(SecretID).ask('GET kv/a')).text).toMatch(/lacks permission 'key:read'/);
+
+    await dc1.ok('PUT operator/federation/switch?name=dc2&epoch=1');
+    await until(
+      async () => (await dc1.ok<{ Primary: string }>('GET operator/federation')).Primary === 'dc2',
     );
-  });
-
-  test('gives local tokens once another datacenter is the primary, and the log says so', async () => {
-    const { federation } = both.of('dc1');
-    const epoch = federation.store.state.record?.epoch ?? 0;
-    await federation.act({ action: 'switch', datacenter: 'dc2', epoch, without: 'nobody' });
-    await eventually(() => expect(federation.store.state.record?.primary).toBe('dc2'));
-    expect(await logIn('dc1')).toMatchObject({ isLocal: true });
-    expect(warn).toHaveBeenCalledWith(
-      expect.stringMatching(/^logins get local tokens/),
-      expect.objectContaining({ authMethod: 'ci', primary: 'dc2' }),
+    expect(await logIn()).toMatchObject({ Local: true });
+    expect(lines).toContainEqual(
+      expect.stringMatching(/WARN.*logins get local tokens.*authMethod=ci primary=dc2/),
     );
   });
 });

@@ -1,89 +1,62 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { nodeDisk, silentLogger } from '@konsul/runtime';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { BootstrapResult } from '../../src/features/acl/bootstrap-commands.js';
-import { emptyToken, managementPolicy } from '../../src/features/acl/built-in.js';
-import { aclReplication, policyList } from '../../src/features/acl/endpoints.js';
-import { bootstrap } from '../../src/features/acl/server/acl-bootstrap.js';
-import { policyCreate } from '../../src/features/acl/write-endpoints.js';
-import { FederatedDatacenters, ROOT } from '../support/federated-datacenters.js';
+import { silentLogger, writeFileAtomically } from '@konsul/runtime';
+import { expect, test } from 'vitest';
+import { emptyToken } from '../../src/features/acl/built-in.js';
+import {
+  type AclBootstrapOptions,
+  bootstrap,
+} from '../../src/features/acl/server/acl-bootstrap.js';
+import { inFederation, type Scenario, startScenario } from './simulated-calls.js';
 
-let both: FederatedDatacenters;
-let dataDirectory: string;
+/** Asks for another first token, and writes the number in the refusal into the reset file. */
+async function allowReset({ federation, dc1 }: Scenario, given?: string): Promise<string> {
+  const number =
+    given ?? /reset index: (\d+)/.exec((await dc1.ask('PUT acl/bootstrap')).text)?.[1] ?? '';
+  const disk = federation.world.disk('dc1-server1');
+  await writeFileAtomically(disk, '/data', 'acl-bootstrap-reset', Buffer.from(number));
+  return number;
+}
 
-beforeAll(async () => {
-  dataDirectory = await mkdtemp(join(tmpdir(), 'konsul-first-token-'));
-  const closed = { defaultPolicy: 'deny' } as const;
-  both = await new FederatedDatacenters({ dc1: closed, dc2: closed }).start();
-});
-afterAll(async () => {
-  both.stop();
-  await rm(dataDirectory, { recursive: true, force: true });
-});
-
-test('the number for another first token can be used once, also in a federation', async () => {
-  const { holder, federation } = both.of('dc1');
-  let isLeading = true;
-  const ask = (digit: string): Promise<BootstrapResult> => {
-    const [accessorId = '', secretId = ''] = ['a', 'b'].map(
-      (kind) => `${digit.repeat(8)}-1111-4111-8111-${kind.repeat(12)}`,
+test('the number for another first token can be used once, also in a federation', () =>
+  inFederation({}, async (scenario) => {
+    const number = await allowReset(scenario);
+    expect(await scenario.dc1.ok('PUT acl/bootstrap')).toHaveProperty('SecretID');
+    await allowReset(scenario, number);
+    expect((await scenario.dc1.ask('PUT acl/bootstrap')).text).toMatch(
+      /Invalid bootstrap reset index/,
     );
-    const policies = [{ id: managementPolicy.id, name: '' }];
+  }));
+
+test('the caller gets a first token that was written, even if the leadership is lost right afterwards', () =>
+  inFederation({}, async (scenario) => {
+    await allowReset(scenario);
     const options = {
       datacenter: 'dc1',
-      primaryDatacenter: undefined,
-      disk: nodeDisk,
-      dataDirectory,
-      holder,
-      consensus: {
-        propose: async (entry: Uint8Array) => {
-          if (!isLeading) throw new Error('No cluster leader');
-          return holder.apply(entry, holder.appliedIndex + 1);
-        },
-      },
-      writeGlobally: federation.requests.writeOwn.bind(federation.requests),
+      dataDirectory: '/data',
+      disk: scenario.federation.world.disk('dc1-server1'),
+      holder: { state: await scenario.dc1.state() },
+      writeGlobally: async () => ({ answer: { token: emptyToken }, isHeld: true }),
+      consensus: { propose: () => Promise.reject(new Error('No cluster leader')) },
       logger: silentLogger,
-    };
-    return bootstrap(options, { ...emptyToken, accessorId, secretId, policies });
-  };
-  const { token, resetIndex } = await ask('1');
-  expect(token).toBeUndefined();
-  const file = join(dataDirectory, 'acl-bootstrap-reset');
-  await writeFile(file, String(resetIndex));
-  expect((await ask('2')).token).toBeDefined();
-  await writeFile(file, String(resetIndex));
-  await expect(ask('3')).rejects.toThrow(/^\[INTERNAL\] Invalid bootstrap reset index/);
+    } as unknown as AclBootstrapOptions;
+    expect((await bootstrap(options, emptyToken)).token).toBe(emptyToken);
+  }));
 
-  // The caller gets a token that was written, even if the leadership is lost right afterwards.
-  await rm(file);
-  await writeFile(file, String((await ask('4')).resetIndex));
-  isLeading = false;
-  expect((await ask('5')).token).toBeDefined();
-});
-
-test("a datacenter reports the primary's index up to which it has policies and tokens", async () => {
-  const [first, second] = [both.of('dc1').path, both.of('dc2').path];
-  const policy = { name: 'new', description: '', rules: '', datacenters: [] };
-  const created = { ...policy, id: '99999999-9999-4999-8999-999999999999' };
-  const { heldIndex: before } = await second.serve(aclReplication, {});
-  await first.write(policyCreate, created, { token: ROOT });
-  const { index } = await first.read(policyList, { id: '', name: '' }, { token: ROOT });
-  expect(before).toBeLessThan(index);
-  await both.level();
-  expect((await second.serve(aclReplication, {})).heldIndex).toBeGreaterThanOrEqual(index);
-});
+test("a datacenter reports the primary's index up to which it has policies and tokens", () =>
+  inFederation({}, async ({ dc1, dc2, level }) => {
+    const held = async () =>
+      (await dc2.ok<{ ReplicatedIndex: number }>('GET acl/replication')).ReplicatedIndex;
+    const before = await held();
+    await dc1.ok('PUT acl/policy', { Name: 'new' });
+    const index = Number((await dc1.ask('GET acl/policies')).headers['x-consul-index']);
+    expect(before).toBeLessThan(index);
+    await level();
+    expect(await held()).toBeGreaterThanOrEqual(index);
+  }));
 
 test('a datacenter that may not join gets an error that names the token without the right', async () => {
-  const closed = { defaultPolicy: 'deny' } as const;
-  const others = new FederatedDatacenters({ dc1: closed, dc2: closed });
-  others.replicationToken = '';
-  try {
-    await expect(others.start()).rejects.toThrow(
-      /the other datacenter refuses: .*'acl:write'.*; the token acl\.tokens\.replication of the servers/,
-    );
-  } finally {
-    others.stop();
-  }
+  await expect(
+    startScenario({ config: () => 'acl { tokens { replication = "anonymous" } }' }),
+  ).rejects.toThrow(
+    /the other datacenter refuses: .*'acl:write'.*; the token acl\.tokens\.replication of the servers/,
+  );
 });

@@ -1,10 +1,12 @@
 import { expect } from 'vitest';
+import type { State } from '../../src/store/state.js';
 import {
   type ApiAnswer,
   type FederationOptions,
   type SimulatedFederation,
   simulateFederation,
 } from '../../src/testing/index.js';
+import { stateOfBackup } from '../support/backup-state.js';
 
 /** The two ways of a global write: the primary executes it, or the caller's datacenter plans it. */
 export const WRITE_PATHS = ['executed', 'fallback'] as const;
@@ -53,6 +55,11 @@ export class DatacenterCalls {
     return { value: Buffer.from(pair.Value ?? '', 'base64').toString(), index: pair.ModifyIndex };
   }
 
+  /** The replicated state of the datacenter. */
+  async state(): Promise<State> {
+    return stateOfBackup((await this.ask('GET snapshot')).bytes);
+  }
+
   /** The actions of a destination's intentions, by source. */
   async intentions(destination: string): Promise<Record<string, string>> {
     const all = await this.ok<Record<string, string>[]>('GET connect/intentions');
@@ -70,15 +77,25 @@ export interface Scenario {
   readonly dc3: DatacenterCalls;
   /** Waits on virtual time, for at most a minute, until a condition holds. */
   until(condition: () => Promise<boolean>): Promise<void>;
+  /** Waits until dc2 holds all that dc1 holds. */
+  level(): Promise<void>;
   /** Runs `work` while nothing gets from the primary to dc2. */
   whileDc2Lags<Value>(work: () => Promise<Value>): Promise<Value>;
 }
 
-/** Runs a test in a federation of two datacenters, unless the options name others. */
+type ScenarioOptions = Partial<FederationOptions> & { readonly path?: WritePath };
+
+/** Runs a test in a federation of its own. */
 export async function inFederation(
-  options: Partial<FederationOptions> & { readonly path?: WritePath },
+  options: ScenarioOptions,
   play: (scenario: Scenario) => Promise<void>,
 ): Promise<void> {
+  const scenario = await startScenario(options);
+  await scenario.federation.run(() => play(scenario));
+}
+
+/** Starts a federation of two datacenters, unless the options name others. */
+export async function startScenario(options: ScenarioOptions = {}): Promise<Scenario> {
   const { path, config, ...others } = options;
   const setting = path === 'fallback' ? 'global_data { primary_executes = "off" }' : '';
   const federation = await simulateFederation({
@@ -88,7 +105,7 @@ export async function inFederation(
     config: (agent) => `${agent.isServer ? setting : ''}\n${config?.(agent) ?? ''}`,
   });
   const calls = (name: string): DatacenterCalls => new DatacenterCalls(federation, name);
-  const scenario: Scenario = {
+  return {
     federation,
     dc1: calls('dc1'),
     dc2: calls('dc2'),
@@ -96,6 +113,15 @@ export async function inFederation(
     async until(condition) {
       for (let count = 0; !(await condition()); count += 1) {
         if (count === 600) throw new Error(`a minute has passed without ${condition}`);
+        await federation.sleep(100);
+      }
+    },
+    async level() {
+      // A write is answered without `pending` once its datacenter holds it, and all before it.
+      for (;;) {
+        const body = `${federation.world.clock.nowMs()}`;
+        const { status, headers } = await calls('dc2').ask('PUT kv/global/level', body);
+        if (status === 200 && headers['x-konsul-global-write'] === undefined) return;
         await federation.sleep(100);
       }
     },
@@ -108,7 +134,6 @@ export async function inFederation(
       }
     },
   };
-  await federation.run(() => play(scenario));
 }
 
 /** An operation of a transaction on a key. */

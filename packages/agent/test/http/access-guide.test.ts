@@ -5,6 +5,7 @@ import { exportJWK, SignJWT } from 'jose';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
 import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { Turns } from '../../src/request/turns.js';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
 import { AclHarness } from './acl-harness.js';
@@ -32,6 +33,7 @@ test('the commands of the guide work as described, in its order', async () => {
   const keys = { keys: [await exportJWK(publicKey)] };
   const desk = new LoginDesk({
     rng: createSystemRng(),
+    turns: new Turns(),
     ...acl.log,
     datacenter: 'dc1',
     clock: acl.api.clock,

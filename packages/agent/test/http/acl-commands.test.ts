@@ -6,6 +6,7 @@ import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { Turns } from '../../src/request/turns.js';
 import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
 import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
 import { writeSecret } from '../../src/surfaces/cli/write-secret.js';
@@ -287,6 +288,7 @@ describe('login', () => {
   beforeEach(async () => {
     const desk = new LoginDesk({
       rng: createSystemRng(),
+      turns: new Turns(),
       datacenter: 'dc1',
       ...acl.log,
       clock: acl.api.clock,

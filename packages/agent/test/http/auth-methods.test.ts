@@ -7,6 +7,7 @@ import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
 import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 import { parse } from './http-harness.js';
 
@@ -37,6 +38,7 @@ beforeEach(async () => {
   };
   const desk = new LoginDesk({
     rng: createSystemRng(),
+    turns: new Turns(),
     datacenter: 'dc1',
     ...acl.log,
     clock: acl.api.clock,

@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { SignJWT } from 'jose';
 import { expect, test } from 'vitest';
+import { Turns } from '../../../request/turns.js';
 import type { JwtConfig } from '../proof/jwt-config.js';
 import { signedClaims } from './jwt-proof.js';
 import type { KeySets } from './key-sets.js';
@@ -19,7 +20,7 @@ test('an RSA key that is too small does not prevent the use of the other keys', 
     signedClaims(
       token,
       { keys: { type: 'keys', pems: known }, algorithms: [] } as unknown as JwtConfig,
-      {} as KeySets,
+      { keySets: {} as KeySets, turns: new Turns() },
     );
   expect(await claimsBy(pems)).toEqual({ sub: 'web' });
   expect(await claimsBy(pems.slice(0, 2))).toMatch(/2048 bits/);

@@ -1,5 +1,6 @@
 import { createPublicKey } from 'node:crypto';
 import type { CompactVerifyGetKey, JSONWebKeySet, JWK } from 'jose';
+import type { Turns } from '../../../request/turns.js';
 import type { Claims } from '../proof/claims.js';
 import { type JwtConfig, SIGNATURE_ALGORITHMS } from '../proof/jwt-config.js';
 import type { KeySets } from './key-sets.js';
@@ -11,18 +12,20 @@ import type { KeySets } from './key-sets.js';
 export async function signedClaims(
   token: string,
   config: JwtConfig,
-  keySets: KeySets,
+  { keySets, turns }: { readonly keySets: KeySets; readonly turns: Pick<Turns, 'offload'> },
 ): Promise<Claims | string> {
   const { keys } = config;
+  const verify = (set: JSONWebKeySet): Promise<Claims | string> =>
+    turns.offload(() => claimsBy(set, token, config));
   if (keys.type === 'keys') {
     const known = keys.pems.map((pem) => createPublicKey(pem).export({ format: 'jwk' }) as JWK);
-    return await claimsBy({ keys: known }, token, config);
+    return await verify({ keys: known });
   }
-  const claims = await claimsBy(await keySets.get(keys), token, config);
+  const claims = await verify(await keySets.get(keys));
   if (typeof claims !== 'string') return claims;
   // The token may be signed with a newer key, so fetch the keys again.
   const newer = await keySets.renew(keys);
-  return newer === undefined ? claims : await claimsBy(newer, token, config);
+  return newer === undefined ? claims : await verify(newer);
 }
 
 /**

@@ -9,6 +9,7 @@ import {
 } from '@konsul/runtime';
 import { createMachineTrust } from '../../../outgoing/machine-trust.js';
 import { RequestError } from '../../../request/request-error.js';
+import type { Turns } from '../../../request/turns.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { entryOf } from '../../../store/command-set.js';
 import { treeOf } from '../../../store/state.js';
@@ -41,6 +42,7 @@ export interface LoginDeskOptions extends GlobalLog {
   readonly datacenter: string;
   readonly clock: Clock;
   readonly rng: Rng;
+  readonly turns: Pick<Turns, 'offload'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Default: fetches by HTTP. */
@@ -172,7 +174,10 @@ export class LoginDesk {
       const account = await reviewedAccount(proof, config, this.#fetch);
       return typeof account === 'string' ? account : identityOfAccount(account);
     }
-    const claims = await signedClaims(proof, config, this.#keySets);
+    const claims = await signedClaims(proof, config, {
+      keySets: this.#keySets,
+      turns: this.#options.turns,
+    });
     if (typeof claims === 'string') return claims;
     const problem = claimsProblem(claims, config, this.#options.clock.wallMs());
     return problem ?? identityOfClaims(claims, config);
