@@ -4,7 +4,7 @@
 // See "The upgrade test" in README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -44,17 +44,43 @@ async function replace(agent, checkout, { cluster, loads }) {
   }
 }
 
+/** Whether the earlier release has a feature of the agent. */
+function hasFeature(name) {
+  return existsSync(join(release, 'packages/agent/src/features', name));
+}
+
+/** Asks for relay permissions, which need log format 3. @returns the refusal. */
+async function refusalOfRelays(leader) {
+  const { status, text } = await leader.http('/v1/operator/area', {
+    method: 'POST',
+    body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },
+  });
+  assert(status >= 400, `a new command was answered by ${status} ${text}`);
+  return text;
+}
+
+/**
+ * Asks the primary to execute global writes, which needs log format 4. Takes the setting back
+ * afterwards, since it would apply as soon as the last server is upgraded.
+ *
+ * @returns the refusal, which is a line of the log.
+ */
+async function refusalOfExecution(leader) {
+  await leader.reload({ global_data: { primary_executes: 'on' } });
+  const refusal = await eventually(`${leader.name} refuses the setting`, async () => {
+    const log = await readFile(leader.logPath, 'utf8');
+    return /primary_executes has no effect yet.*/.exec(log)?.[0] ?? assert.fail('no warning');
+  });
+  await leader.reload({});
+  return refusal;
+}
+
 /**
  * Checks that a command that the old release cannot read is refused while any server still runs
  * that release. The error must name that server. If such a command entered the log, the old server
  * would stop.
  */
 async function isNewRefused({ cluster }) {
-  // Log format 4 has no command of its own, so a release with format 3 reads every command.
-  if (existsSync(join(release, 'packages/agent/src/features/reach'))) {
-    log(`${values.from} knows all commands, so none is refused`);
-    return;
-  }
   const [upgraded, , old] = cluster.servers;
   const { Config } = await upgraded.get('/v1/agent/self');
   await eventually(`${upgraded.name} leads`, async () => {
@@ -63,27 +89,20 @@ async function isNewRefused({ cluster }) {
     await upgraded.http(path, { method: 'POST' });
     throw new Error('another one still does');
   });
-  // Use relay permissions as the new command, since releases before format 3 lack them.
-  const { status, text } = await upgraded.http('/v1/operator/area', {
-    method: 'POST',
-    body: { PeerDatacenter: 'dc3', RelayTo: ['dc2'] },
-  });
-  assert(
-    status >= 400 && text.includes(old.name),
-    `a new command was answered by ${status} ${text}`,
-  );
-  log(`a new command is refused: ${text.trim()}`);
+  const refusal = await (hasFeature('reach') ? refusalOfExecution : refusalOfRelays)(upgraded);
+  assert(refusal.includes(old.name), `the refusal does not name ${old.name}: ${refusal}`);
+  log(`a new command is refused: ${refusal.trim()}`);
 }
 
 /** Looks for acknowledged writes that a server lacks. */
-async function findLostWrites({ servers, writers }) {
+async function findLostWrites({ servers, writers, prefix = 'steady/' }) {
   const keys = [...writers.acknowledged.keys()];
   const lost = new Set();
   for (const server of servers) {
     // Count every write as missing until the server has answered.
     let missing = keys;
     await eventually(`${server.name} has everything`, async () => {
-      const entries = await server.get('/v1/kv/steady/?recurse&stale');
+      const entries = await server.get(`/v1/kv/${prefix}?recurse&stale`);
       const held = new Map(entries.map(({ Key, Value }) => [Key, atob(Value)]));
       missing = keys.filter((key) => held.get(key) !== writers.acknowledged.get(key));
       assert.deepEqual(missing, []);
@@ -127,6 +146,16 @@ async function upgrade(directory, release) {
       writers: new SteadyWriters(clients, 'dc2'),
     },
   ];
+  if (hasFeature('federation')) {
+    await cluster.federate();
+    const prefix = 'global/steady/';
+    loads.push({
+      name: 'global writes through the secondary',
+      servers: [...servers, ...farServers],
+      prefix,
+      writers: new SteadyWriters(clients, 'dc2', prefix),
+    });
+  }
   const watch = new CatalogWatch(cluster.agents, cluster.serviceIds);
   const run = { cluster, loads };
   try {

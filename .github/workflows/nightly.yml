@@ -31,6 +31,7 @@ jobs:
         env: { ALL_TRIES: 1 }
       - run: npm run rollout-test
       - run: npm run rollout-upgrade-test
+      - run: npm run mixed-federation-test
       - run: npm run explain-test
       - run: sudo apt-get install -y nftables && npm run gateway-test
       - run: npm run topology-test

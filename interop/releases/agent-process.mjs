@@ -126,11 +126,8 @@ export class AgentProcess {
    * Starts the program of a checkout with the existing data, and waits until its HTTP API answers.
    */
   async start(checkout = ownCheckout) {
-    const { name, host, clientHost = host, flags = [], config = {}, directory } = this.#spec;
-    const configPath = join(directory, `${name}.json`);
-    // Set `leave_on_terminate` to false: a server that left when it is stopped for an upgrade would
-    // lose its vote and its services.
-    await writeFile(configPath, JSON.stringify({ leave_on_terminate: false, ...config }));
+    const { name, host, clientHost = host, flags = [] } = this.#spec;
+    const configPath = await this.#writeConfig({});
     const words = [`-node=${name}`, `-bind=${host}`, `-client=${clientHost}`, ...flags];
     this.#child = startProgram(
       join(checkout, 'packages/agent/bin/konsul.mjs'),
@@ -143,6 +140,21 @@ export class AgentProcess {
       if (this.isRunning) await this.get(this.#spec.readyPath ?? '/v1/agent/self');
     });
     if (!this.isRunning) throw new Error(`${name} ended at once:\n${await this.logTail()}`);
+  }
+
+  /** Reloads the configuration with further keys, which last until the next reload or start. */
+  async reload(more) {
+    await this.#writeConfig(more);
+    await this.put('/v1/agent/reload');
+  }
+
+  async #writeConfig(more) {
+    const { name, config = {}, directory } = this.#spec;
+    const path = join(directory, `${name}.json`);
+    // Set `leave_on_terminate` to false: a server that left when it is stopped for an upgrade would
+    // lose its vote and its services.
+    await writeFile(path, JSON.stringify({ leave_on_terminate: false, ...config, ...more }));
+    return path;
   }
 
   /**

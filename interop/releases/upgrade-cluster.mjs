@@ -78,6 +78,16 @@ export class UpgradeCluster {
     await farServer.http('/v1/operator/area', area('dc1', SERVER_HOSTS));
   }
 
+  /** Makes dc1 the primary of a federation, and dc2 its secondary. */
+  async federate() {
+    const path = '/v1/operator/federation';
+    await this.servers[0].put(`${path}/found`);
+    await eventually('dc2 joins the federation', async () => {
+      await this.farServers[0].put(`${path}/join?name=dc1`);
+      assert.equal((await this.farServers[0].get(path)).State, 'level');
+    });
+  }
+
   /** The ids of all services ever registered, by service name. */
   get serviceIds() {
     return {
