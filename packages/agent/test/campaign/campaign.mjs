@@ -7,7 +7,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
-import { mistakes, plantedSource } from './mistakes.mjs';
+import { mistakes, plantedSources } from './mistakes.mjs';
 
 const COMMAND = 'npm run sim:federation --';
 const USAGE = `${COMMAND} [options]
@@ -72,7 +72,7 @@ const folder = await mkdtemp(`${cache}/campaign-`);
 async function bundle(planted) {
   const outfile = `${folder}/worker.mjs`;
   const load = ({ path }) =>
-    path === planted.path ? { contents: planted.contents, loader: 'ts' } : undefined;
+    planted.has(path) ? { contents: planted.get(path), loader: 'ts' } : undefined;
   const plugin = { name: 'plant', setup: ({ onLoad }) => onLoad({ filter: /agent.src/ }, load) };
   await build({
     entryPoints: [pathOf('worker.ts')],
@@ -184,10 +184,11 @@ async function findMistakes() {
   if (chosen.length === 0) throw new Error(`no mistake has "${values.mistake}" in its name`);
   let foundCount = 0;
   for (const mistake of chosen) {
-    const program = await bundle(await plantedSource(mistake));
+    const program = await bundle(await plantedSources(mistake));
     let found;
     await runAll(program, seedJobs(SEARCHED_SEEDS, mistake.workloads), (result, { seed }) => {
-      if (result.broken.includes(mistake.breaks)) found ??= `seed ${seed}\n${result.report}`;
+      if (result.broken.some((promise) => promise.startsWith(mistake.breaks)))
+        found ??= `seed ${seed}\n${result.report}`;
       return found !== undefined;
     });
     if (found !== undefined) foundCount += 1;

@@ -1,6 +1,6 @@
 import { failing } from '../../rollouts/application.js';
 import { keys, registration } from '../../rollouts/rollout-json.js';
-import { type Call, isDone, jsonOf, outcomeOf, pairsOf } from '../call.js';
+import { type Call, isDone, isHeld, jsonOf, outcomeOf, pairsOf } from '../call.js';
 import type { Client } from '../client.js';
 import type { WorkloadContext } from '../workload.js';
 import { idOf, oneOf, scheduleOf } from './start-trial.js';
@@ -125,7 +125,8 @@ function intentionWrite(item: Rival['item'], Action: 'deny' | undefined): RivalW
   return async (client, trial) => {
     const path = intentionPath(trial, item);
     const call = await (Action === undefined ? client.delete(path) : client.put(path, { Action }));
-    return { call, item, result: Action };
+    if (Action === undefined || !isHeld(call)) return { call, item, result: Action };
+    return { call, item, result: Action, echo: await client.get(`${path}&consistent`) };
   };
 }
 

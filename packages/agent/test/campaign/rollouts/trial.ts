@@ -38,6 +38,8 @@ export interface Rival {
   readonly item: 'a' | 'web' | 'intruder';
   /** The value or the action that the write leaves; undefined for a deletion. */
   readonly result: string | undefined;
+  /** After a denial: a read of the intention in the same datacenter. */
+  readonly echo?: Call;
 }
 
 /** A read of a rollout's intention or policy, between two reads of its key `b`. */

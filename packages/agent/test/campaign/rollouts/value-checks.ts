@@ -40,10 +40,12 @@ export function* checkTogether(course: Course): Iterable<Violation> {
 
 export function* checkRivals(course: Course): Iterable<Violation> {
   const { trial, endedAtMs, doneAtMs, mayHaveForked } = course;
-  for (const { call, item, result } of trial.rivals) {
+  for (const { call, item, result, echo } of trial.rivals) {
     if (result === 'deny') {
       if (NAMES_A_ROLLOUT.test(call.text))
         yield broken('denial', `the denial of ${item} was refused`, call);
+      if (echo && isRead(echo) && actionOf(echo) !== 'deny' && !course.timeline.mayBeUndone(call))
+        yield broken('denial', `the denial of ${item} does not show`, call, echo);
     } else if (mayHaveForked) continue;
     else if (isDone(call) && call.returnedAtMs < endedAtMs) {
       yield broken(9, `a write of ${item} was acknowledged before the end`, trial.start, call);

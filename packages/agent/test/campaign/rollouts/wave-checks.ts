@@ -1,4 +1,4 @@
-import { type Call, isDone, outcomeOf } from '../call.js';
+import { type Call, isDone } from '../call.js';
 import type { Violation } from '../workload.js';
 import type { Advance, Course } from './course.js';
 import { broken } from './promises.js';
@@ -66,10 +66,6 @@ export function* checkReason(course: Course, trials: readonly Trial[]): Iterable
     }
   } else if (reason.includes('konsul-global-data')) {
     yield untrue(3, 'no value of a rollout can harm replication');
-  } else if (
-    trial.rivals.some(({ call, result }) => result === 'deny' && outcomeOf(call) !== 'refused')
-  ) {
-    if (reason === '') yield untrue(5, 'that is no reason');
   } else if (reason.includes('written by somebody else')) {
     if (!course.mayHaveForked) yield untrue(9, 'the primary must refuse such a write');
   } else if (reason === '' || timeline.isCalm(trial.start.calledAtMs, endedAtMs)) {

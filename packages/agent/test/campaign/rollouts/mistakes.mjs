@@ -1,0 +1,81 @@
+const edit = (file, text, replacement) => ({ file: `features/${file}`, text, replacement });
+
+const NO_CLAIMS_ON_SUBJECTS = edit(
+  'federation/requests/decide.ts',
+  'claimObjection(state, targetsOf(subjects))',
+  'undefined',
+);
+const NO_CLAIMS_IN_THE_LOG = edit('rollouts/global-rollouts.ts', '  objectionToWrite,\n', '');
+
+/** The planted mistakes of rollouts, in the form of `../mistakes.mjs`. */
+export const rolloutMistakes = [
+  {
+    name: 'the primary accepts rival writes',
+    ...NO_CLAIMS_ON_SUBJECTS,
+    also: [NO_CLAIMS_IN_THE_LOG],
+    breaks: 'rollouts, rule 9:',
+  },
+  {
+    name: "the primary acknowledges a write that restores a rollout's old value",
+    ...NO_CLAIMS_ON_SUBJECTS,
+    breaks: "rollouts: an acknowledged write of a rollout's item takes effect",
+  },
+  {
+    name: 'the primary ignores a datacenter that rolls back',
+    ...edit('rollouts/wave-core.ts', "if (reason !== '') return", 'if (false) return'),
+    breaks: 'rollouts, rule 5:',
+  },
+  {
+    name: 'critical checks are ignored',
+    ...edit(
+      'rollouts/damage.ts',
+      'return { certain: describeCheck(check), suspects };',
+      'continue;',
+    ),
+    breaks: 'rollouts, rule 3:',
+  },
+  {
+    name: 'vanished services are ignored',
+    ...edit('rollouts/damage.ts', 'certain: lost &&', 'certain: undefined &&'),
+    breaks: 'rollouts, rule 3:',
+  },
+  {
+    name: 'a new critical check does not delay the next wave',
+    ...edit(
+      'rollouts/wave-core.ts',
+      "suspect = '' } = standings[at] ?? {}",
+      "suspect = '' } = { watchedForMs: standings[at]?.watchedForMs }",
+    ),
+    breaks: 'rollouts, rule 4:',
+  },
+  {
+    name: 'a new leader continues the hold time of its predecessor',
+    ...edit('rollouts/wave-core.ts', ' && watchedForMs - suspectForMs >= holdMs', ''),
+    breaks: 'rollouts, rule 7:',
+  },
+  {
+    name: 'a datacenter that is cut off keeps the new values',
+    ...edit('rollouts/watchdog-core.ts', 'nowMs - lagMs', 'nowMs'),
+    breaks: 'rollouts, rule 6:',
+  },
+  {
+    name: 'a restored backup keeps its staged values',
+    ...edit('rollouts/staging.ts', "action.type === 'restore'", 'false'),
+    breaks: 'rollouts: a restored datacenter',
+  },
+  {
+    // Only an older primary accepts such a write, so the first two edits imitate one.
+    name: 'a rival write of one item leaves the others staged',
+    ...NO_CLAIMS_ON_SUBJECTS,
+    also: [
+      NO_CLAIMS_IN_THE_LOG,
+      edit('rollouts/staging.ts', ' || claimOn(active, { key }) !== undefined', ''),
+    ],
+    breaks: 'rollouts, rule 2:',
+  },
+  {
+    name: 'a datacenter sends writes of its staged keys to the primary',
+    ...edit('rollouts/plain-writes.ts', 'if (staged.size === 0) return', 'return'),
+    breaks: 'rollouts, rule 9:',
+  },
+].map((mistake) => ({ ...mistake, workloads: ['rollouts'] }));
