@@ -19,7 +19,8 @@ const USAGE = `${COMMAND} [options]
   --verbose             print the agents' logs and the clients' calls
   --no-shrink           do not shrink the script of the first seed that fails
   --mistakes            plant each mistake of mistakes.mjs, and search for it
-  --mistake TEXT        the same for the mistakes whose names contain the text`;
+  --mistake TEXT        the same for the mistakes whose names contain the text
+  --check-mistakes      only check that each mistake still fits the code`;
 /** A planted mistake must be found within this many seeds. */
 const SEARCHED_SEEDS = 60;
 
@@ -46,6 +47,7 @@ function readOptions() {
     verbose: flag,
     'no-shrink': flag,
     mistakes: flag,
+    'check-mistakes': flag,
     mistake: text(),
   };
   try {
@@ -63,6 +65,12 @@ const [seedCount, firstSeed, jobCount] = ['seeds', 'from', 'jobs'].map((name) =>
 );
 const { shape } = values;
 if (shape !== 'small' && shape !== 'large') refuse(`--shape must be small or large, not ${shape}`);
+
+if (values['check-mistakes']) {
+  await Promise.all(mistakes.map(plantedSources));
+  console.log(`all ${mistakes.length} mistakes can be planted`);
+  process.exit(0);
+}
 
 const cache = pathOf('../../../../node_modules/.cache');
 await mkdir(cache, { recursive: true });

@@ -8,7 +8,65 @@ import { rolloutMistakes } from './rollouts/mistakes.mjs';
  * lists such edits of further files. Seeds with its `workloads` must then break a promise that
  * begins with `breaks`.
  */
-export const mistakes = [...rolloutMistakes];
+export const mistakes = [
+  {
+    name: "a cached answer does not watch its token's rights",
+    file: 'request/kept/watched-read.ts',
+    text: 'watchRights(options.token, content)',
+    replacement: 'watchRights(options.token, role.createWatchSet())',
+    workloads: ['revocations'],
+    breaks: 'a revoked right stays revoked',
+  },
+  {
+    name: 'a blocking query sleeps through a restore',
+    file: 'request/local-read.ts',
+    text: 'if (!isFired || isRestored || result.index < index) break;',
+    replacement: 'if (!isFired) break;',
+    workloads: ['watches'],
+    breaks: 'no blocking query misses a change',
+  },
+  {
+    name: 'a write whose answer was lost is sent again like a read',
+    file: 'request/forwarder.ts',
+    text: 'isRepeatable: isRepeatable(call.endpoint),',
+    replacement: 'isRepeatable: true,',
+    workloads: ['local-keys'],
+    breaks: 'local keys, sessions and locks are linearizable',
+  },
+  {
+    name: 'the primary executes a repeated request again',
+    file: 'features/federation/requests/command.ts',
+    text: 'if (earlier !== undefined) return earlier;',
+    replacement: '',
+    workloads: ['global-cas'],
+    breaks: 'a refused write changes nothing',
+  },
+  {
+    name: 'an answer gets the index that the key has by then',
+    file: 'features/federation/requests/indexes.ts',
+    text: 'found === undefined || !isSameVersion(found.version, version)',
+    replacement: 'found === undefined',
+    workloads: ['global-cas'],
+    breaks: 'a check-and-set wins at most once',
+  },
+  {
+    name: 'the index of a prefix ignores deletions',
+    file: 'features/kv/pairs.ts',
+    text: 'Math.max(newestPair, treeOf(state, tombstoneTable).newestIndex(prefix))',
+    replacement: 'newestPair',
+    workloads: ['watches'],
+    breaks: 'no index falls',
+  },
+  {
+    name: 'any session can release a lock',
+    file: 'features/kv/locks.ts',
+    text: 'if (tableKey(existing.session) !== tableKey(session)) return false;',
+    replacement: '',
+    workloads: ['local-keys'],
+    breaks: 'local keys, sessions and locks are linearizable',
+  },
+  ...rolloutMistakes,
+];
 
 /** The contents of a mistake's files with the mistake, by their paths. */
 export async function plantedSources({ name, also = [], ...first }) {

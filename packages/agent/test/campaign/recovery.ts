@@ -3,8 +3,11 @@ import { differenceOf } from './checks/copies.js';
 import { FEDERATION, type Status, within } from './operator.js';
 import type { Ending, SetAsideItem, Violation, WorkloadContext } from './workload.js';
 
-/** The guides allow a minute for servers to find each other again. */
-const RECOVERY_MS = 60_000;
+/**
+ * Two exchanges of state in the WAN pool, and a timeout. A server that restarts while it is cut off
+ * may learn of a datacenter only by such an exchange, and a fault may have spoiled the first.
+ */
+const RECOVERY_MS = 150_000;
 const LOOK_MS = 1000;
 const EQUALITY_MS = 15_000;
 

@@ -42,7 +42,7 @@ async function grantAndRevoke(
     await client.put('/v1/acl/policy', { Name: name, Rules: RULES }),
   );
   if (policy === undefined) return undefined;
-  const creation = await client.put('/v1/acl/token', { Policies: [policy] });
+  const creation = await client.put('/v1/acl/token', { Policies: [{ ID: policy.ID }] });
   const token = jsonOf<{ AccessorID: string; SecretID: string }>(creation);
   if (token === undefined || !isHeld(creation)) return undefined;
   const secret = token.SecretID;

@@ -1,0 +1,56 @@
+import { execFile } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+import { generateScript } from './generate-script.js';
+import { describeViolations } from './report.js';
+import { type RunResult, runScript } from './run-script.js';
+import { formatScript, parseScript, type Script } from './script.js';
+import { workloads } from './workloads/all.js';
+
+const SCRIPTS = new URL('scripts/', import.meta.url);
+const RUNNER = fileURLToPath(new URL('campaign.mjs', import.meta.url));
+const NAMES = workloads.map(({ name }) => name);
+
+async function expectToHold(script: Script): Promise<RunResult> {
+  const result = await runScript(script);
+  expect(describeViolations(result.violations), formatScript(script)).toBe('');
+  return result;
+}
+
+async function outputOfRunner(...args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, [RUNNER, ...args])).stdout;
+}
+
+test.each(readdirSync(SCRIPTS))('the script %s keeps all promises', async (name) => {
+  await expectToHold(parseScript(readFileSync(new URL(name, SCRIPTS), 'utf8')));
+});
+
+test('all workloads do their work beside each other and across a promotion', async () => {
+  const { counts } = await expectToHold(
+    parseScript(`
+      seed 1
+      shape areas servers=1 clients=0 delay=10ms
+      ${NAMES.map((name) => `at 0ms for 3000ms workload ${name}`).join('\n')}
+      at 2000ms for 4000ms partition dc1 | dc2 dc3
+      at 2200ms for 0ms promote dc2`),
+  );
+  const counted = Object.keys(counts).filter((name) => counts[name] !== 0);
+  expect(counted).toEqual(
+    expect.arrayContaining(['operator: promote', 'at the end: items set aside']),
+  );
+  expect(NAMES.filter((name) => !counted.some((one) => one.startsWith(`${name}:`)))).toEqual([]);
+});
+
+test('a seed keeps all promises, and has the same trace in another process', async () => {
+  const [output, { traceHash }] = await Promise.all([
+    outputOfRunner('--from', '2', '--seeds', '1'),
+    expectToHold(generateScript(2, 'small', NAMES)),
+  ]);
+  expect(output).toContain(`seed 2: holds, trace ${traceHash}`);
+});
+
+test('each planted mistake still fits the code', async () => {
+  expect(await outputOfRunner('--check-mistakes')).toMatch(/^all \d+ mistakes can be planted/);
+});
