@@ -46,7 +46,7 @@ test('all workloads do their work beside each other and across a promotion', asy
 test('a seed keeps all promises, and has the same trace in another process', async () => {
   const [output, { traceHash }] = await Promise.all([
     outputOfRunner('--from', '2', '--seeds', '1'),
-    expectToHold(generateScript(2, 'small', NAMES)),
+    expectToHold(generateScript(2, 'small', workloads)),
   ]);
   expect(output).toContain(`seed 2: holds, trace ${traceHash}`);
 });

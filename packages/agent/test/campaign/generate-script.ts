@@ -1,6 +1,7 @@
 import { pick, type Rng, randomBelow, seededRng, shuffle } from '@konsul/runtime';
 import type { Fault } from '@konsul/simulation';
 import { DATACENTERS, type Script, type Shape, type Step, TOPOLOGIES } from './script.js';
+import type { Workload } from './workload.js';
 
 export const SIZES = {
   small: { serverCount: 1, clientCount: 0 },
@@ -15,7 +16,7 @@ const DELAYS_MS = [2, 10, 30, 80];
 
 /** The choices that one script is made from. */
 class Draft {
-  readonly shape: Shape;
+  readonly shape: Omit<Shape, 'isFallback'>;
   /** The datacenter that is the primary if all actions so far succeed. */
   primary = 'dc1';
   readonly #rng: Rng;
@@ -111,6 +112,11 @@ const incidents: Readonly<Record<string, Incident>> = {
     const [from = '', to = ''] = draft.someOf(DATACENTERS, 2);
     return { type: 'block', from: [from], to: [to] };
   }),
+  /** The primary executes requests, and is not heard for so long that their callers send them again. */
+  lostAnswers(draft, atMs) {
+    const fault = { type: 'block', from: [draft.primary], to: othersThan(draft.primary) } as const;
+    return [faultStep(atMs, draft.between(4000, 6500), fault)];
+  },
   mutedServer: faultOf((draft) => {
     const server = [draft.server()];
     const [from = [], to = []] = draft.someOf([server, DATACENTERS], 2);
@@ -154,13 +160,18 @@ const OPERATIONS = ['switch', 'restore', 'promotion', 'promotion'];
  *
  * Source: Groce and others, "Swarm Testing", ISSTA 2012.
  */
-export function generateScript(seed: number, size: Size, workloads: readonly string[]): Script {
+export function generateScript(
+  seed: number,
+  size: Size,
+  workloads: readonly Pick<Workload, 'name' | 'allowsFallback'>[],
+): Script {
   const draft = new Draft(seededRng(seed), size);
   // Consecutive seeds take turns with the first workload, so that a few seeds cover all of them.
   const first = workloads.filter((_, at) => at === seed % workloads.length);
   const more = draft.someOf(workloads, draft.between(1, WORKLOAD_COUNT_MAX - 1));
-  const work = [...new Set([...first, ...more])].map(
-    (name): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
+  const chosen = [...new Set([...first, ...more])];
+  const work = chosen.map(
+    ({ name }): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
   );
   const kinds = [...draft.someOf(Object.keys(incidents), 3), ...draft.someOf(OPERATIONS, 1)];
   const trouble = Array.from({ length: draft.between(0, 5) }, () =>
@@ -169,5 +180,7 @@ export function generateScript(seed: number, size: Size, workloads: readonly str
     .sort((left, right) => left - right)
     .flatMap((atMs) => incidents[draft.oneOf(kinds)]?.(draft, atMs) ?? [])
     .sort((left, right) => left.atMs - right.atMs);
-  return { seed, shape: draft.shape, steps: [...work, ...trouble] };
+  const isFallback =
+    chosen.every(({ allowsFallback }) => allowsFallback) && draft.between(0, 2) === 0;
+  return { seed, shape: { ...draft.shape, isFallback }, steps: [...work, ...trouble] };
 }

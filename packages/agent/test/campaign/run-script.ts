@@ -13,6 +13,7 @@ import { workloadNamed } from './workloads/all.js';
 
 const START_MS_MAX = 100;
 const RUN_MS_MAX = 300_000;
+const FALLBACK = 'global_data { primary_executes = "off" }';
 const NO_FAILURE = 'no agent fails or hangs';
 
 export interface RunResult {
@@ -30,11 +31,12 @@ export interface RunOptions {
 
 /** Runs a script against whole simulated agents, and checks the promises of its workloads. */
 export async function runScript(script: Script, { onLine }: RunOptions = {}): Promise<RunResult> {
-  const { delayMs, ...shape } = script.shape;
+  const { delayMs, isFallback, ...shape } = script.shape;
   const federation = await simulateFederation({
     seed: script.seed,
     datacenters: DATACENTERS,
     ...shape,
+    config: ({ isServer }) => (isServer && isFallback ? FALLBACK : ''),
     // The times of the calls and of the agents' log lines tell runs apart, and cost much less.
     world: { tracesNetwork: false },
     latency: { type: 'uniform', minMs: delayMs * 0.8, maxMs: delayMs * 1.2 },
@@ -49,6 +51,7 @@ export async function runScript(script: Script, { onLine }: RunOptions = {}): Pr
     run.violations.push({ promise: NO_FAILURE, detail: error.message, calls: [] });
   }
   const { violations, counts } = run;
+  if (isFallback) counts['shape: runs on the fallback path'] = 1;
   for (const { name, exits } of federation.agents) {
     for (const { atMs, reason } of exits) {
       // "An agent cannot start on a full disk."

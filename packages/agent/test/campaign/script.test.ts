@@ -8,13 +8,16 @@ const HEAD = 'seed 1\nshape wan servers=1 clients=0 delay=2ms\n';
 
 test('every generated script is read back from its text', () => {
   for (const seed of SEEDS) {
-    const script = generateScript(seed, seed % 2 === 0 ? 'small' : 'large', ['a', 'b', 'c']);
+    const script = generateScript(seed, seed % 2 === 0 ? 'small' : 'large', [
+      { name: 'a', allowsFallback: true },
+      { name: 'b' },
+    ]);
     expect(parseScript(formatScript(script))).toEqual(script);
   }
 });
 
 test('the seeds use all kinds of faults and actions, and some use none', () => {
-  const scripts = SEEDS.map((seed) => generateScript(seed, 'small', ['a']));
+  const scripts = SEEDS.map((seed) => generateScript(seed, 'small', [{ name: 'a' }]));
   const kinds = scripts.flatMap(({ steps }) =>
     steps.map(({ action }) => (action.type === 'fault' ? action.fault.type : action.type)),
   );

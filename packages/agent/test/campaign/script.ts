@@ -19,6 +19,8 @@ export interface Shape {
   readonly clientCount: number;
   /** The time that a packet needs from one datacenter to another. */
   readonly delayMs: number;
+  /** Whether global writes take the fallback path, as in a federation that was upgraded. */
+  readonly isFallback: boolean;
 }
 
 export interface Step {
@@ -37,14 +39,14 @@ export type Action =
   | { readonly type: 'restore'; readonly datacenter: string };
 
 const SEED_LINE = /^seed (\d+)$/;
-const SHAPE_LINE = /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms$/;
+const SHAPE_LINE = /^shape (\w+) servers=(\d+) clients=(\d+) delay=(\d+)ms( fallback)?$/;
 const ACTION_LINE = /^at (\d+)ms for (\d+)ms (workload|switch|promote|restore) (\S+)$/;
 
 export function formatScript({ seed, shape, steps }: Script): string {
-  const { topology, serverCount, clientCount, delayMs } = shape;
+  const { topology, serverCount, clientCount, delayMs, isFallback } = shape;
   return [
     `seed ${seed}`,
-    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms`,
+    `shape ${topology} servers=${serverCount} clients=${clientCount} delay=${delayMs}ms${isFallback ? ' fallback' : ''}`,
     ...steps.map(formatStep),
     '',
   ].join('\n');
@@ -70,14 +72,20 @@ export function parseScript(text: string): Script {
 }
 
 function parseShape(line: string): Shape {
-  const [, name, servers, clients, delay] = SHAPE_LINE.exec(line) ?? [];
+  const [, name, servers, clients, delay, fallback] = SHAPE_LINE.exec(line) ?? [];
   const topology = TOPOLOGIES.find((one) => one === name);
   if (topology === undefined) {
-    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms`;
+    const form = `shape ${TOPOLOGIES.join('|')} servers=1 clients=0 delay=20ms [fallback]`;
     throw new Error(`expected "${form}", not "${line}"`);
   }
   const [serverCount, clientCount] = [Number(servers), Number(clients)];
-  return { topology, serverCount, clientCount, delayMs: Number(delay) };
+  return {
+    topology,
+    serverCount,
+    clientCount,
+    delayMs: Number(delay),
+    isFallback: fallback !== undefined,
+  };
 }
 
 function parseStep(line: string): readonly Step[] {

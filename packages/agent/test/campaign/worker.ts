@@ -19,8 +19,7 @@ interface Job {
 
 function scriptOf(job: Job): Script {
   if (job.script !== undefined) return parseScript(job.script);
-  const names = (job.workloads?.map(workloadNamed) ?? workloads).map(({ name }) => name);
-  return generateScript(job.seed, job.shape, names);
+  return generateScript(job.seed, job.shape, job.workloads?.map(workloadNamed) ?? workloads);
 }
 
 async function resultOf(job: Job): Promise<object> {

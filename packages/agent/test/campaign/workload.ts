@@ -11,6 +11,8 @@ import type { Timeline } from './timeline.js';
 export interface Workload {
   /** Its name in scripts. */
   readonly name: string;
+  /** Whether the guides make its promises for the fallback path of global writes, too. */
+  readonly allowsFallback?: boolean;
   /** Runs the clients until `isOver`, and resolves with the check. */
   run(context: WorkloadContext): Promise<Check>;
 }

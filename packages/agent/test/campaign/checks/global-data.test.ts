@@ -149,7 +149,7 @@ describe('intentions', () => {
 });
 
 describe('revocations', () => {
-  const deletion = { call: callAt(0), isDeletion: true, uses: [], lastUses: [] };
+  const deletion = { call: callAt(0), uses: [], lastUses: [] };
   const [granted, denied] = [callAt(100, { status: 404 }), callAt(100, { status: 403 })];
 
   test("hold at once in the caller's datacenter, unless they are pending", () => {
@@ -163,10 +163,10 @@ describe('revocations', () => {
     ).toEqual([]);
   });
 
-  test('outlast a promotion if they delete a token', () => {
+  test('outlast a promotion, but not the restore of the only datacenter that held them', () => {
     const revived = { ...deletion, lastUses: [denied, granted] };
     expect(checkRevocation(revived, PROMOTED)).toHaveLength(1);
-    expect(checkRevocation({ ...revived, isDeletion: false }, PROMOTED)).toEqual([]);
+    expect(checkRevocation(revived, RESTORED)).toEqual([]);
   });
 });
 

@@ -6,8 +6,7 @@ import { STAYS_REVOKED } from './promises.js';
 /** A token that has lost its only right, and the consistent reads that were tried with it. */
 export interface Revocation {
   readonly call: Call;
-  /** Whether the token was deleted. Otherwise its policy was deleted, emptied or unlinked. */
-  readonly isDeletion: boolean;
+
   readonly uses: readonly Call[];
   /** One in each datacenter, after all copies were equal. */
   readonly lastUses: readonly Call[];
@@ -15,13 +14,12 @@ export interface Revocation {
 
 /**
  * Checks that a revocation holds at once in its caller's datacenter, and at the end in all. A
- * promotion may suspend it until the old primary has returned; it then holds again if it was the
- * deletion of a token, and is set aside like any other write if not.
+ * promotion may suspend it until the old primary has returned.
  */
 export function checkRevocation(revocation: Revocation, timeline: Timeline): readonly Violation[] {
-  const { call, isDeletion, uses, lastUses } = revocation;
+  const { call, uses, lastUses } = revocation;
   if (!isDone(call)) return [];
-  const mayLapse = isDeletion ? timeline.mayBeErased(call) : timeline.mayBeUndone(call);
+  const mayLapse = timeline.mayBeErased(call);
   const isBound = (use: Call): boolean =>
     isHeld(call) &&
     use.datacenter === call.datacenter &&

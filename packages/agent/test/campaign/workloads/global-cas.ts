@@ -13,6 +13,7 @@ type Known = ReadonlyMap<string, Pair>;
 /** Clients in all datacenters replace the same keys, by `?cas=` and by transactions. */
 export const globalCas: Workload = {
   name: 'global-cas',
+  allowsFallback: true,
   async run(context) {
     const links: Link[] = [];
     const places = [...context.datacenters, undefined];

@@ -17,6 +17,7 @@ interface Tree {
 /** Each datacenter writes global keys once, and deletes some of them: singly, and as trees. */
 export const ledger: Workload = {
   name: 'ledger',
+  allowsFallback: true,
   async run(context) {
     const lists = await Promise.all([
       ...context.datacenters.map((datacenter) => smallTrees(context, datacenter)),

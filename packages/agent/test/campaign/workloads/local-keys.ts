@@ -32,6 +32,7 @@ interface Recorded extends KeyOperation {
 /** Clients at any agents, also of other datacenters, read, write and lock one local key at a time. */
 export const localKeys: Workload = {
   name: 'local-keys',
+  allowsFallback: true,
   async run(context) {
     const recorded: Recorded[] = [];
     const visits: Promise<void>[] = [];

@@ -13,6 +13,7 @@ interface Revoked extends Omit<Revocation, 'lastUses'> {
 /** Each datacenter makes tokens, uses them, takes their right away, and tries them again. */
 export const revocations: Workload = {
   name: 'revocations',
+  allowsFallback: true,
   async run(context) {
     const lives: Promise<Revoked | undefined>[] = [];
     while (!context.isOver()) {
@@ -74,7 +75,7 @@ async function grantAndRevoke(
     );
   }
   context.count('uses denied', uses.filter(({ status }) => status === 403).length);
-  return { secret, call, uses, isDeletion: call.method === 'DELETE' && call.path === tokenPath };
+  return { secret, call, uses };
 }
 
 function use(

@@ -6,6 +6,7 @@ import type { Workload, WorkloadContext } from '../workload.js';
 /** Somebody writes a bad value, and an operator undoes it at once, often in another datacenter. */
 export const undo: Workload = {
   name: 'undo',
+  allowsFallback: true,
   async run(context) {
     const rounds: Promise<Repair | undefined>[] = [];
     while (!context.isOver()) {

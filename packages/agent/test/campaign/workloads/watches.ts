@@ -29,6 +29,7 @@ const PATHS = [
 /** Blocking queries follow keys and a service while these change, and DNS must end right. */
 export const watches: Workload = {
   name: 'watches',
+  allowsFallback: true,
   async run(context) {
     const watchers = shuffle(context.rng, PATHS)
       .slice(0, WATCH_COUNT)
