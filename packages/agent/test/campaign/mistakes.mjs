@@ -35,10 +35,17 @@ export const mistakes = [
   },
   {
     name: 'the primary executes a repeated request again',
-    file: 'features/federation/requests/command.ts',
-    text: 'if (earlier !== undefined) return earlier;',
-    replacement: '',
-    workloads: ['global-cas'],
+    file: 'features/federation/requests/stored-results.ts',
+    text: 'treeOf(state, knownWriteTable).get(id)?.result;',
+    replacement: 'undefined;',
+    also: [
+      {
+        file: 'features/federation/reduce.ts',
+        text: 'transaction.table(knownWriteTable).get(id) !== undefined',
+        replacement: 'false',
+      },
+    ],
+    workloads: ['ledger'],
     breaks: 'a refused write changes nothing',
   },
   {

@@ -1,7 +1,7 @@
 import { type Call, isDone, outcomeOf } from '../call.js';
 import type { Timeline } from '../timeline.js';
 import type { Ending, Violation } from '../workload.js';
-import { PRESENT_OR_LISTED, WINS_OVER_SEEN } from './promises.js';
+import { PRESENT_OR_LISTED, REFUSED_IS_VOID, WINS_OVER_SEEN } from './promises.js';
 
 /** A conditional write of one key. The writes of a transaction share their call. */
 export interface Link {
@@ -39,7 +39,7 @@ export function checkChains(
     if (!effective.has(call) && !isDone(call)) return [];
     if (outcomeOf(call) === 'refused') {
       const detail = `${key} had the value ${value}`;
-      return [{ promise: 'a refused write changes nothing', detail, calls: [call] }];
+      return [{ promise: REFUSED_IS_VOID, detail, calls: [call] }];
     }
     if (present.has(link) || (listed.has(link) && timeline.mayBeSetAside(call))) return [];
     // A write is erased with the write that it builds on.

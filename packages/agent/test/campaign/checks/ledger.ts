@@ -1,7 +1,7 @@
 import { type Call, isDone, outcomeOf } from '../call.js';
 import type { Timeline } from '../timeline.js';
 import type { Ending, Violation } from '../workload.js';
-import { PRESENT_OR_LISTED } from './promises.js';
+import { PRESENT_OR_LISTED, REFUSED_IS_VOID } from './promises.js';
 
 /** A global key that is written once, and perhaps deleted after its writer has read it back. */
 export interface Entry {
@@ -22,7 +22,8 @@ export function checkLedger(
     const found = end.keys.get(key);
     if (found !== undefined && (found !== value || outcomeOf(write) === 'refused')) {
       const detail = `${key} ends as ${found}`;
-      return [{ promise: 'a key holds only what was written to it', detail, calls: [write] }];
+      const promise = found === value ? REFUSED_IS_VOID : 'a key holds only what was written to it';
+      return [{ promise, detail, calls: [write] }];
     }
     const isDeleted = deletion !== undefined && outcomeOf(deletion) !== 'refused';
     const [last, wanted] = isDeleted ? [deletion, undefined] : [write, value];

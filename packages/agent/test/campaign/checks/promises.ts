@@ -3,3 +3,4 @@ export const PRESENT_OR_LISTED = 'every acknowledged write is present or listed 
 export const WINS_OVER_SEEN =
   'a check-and-set wins at most once, and only over what its caller saw';
 export const STAYS_REVOKED = 'a revoked right stays revoked';
+export const REFUSED_IS_VOID = 'a refused write changes nothing';

@@ -74,7 +74,7 @@ async function writeTree(
     const part = keys.splice(0, TXN_KEYS_MAX);
     const operations = part.map((Key) => ({ KV: { Verb: 'set', Key, Value: toBase64(value) } }));
     const write = await (keyCount === 1
-      ? client.put(`/v1/kv/${part[0]}`, value)
+      ? client.put(`/v1/kv/${part[0]}?cas=0`, value)
       : client.put('/v1/txn', operations));
     context.count(`writes ${outcomeOf(write)}`);
     entries.push(...part.map((key) => ({ key, value, write })));
