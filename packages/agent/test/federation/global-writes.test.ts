@@ -82,6 +82,16 @@ describe.each(WRITE_PATHS)('on the %s path', (path) => {
       expect(text).toContain(`current modify index ${index} != 5`);
     }));
 
+  test("the primary's leader deletes an expired token in all datacenters", () =>
+    inFederation({ path }, async ({ dc2, federation, until }) => {
+      const { AccessorID } = await dc2.ok<{ AccessorID: string }>('PUT acl/token', {
+        ExpirationTTL: '1m',
+      });
+      await federation.sleep(60_000);
+      const history = `GET global/history/acl-token/${AccessorID}`;
+      await until(async () => (await dc2.ok<unknown[]>(history)).length === 3);
+    }));
+
   test('a write of the same value wakes no reader', () =>
     inFederation({ path }, async ({ dc1, dc2 }) => {
       await dc2.ok('PUT kv/global/k', 'v');

@@ -93,6 +93,7 @@ describe.each(WRITE_PATHS)('during a rollout, on the %s path,', (path) => {
         Policies,
         Roles: [{ Name: 'doomed' }],
       });
+      const local = await dc2.ok<Linking>('PUT acl/token', { Policies, Local: true });
       const paths = [`acl/token/${token.AccessorID}`, `acl/role/${role.ID}`];
       await stageInDc2(
         scenario,
@@ -107,6 +108,9 @@ describe.each(WRITE_PATHS)('during a rollout, on the %s path,', (path) => {
         const dropping = await dc2.ask(`PUT ${one}`, { ...shown, Policies: [] });
         expect(dropping.text).toContain('rollout "r" is deleting the linked policy "p"');
       }
+      const ofLocal = `acl/token/${local.AccessorID}`;
+      const renaming = await dc2.ask(`PUT ${ofLocal}`, await dc2.ok<object>(`GET ${ofLocal}`));
+      expect(renaming.text).toContain('rollout "r" is deleting the linked policy "p"');
       await dc2.ok('PUT rollout/r/abort');
       for (const [at, one] of paths.entries())
         await dc2.ok(`PUT ${one}`, { ...read[at], Description: 'after' });
