@@ -186,8 +186,8 @@ describe('the runbook for', () => {
     await follow('The primary is lost', [second]);
     expect(await standing(second)).toMatchObject({ Role: 'primary', State: 'open' });
     await eventually(async () => expect(await standing(third)).toMatchObject({ Primary: 'dc2' }));
-    await third.put('/v1/kv/global/motd', 'moved');
-    await expectValue(second, 'global/motd', 'moved');
+    await third.put('/v1/kv/global/news', 'moved');
+    await expectValue(second, 'global/news', 'moved');
     const [query] = await third.get<{ ID: string }[]>('/v1/query');
     await third.http(`/v1/query/${query?.ID}`, { method: 'DELETE' });
     await eventually(async () => expect(await second.get('/v1/query')).toEqual([]));
@@ -203,7 +203,8 @@ describe('the runbook for', () => {
     third.resume();
     await follow('Two datacenters take global writes', [first]);
     expect(await standing(first)).toMatchObject({ Role: 'secondary', Primary: 'dc2' });
-    await expectValue(first, 'global/motd', 'moved');
+    await expectValue(first, 'global/news', 'moved');
+    await expectValue(first, 'global/motd', 'once');
   });
 
   test('the return of the old primary shows the list, writes it back and clears it', async () => {

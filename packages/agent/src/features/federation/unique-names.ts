@@ -17,13 +17,15 @@ import {
 /** The first log format in which the primary refuses duplicates in any write of items. */
 const FORMAT = 4;
 
-/** The reason why the primary refuses a write that would create a duplicate. */
-export const DUPLICATE_TEXT = 'another policy or role has this name, or another token this secret';
+/** Matches the errors with which the primary refuses a duplicate. */
+export const DUPLICATE_ERROR: RegExp = /another (policy|role|token) .* exists already/;
 
 /** A name that only one item may have, although it is not the item's key. */
 interface UniqueName {
   /** The name, together with its kind. */
   readonly name: string;
+  /** The item in an error text, which never shows a secret. */
+  readonly label: string;
   /** The keys of the stored items that have the name. */
   readonly holders: readonly ByteString[];
 }
@@ -37,30 +39,31 @@ export function objectionToDuplicates(
   operations: readonly WriteOperation[],
 ): string | undefined {
   if (writtenFormatIn(transaction) < FORMAT) return undefined;
-  return duplicatesIn(transaction, operations).size > 0 ? DUPLICATE_TEXT : undefined;
+  const [label] = duplicatesIn(transaction, operations).values();
+  return label && `another ${label} exists already`;
 }
 
 /**
- * The keys of the items to which these operations would give a policy's name, a role's name or a
+ * The labels, by key, of the items to which these operations would give a policy's name, a role's name or a
  * token's secret that another item has afterwards. Of two new holders, the first keeps the name.
  */
 export function duplicatesIn(
   transaction: StateTransaction,
   operations: readonly WriteOperation[],
-): ReadonlySet<ByteString> {
+): ReadonlyMap<ByteString, string> {
   const named = new Map<ByteString, UniqueName | undefined>();
   for (const operation of operations) {
     if (operation.type === 'delete') named.set(operation.key, undefined);
     if (operation.type === 'set') named.set(operation.key, uniqueNameOf(transaction, operation));
   }
-  const duplicates = new Set<ByteString>();
+  const duplicates = new Map<ByteString, string>();
   const taken = new Set<string>();
   for (const [key, unique] of named) {
     if (unique === undefined || unique.holders.includes(key)) continue;
     const { name, holders } = unique;
     const isKept = (holder: ByteString): boolean =>
       !named.has(holder) || named.get(holder)?.name === name;
-    if (taken.has(name) || holders.some(isKept)) duplicates.add(key);
+    if (taken.has(name) || holders.some(isKept)) duplicates.set(key, unique.label);
     else taken.add(name);
   }
   return duplicates;
@@ -74,19 +77,26 @@ function uniqueNameOf(
     table: Table<Row, Index>,
     index: Index,
     name: ByteString,
+    label: string,
   ): UniqueName => {
     const rows = transaction.table(table).entriesBy(index, name);
-    return { name: `${kind} ${name}`, holders: rows.map((row) => table.key(row.value)) };
+    return { name: `${kind} ${name}`, label, holders: rows.map((row) => table.key(row.value)) };
   };
   if (kind === itemKinds.aclToken) {
     const token = tokenDefinitionCodec.decode(value);
-    return isMalformed(token) ? undefined : find(tokenTable, 'secret', secretKey(token.secretId));
+    return isMalformed(token)
+      ? undefined
+      : find(tokenTable, 'secret', secretKey(token.secretId), 'token with this secret');
   }
   if (kind === itemKinds.aclPolicy) {
     const policy = policyDefinitionCodec.decode(value);
-    return isMalformed(policy) ? undefined : find(policyTable, 'name', tableKey(policy.name));
+    return isMalformed(policy)
+      ? undefined
+      : find(policyTable, 'name', tableKey(policy.name), `policy "${policy.name}"`);
   }
   if (kind !== itemKinds.aclRole) return undefined;
   const role = roleDefinitionCodec.decode(value);
-  return isMalformed(role) ? undefined : find(roleTable, 'name', tableKey(role.name));
+  return isMalformed(role)
+    ? undefined
+    : find(roleTable, 'name', tableKey(role.name), `role "${role.name}"`);
 }

@@ -1,7 +1,7 @@
 import type { WriteOperation } from '@konsul/replicator';
 import { RequestError } from '../../../request/request-error.js';
 import type { State } from '../../../store/state.js';
-import { DUPLICATE_TEXT } from '../unique-names.js';
+import { DUPLICATE_ERROR } from '../unique-names.js';
 import { planWriteBack, type WriteBackFate, type WriteBackRequest } from '../write-back.js';
 import type { GlobalWriteReceipt } from './global-writer.js';
 
@@ -33,7 +33,7 @@ export async function writeItemsBack(
     try {
       return (await write(operations)).isDone;
     } catch (error) {
-      if (error instanceof RequestError && error.detail.includes(DUPLICATE_TEXT)) return false;
+      if (error instanceof RequestError && DUPLICATE_ERROR.test(error.detail)) return false;
       throw error;
     }
   };
