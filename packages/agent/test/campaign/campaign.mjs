@@ -23,6 +23,8 @@ const USAGE = `${COMMAND} [options]
   --check-mistakes      only check that each mistake still fits the code`;
 /** A planted mistake must be found within this many seeds. */
 const SEARCHED_SEEDS = 60;
+/** The same for a mistake that `needs` a certain fault. Seeds without that fault are skipped. */
+const RARE_SEEDS = 400;
 
 /** A run makes much short-lived garbage, and each core has a process of its own already. */
 const NODE_OPTIONS = ['--max-semi-space-size=64', '--single-threaded-gc'];
@@ -194,11 +196,17 @@ async function findMistakes() {
   for (const mistake of chosen) {
     const program = await bundle(await plantedSources(mistake));
     let found;
-    await runAll(program, seedJobs(SEARCHED_SEEDS, mistake.workloads), (result, { seed }) => {
-      if (result.broken.some((promise) => promise.startsWith(mistake.breaks)))
-        found ??= `seed ${seed}\n${result.report}`;
-      return found !== undefined;
-    });
+    const { workloads, needs } = mistake;
+    const jobs = seedJobs(needs === undefined ? SEARCHED_SEEDS : RARE_SEEDS, workloads);
+    await runAll(
+      program,
+      jobs.map((job) => ({ ...job, needs })),
+      (result, { seed }) => {
+        if (result.broken.some((promise) => promise.startsWith(mistake.breaks)))
+          found ??= `seed ${seed}\n${result.report}`;
+        return found !== undefined;
+      },
+    );
     if (found !== undefined) foundCount += 1;
     console.log(
       found === undefined ? `NOT FOUND: ${mistake.name}` : `found: ${mistake.name}: ${found}`,

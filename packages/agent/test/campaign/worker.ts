@@ -14,6 +14,8 @@ interface Job {
   readonly workloads?: readonly string[];
   /** Shrinks the script as long as it breaks this promise. */
   readonly shrinkFor?: string;
+  /** A regular expression. A script that does not match it is not run. */
+  readonly needs?: string;
   readonly isVerbose?: boolean;
 }
 
@@ -23,6 +25,7 @@ function scriptOf(job: Job): Script {
 }
 
 async function resultOf(job: Job): Promise<object> {
+  if (!new RegExp(job.needs ?? '').test(formatScript(scriptOf(job)))) return { broken: [] };
   const breaks = async (candidate: Script): Promise<boolean> =>
     (await runScript(candidate)).violations.some(({ promise }) => promise === job.shrinkFor);
   const script =

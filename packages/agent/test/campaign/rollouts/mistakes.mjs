@@ -51,16 +51,20 @@ export const rolloutMistakes = [
   {
     name: 'a new leader continues the hold time of its predecessor',
     ...edit('rollouts/wave-core.ts', ' && watchedForMs - suspectForMs >= holdMs', ''),
+    // A secondary crashes, and no promotion or restore excuses a short hold time.
+    needs: '^(?![^]*(promote|restore))[^]*crash dc[23]',
     breaks: 'rollouts, rule 7:',
   },
   {
     name: 'a datacenter that is cut off keeps the new values',
     ...edit('rollouts/watchdog-core.ts', 'nowMs - lagMs', 'nowMs'),
+    needs: 'for \\d{5}ms partition',
     breaks: 'rollouts, rule 6:',
   },
   {
     name: 'a restored backup keeps its staged values',
     ...edit('rollouts/staging.ts', "action.type === 'restore'", 'false'),
+    needs: 'restore',
     breaks: 'rollouts: a restored datacenter',
   },
   {
@@ -76,6 +80,7 @@ export const rolloutMistakes = [
   {
     name: 'a datacenter sends writes of its staged keys to the primary',
     ...edit('rollouts/plain-writes.ts', 'if (staged.size === 0) return', 'return'),
+    needs: 'partition|block',
     breaks: 'rollouts, rule 9:',
   },
 ].map((mistake) => ({ ...mistake, workloads: ['rollouts'] }));

@@ -32,8 +32,8 @@ export function drawPlan({ rng, datacenters }: WorkloadContext, name: string): P
       [[first], [second], rest],
       [[first, second], rest],
     ]),
-    holdMs: oneOf(rng, [500, 1000, 2000]),
-    reaction: oneOf(rng, [true, false]) ? oneOf(rng, REACTIONS) : undefined,
+    holdMs: oneOf(rng, [500, 1000, 2000, 4000]),
+    reaction: oneOf(rng, [true, false, false]) ? oneOf(rng, REACTIONS) : undefined,
   };
 }
 
