@@ -22,6 +22,9 @@ jobs:
         env: { ROTATIONS: 4 }
       - run: npm run sim
       - run: npm run sim:deep -w packages/raft
+      - run: npm run sim:federation -- --seeds 300
+      - run: npm run sim:federation -- --seeds 30 --shape large
+      - run: npm run sim:federation -- --mistakes
       - run: npm run fuzz
       - run: npm run raft-kv:faults
       - run: npm run soak
