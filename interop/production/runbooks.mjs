@@ -83,7 +83,10 @@ function disasters(fleet, follow) {
     },
 
     async 'The old primary returns'() {
-      assert.match(await follow(dc1.client), /Written back: 1502\. Left alone: 0\./);
+      // The denial needs no write-back.
+      const denial = await dc2.client.get('connect/intentions/exact?source=late&destination=echo');
+      assert.equal(denial.Action, 'deny');
+      assert.match(await follow(dc1.client), /Written back: 1501\. Left alone: 0\./);
       assertSame(await globalContents(dc2.client), unreplicated);
       assert.deepEqual(await dc1.client.get('operator/federation/set-aside'), []);
     },

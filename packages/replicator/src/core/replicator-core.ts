@@ -202,7 +202,10 @@ export class ReplicatorCore implements ProtocolCore<ReplicatorInput, ReplicatorE
       const isShown = reply?.type === 'joined';
       const shown = isShown ? { ...reply, record: { ...reply.record, secrets: [] } } : reply;
       this.#parts.respond(requestId, shown);
-    } else this.#propose(action, { subject: `join ${from}`, requestId });
+      return;
+    }
+    // Unlike a heartbeat, a join is not sent again, so a second one must not be dropped as a repeat.
+    this.#propose(action, { subject: `join ${from} ${requestId}`, requestId });
   }
 
   /**
