@@ -11,7 +11,7 @@ export const SIZES = {
 export type Size = keyof typeof SIZES;
 
 const WORK_MS = 10_000;
-const WORKLOAD_COUNT_MAX = 3;
+const FURTHER_WORKLOAD_COUNTS = [0, 1, 1, 2];
 const DELAYS_MS = [2, 10, 30, 80];
 
 /** The choices that one script is made from. */
@@ -112,10 +112,17 @@ const incidents: Readonly<Record<string, Incident>> = {
     const [from = '', to = ''] = draft.someOf(DATACENTERS, 2);
     return { type: 'block', from: [from], to: [to] };
   }),
-  /** The primary executes requests, and is not heard for so long that their callers send them again. */
+  /** The primary executes requests, and crashes before its answers get through. */
   lostAnswers(draft, atMs) {
     const fault = { type: 'block', from: [draft.primary], to: othersThan(draft.primary) } as const;
-    return [faultStep(atMs, draft.between(4000, 6500), fault)];
+    const crashes = draft
+      .serversOf(draft.primary)
+      .map((node): Fault => ({ type: 'crash', node, how: 'process' }));
+    const downMs = draft.between(200, 1500);
+    return [
+      faultStep(atMs, 1000, fault),
+      ...crashes.map((crash) => faultStep(atMs + 800, downMs, crash)),
+    ];
   },
   mutedServer: faultOf((draft) => {
     const server = [draft.server()];
@@ -168,7 +175,7 @@ export function generateScript(
   const draft = new Draft(seededRng(seed), size);
   // Consecutive seeds take turns with the first workload, so that a few seeds cover all of them.
   const first = workloads.filter((_, at) => at === seed % workloads.length);
-  const more = draft.someOf(workloads, draft.between(1, WORKLOAD_COUNT_MAX - 1));
+  const more = draft.someOf(workloads, draft.oneOf(FURTHER_WORKLOAD_COUNTS));
   const chosen = [...new Set([...first, ...more])];
   const work = chosen.map(
     ({ name }): Step => ({ atMs: 0, durationMs: WORK_MS, action: { type: 'workload', name } }),
