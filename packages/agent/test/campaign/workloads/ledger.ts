@@ -72,7 +72,9 @@ async function writeTree(
   const entries: Entry[] = [];
   while (keys.length > 0) {
     const part = keys.splice(0, TXN_KEYS_MAX);
-    const operations = part.map((Key) => ({ KV: { Verb: 'set', Key, Value: toBase64(value) } }));
+    const operations = part.map((Key) => ({
+      KV: { Verb: 'cas', Index: 0, Key, Value: toBase64(value) },
+    }));
     const write = await (keyCount === 1
       ? client.put(`/v1/kv/${part[0]}?cas=0`, value)
       : client.put('/v1/txn', operations));
