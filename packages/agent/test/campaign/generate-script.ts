@@ -112,17 +112,15 @@ const incidents: Readonly<Record<string, Incident>> = {
     const [from = '', to = ''] = draft.someOf(DATACENTERS, 2);
     return { type: 'block', from: [from], to: [to] };
   }),
-  /** The primary executes requests, and crashes before its answers get through. */
+  /** The primary writes requests to its log, and crashes before it has answered them. */
   lostAnswers(draft, atMs) {
-    const fault = { type: 'block', from: [draft.primary], to: othersThan(draft.primary) } as const;
-    const crashes = draft
-      .serversOf(draft.primary)
-      .map((node): Fault => ({ type: 'crash', node, how: 'process' }));
     const downMs = draft.between(200, 1500);
-    return [
-      faultStep(atMs, 1000, fault),
-      ...crashes.map((crash) => faultStep(atMs + 800, downMs, crash)),
-    ];
+    return draft
+      .serversOf(draft.primary)
+      .flatMap((node) => [
+        faultStep(atMs, 500, { type: 'slow-disk', node }),
+        faultStep(atMs + 400, downMs, { type: 'crash', node, how: 'process' }),
+      ]);
   },
   mutedServer: faultOf((draft) => {
     const server = [draft.server()];

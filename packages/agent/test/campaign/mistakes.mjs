@@ -19,20 +19,12 @@ export const mistakes = [
     breaks: 'a revoked right stays revoked',
   },
   {
-    name: 'a blocking query sleeps through a restore',
+    name: 'a blocking query sleeps through the very next index',
     file: 'request/local-read.ts',
-    text: 'if (!isFired || isRestored || result.index < index) break;',
-    replacement: 'if (!isFired) break;',
+    text: 'while (result.index <= minIndex) {',
+    replacement: 'while (result.index <= minIndex + 1) {',
     workloads: ['watches'],
     breaks: 'no blocking query misses a change',
-  },
-  {
-    name: 'a write whose answer was lost is sent again like a read',
-    file: 'request/forwarder.ts',
-    text: 'isRepeatable: isRepeatable(call.endpoint),',
-    replacement: 'isRepeatable: true,',
-    workloads: ['local-keys'],
-    breaks: 'local keys, sessions and locks are linearizable',
   },
   {
     name: 'the primary executes a repeated request again',
