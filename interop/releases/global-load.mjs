@@ -92,7 +92,7 @@ class Writer {
   present = new Set();
   absent = new Set();
   acknowledgedCount = 0;
-  /** The status and text, or else the code, of each failure. */
+  /** The text of each failure, without its request. */
   errors = [];
   lastError = '';
   #isStopped = false;
@@ -113,7 +113,8 @@ class Writer {
       try {
         await this.#write(`w-${this.side.name}-${number}`, number % 3 === 0);
       } catch (error) {
-        this.errors.push(/: (\d{3} .*)/.exec(error.message)?.[1] ?? error.code ?? error.message);
+        const [line] = error.message.split('\n');
+        this.errors.push(/: (\d{3} .*)/.exec(line)?.[1] ?? line);
         this.lastError = error.message;
         await delay(PAUSE_MS);
       }

@@ -109,3 +109,36 @@ test('the loser of two promotions writes back what the winner has not touched', 
     await dc2.follows(dc3);
     expect(await dc2.writeBack()).toEqual({ 'global/mine': 'written', 'global/both': 'changed' });
   }, THREE));
+
+test('a promotion that merges two histories duplicates no name and no secret, and keeps denials', () =>
+  play(async ({ dc1, dc2, dc3, cutOff, world }) => {
+    const heal = await cutOff(dc1);
+    await dc2.promote();
+    await dc3.follows(dc2);
+    for (const site of [dc1, dc3]) {
+      await site.ok('PUT acl/policy', { Name: 'twice', Rules: 'key "a" { policy = "deny" }' });
+      await site.ok('PUT acl/role', { Name: 'twice' });
+      await site.ok('PUT acl/token', { SecretID: '7c0e5a52-8d0e-4b7a-9f43-2c5d7e81b9a0' });
+    }
+    const Policies = [{ Name: 'twice' }, { Name: 'global-management' }];
+    const { SecretID } = await dc1.ok<Token>('PUT acl/token', { Policies });
+    world.crash('dc2-server1');
+    heal();
+    await dc1.becomes({ Primary: 'dc2' });
+    await dc3.promote();
+    await dc1.follows(dc3);
+    expect(await dc3.setAside()).toHaveLength(3);
+    for (const site of [dc1, dc3]) {
+      for (const list of ['policies', 'roles']) {
+        const names = (await site.ok<{ Name: string }[]>(`GET acl/${list}`)).map(
+          ({ Name }) => Name,
+        );
+        expect(names.filter((name) => name.startsWith('twice')).sort()).toEqual([
+          'twice',
+          expect.stringMatching(/^twice-[0-9a-f]{8}$/),
+        ]);
+      }
+      expect(await site.ok('GET acl/tokens')).toHaveLength(4);
+      expect((await site.ask('GET kv/a', undefined, SecretID)).status).toBe(403);
+    }
+  }, THREE));

@@ -28,6 +28,7 @@ import {
   setAsideTable,
   versionTable,
 } from './table.js';
+import { withoutMergedDuplicates } from './unique-names.js';
 
 /**
  * The maximum number of items that one log entry may list individually, since all servers are
@@ -80,13 +81,14 @@ export function reduceFederation(
   if (!isWritable(kinds, command)) {
     return refused('unfit');
   }
-  const outcome = reduceRole(before, command, {
+  const reduced = reduceRole(before, command, {
     datacenter,
     index: transaction.index,
     items,
     isKnownWrite: (id) => transaction.table(knownWriteTable).get(id) !== undefined,
     namedMax: NAMED_MAX,
   });
+  const outcome = withoutMergedDuplicates(transaction, reduced, { action: command.action, items });
   const vetoing = wanted.skipsObjections === true ? [] : kinds;
   const objection = objectionOf(transaction, vetoing, { command, refusal: outcome.refusal });
   if (objection !== undefined) return { ...refused('unfit'), objection };

@@ -1,7 +1,16 @@
-import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
+import {
+  covers,
+  type Item,
+  type ItemReader,
+  itemKinds,
+  type RoleAction,
+  type RoleOutcome,
+  type WriteOperation,
+} from '@konsul/replicator/core';
 import { type ByteString, tableKey } from '../../store/byte-string.js';
 import { isMalformed } from '../../store/codec.js';
 import { writtenFormatIn } from '../../store/log-format.js';
+import { demand } from '../../store/message.js';
 import type { StateTransaction } from '../../store/state-transaction.js';
 import type { Table } from '../../store/table.js';
 import {
@@ -67,6 +76,51 @@ export function duplicatesIn(
     else taken.add(name);
   }
   return duplicates;
+}
+
+/**
+ * Keeps names unique when a promotion merges a history in which another item has the same name.
+ * The incoming item is set aside. A policy or role also stays, under a new name, since its tokens
+ * may depend on its denials.
+ */
+export function withoutMergedDuplicates(
+  transaction: StateTransaction,
+  outcome: RoleOutcome,
+  { action, items }: { readonly action: RoleAction; readonly items: ItemReader },
+): RoleOutcome {
+  if (action.type !== 'merge' || writtenFormatIn(transaction) < FORMAT) return outcome;
+  const changes = new Map(outcome.changes);
+  const setAside = [...outcome.setAside];
+  // A holder that the other side has seen is deleted or renamed by this merge, perhaps in a later part.
+  const isRival = (key: ByteString): boolean => {
+    const version = items.get(key)?.version;
+    return version !== undefined && !covers(action.line, version);
+  };
+  for (const [key, item] of outcome.changes) {
+    if (item?.value === undefined) continue;
+    const { kind, value } = item;
+    const holders = uniqueNameOf(transaction, { type: 'set', key, kind, value })?.holders ?? [];
+    if (holders.includes(key) || !holders.some(isRival)) continue;
+    const isToken = kind === itemKinds.aclToken;
+    setAside.push({ item, reason: isToken ? 'missing' : 'replaced' });
+    changes.set(key, isToken ? undefined : { ...item, value: renamed(item.kind, value) });
+  }
+  return { ...outcome, changes, setAside };
+}
+
+/** The length of a name that leaves room for a suffix within a policy's 128 characters. */
+const STEM_LENGTH_MAX = 119;
+
+function renamed(kind: Item['kind'], value: Uint8Array): Uint8Array {
+  const rename = <Named extends { readonly id: string; readonly name: string }>(
+    old: Named,
+  ): Named => ({
+    ...old,
+    name: `${old.name.slice(0, STEM_LENGTH_MAX)}-${old.id.slice(0, 8)}`,
+  });
+  return kind === itemKinds.aclPolicy
+    ? policyDefinitionCodec.encode(rename(demand(policyDefinitionCodec.decode(value))))
+    : roleDefinitionCodec.encode(rename(demand(roleDefinitionCodec.decode(value))));
 }
 
 function uniqueNameOf(
