@@ -57,7 +57,7 @@ export { runSimulation } from './sim/run-simulation.js';
 export type { ReportFile } from './sim/simulation-report.js';
 export { simulationReport, summaryLines } from './sim/simulation-report.js';
 export type { CoreParts, CreateCore, SimulatedCore } from './simulated-core.js';
-export type { Boot, NodeOptions, SimulatedNode } from './simulated-node.js';
+export type { Boot, NodeOptions, SimulatedHost, SimulatedNode } from './simulated-node.js';
 export type {
   MemberChange,
   MemberEnvironment,

@@ -23,8 +23,6 @@ export interface SimulatedNode {
   readonly rng: Rng;
   /** The node's disk. It stays the same over restarts. */
   readonly disk: Disk;
-  /** `datagram` and `stream` as one object, for programs that take a network. */
-  readonly network: Network;
   /** Makes a datagram transport of this node. Port 0 lets the network choose. */
   datagram(port: number): DatagramTransport;
   /** Makes a stream transport of this node. Port 0 lets the network choose. */
@@ -36,20 +34,26 @@ export interface SimulatedNode {
   openDatagrams(port: number, receive: DatagramHandler): DatagramTransport['send'];
   /** The address of a port of this node. */
   endpoint(port: number): Endpoint;
-  /**
-   * Runs work that needs the real machine, such as compression in Node's thread pool. Virtual time
-   * stands still until the work ends, so the work must not wait for anything in the world. Only the
-   * world's asynchronous methods run it.
-   */
-  offload<Value>(work: () => Promise<Value>): Promise<Value>;
   /** Records a line in the trace of the world. */
   trace(text: string): void;
   /** Reports a defect in the node, which ends the run with `NODE_FAULT`. */
   fail(error: unknown): void;
 }
 
+/** A node as `addNode` gives it: with all that a whole program, such as the agent, needs of its host. */
+export interface SimulatedHost extends SimulatedNode {
+  /** `datagram` and `stream` as one object, for programs that take a network. */
+  readonly network: Network;
+  /**
+   * Runs work that needs the real machine, such as compression in Node's thread pool. Virtual time
+   * stands still until the work ends, so the work must not wait for anything in the world. Only the
+   * world's asynchronous methods run it.
+   */
+  offload<Value>(work: () => Promise<Value>): Promise<Value>;
+}
+
 /** Starts a node with the transports, clock and disk of `node`. It is called again at each restart. */
-export type Boot = (node: SimulatedNode) => void | Promise<void>;
+export type Boot<Node extends SimulatedNode = SimulatedNode> = (node: Node) => void | Promise<void>;
 
 export interface NodeOptions extends ClockViewOptions {
   /**
@@ -73,7 +77,7 @@ export interface NodeParts {
   readonly fail: (error: unknown) => void;
 }
 
-export function createSimulatedNode(parts: NodeParts): SimulatedNode {
+export function createSimulatedNode(parts: NodeParts): SimulatedHost {
   const { name, address, incarnation, clock, rng, disk, network, realWork, trace, fail } = parts;
   const endpoint = (port: number): Endpoint => ({ host: address, port });
   const own: Network = {
