@@ -70,8 +70,10 @@ class StreamSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    // After both sides have ended, the stream closes by itself once it has sent its queued bytes.
-    if (!this.writableFinished || !this.#hasPeerEnded) this.#stream?.destroy();
+    // Like TCP, an ended stream still sends its queued bytes. It closes at the peer's end, and
+    // further bytes from the peer reset it.
+    if (this.writableFinished) this.#stream?.resume();
+    else this.#stream?.destroy();
     done(error);
   }
 
@@ -87,6 +89,7 @@ class StreamSocket extends Duplex {
     this.remotePort = stream.remote.port;
     stream.setHandlers({
       data: (bytes) => {
+        if (this.destroyed) return stream.destroy();
         this.bytesRead += bytes.length;
         if (!this.push(bytes)) stream.pause();
       },
