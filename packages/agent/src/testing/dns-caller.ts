@@ -1,6 +1,7 @@
-import type { Endpoint } from '@konsul/runtime';
-import type { SimulatedNode } from '@konsul/simulation';
+import { type Endpoint, option } from '@konsul/runtime';
+import type { SimulatedHost } from '@konsul/simulation';
 import dnsPacket, { type RecordType } from 'dns-packet';
+import { requireArgument } from './federation-options.js';
 
 export interface DnsAnswerRecord {
   readonly name: string;
@@ -22,7 +23,7 @@ const DATAGRAM_BYTES_MAX = 65_000;
 
 /** Sends one query over UDP. Rejects with code `ETIMEDOUT` if no answer arrives. */
 export async function callDns(
-  { clock, network }: SimulatedNode,
+  { clock, network }: SimulatedHost,
   { to, name, type }: { readonly to: Endpoint; readonly name: string; readonly type: string },
 ): Promise<DnsAnswer> {
   const query = dnsPacket.encode({
@@ -31,6 +32,13 @@ export async function callDns(
     questions: [{ name, type: type as RecordType }],
     additionals: [{ type: 'OPT', name: '.', udpPayloadSize: DATAGRAM_BYTES_MAX } as never],
   });
+  // The library encodes an unknown type as 0, and the empty answer would look like a missing name.
+  const isKnown = dnsPacket.decode(query).questions?.[0]?.type === type.toUpperCase();
+  requireArgument(
+    'type',
+    type,
+    option.rule('a record type such as A or SRV', () => isKnown),
+  );
   const transport = network.datagram(0);
   let cancel = (): void => undefined;
   try {

@@ -1,4 +1,4 @@
-import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import { checkOptions, type OptionRule, type OptionRules, option } from '@konsul/runtime';
 import type { Latency, WorldOptions } from '@konsul/simulation';
 import { AgentError } from '../errors.js';
 
@@ -34,7 +34,7 @@ export interface FederationOptions {
   /** The time that bytes take between two datacenters. Default uniform, 10 to 40 ms. */
   readonly latency?: Latency;
   /** Further configuration of an agent, in HCL. It overrides that of the simulation. */
-  readonly config?: (agent: AgentPlace) => string;
+  readonly config?: (agent: AgentPlace) => string | undefined;
   /** Gets each line of each agent's log. The world's trace has these lines, too. */
   readonly onLog?: (agent: AgentPlace, line: string) => void;
   /** Further options of the world, such as latencies of the disks. */
@@ -100,6 +100,12 @@ export function planFederation(options: FederationOptions): FederationPlan {
     onLog: options.onLog ?? (() => undefined),
     world: options.world ?? {},
   };
+}
+
+/** @throws AgentError `INVALID_CONFIG` with the name, the value and what it must be. */
+export function requireArgument(name: string, value: unknown, rule: OptionRule): void {
+  const problem = rule(value, name);
+  if (problem !== undefined) throw new AgentError('INVALID_CONFIG', problem);
 }
 
 /** The addresses of the servers of some datacenters. */

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request } from 'node:http';
-import { type Endpoint, streamSocket } from '@konsul/runtime';
-import type { SimulatedNode } from '@konsul/simulation';
+import { type Endpoint, nestedOptions, option, streamSocket } from '@konsul/runtime';
+import type { SimulatedHost } from '@konsul/simulation';
+import { requireArgument } from './federation-options.js';
 
 export interface ApiRequestOptions {
   /** Text and bytes are sent as they are, other values as JSON. */
@@ -28,9 +29,30 @@ const DEFAULT_TIMEOUT_MS = 660_000;
 /** A machine without power does not refuse a connection, so only a timer ends the attempt. */
 const CONNECT_TIMEOUT_MS = 5000;
 
+const PATH = option.rule(
+  'a text that begins with /',
+  (path) => typeof path === 'string' && path.startsWith('/'),
+);
+const OPTIONS = nestedOptions<ApiRequestOptions>({
+  required: {},
+  optional: {
+    body: option.anything,
+    token: option.rule('a text', (token) => typeof token === 'string'),
+    headers: option.dictionary,
+    timeoutMs: option.number(0, Number.POSITIVE_INFINITY),
+    signal: option.methods<AbortSignal>('throwIfAborted'),
+  },
+});
+
+/** @throws AgentError `INVALID_CONFIG`, for example for a body in the place of the options. */
+export function requireRequest(path: string, options: ApiRequestOptions): void {
+  requireArgument('path', path, PATH);
+  requireArgument('options', options, OPTIONS);
+}
+
 /** Sends one request on a connection of its own, with the client of `node:http`. */
 export function callHttp(
-  caller: SimulatedNode,
+  caller: SimulatedHost,
   { to, method, path }: { readonly to: Endpoint; readonly method: string; readonly path: string },
   { body, token, headers, timeoutMs = DEFAULT_TIMEOUT_MS, signal }: ApiRequestOptions,
 ): Promise<ApiAnswer> {
@@ -41,7 +63,7 @@ export function callHttp(
     const sending = request({
       ...to,
       method,
-      path,
+      path: path.replace(/[^!-~]+/g, encodeURI),
       headers: {
         ...(token ? { 'x-consul-token': token } : {}),
         ...headers,

@@ -1,11 +1,18 @@
-import type { SimulatedNode, World } from '@konsul/simulation';
+import type { SimulatedHost, World } from '@konsul/simulation';
 import type { Agent } from '../agent-options.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import { startAgent } from '../lasting-agent.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
 import { callDns, type DnsAnswer } from './dns-caller.js';
 import { type AgentPlace, type FederationPlan, MANAGEMENT_TOKEN } from './federation-options.js';
-import { type ApiAnswer, type ApiRequestOptions, callHttp, fetchOver } from './http-caller.js';
+import {
+  type ApiAnswer,
+  type ApiRequestOptions,
+  callHttp,
+  fetchOver,
+  requireRequest,
+} from './http-caller.js';
+import type { VirtualTime } from './virtual-time.js';
 
 /** An end of an agent that no fault of the world forced. */
 export interface AgentExit {
@@ -39,26 +46,38 @@ export interface SimulatedAgent extends AgentPlace {
 /** The parts of a federation that each of its agents needs. */
 export interface AgentSurroundings {
   readonly world: World;
+  readonly time: VirtualTime;
   readonly plan: FederationPlan;
   /** The machine from which requests are sent. */
-  readonly caller: SimulatedNode;
+  readonly caller: SimulatedHost;
 }
 
 /** The time until a failed agent is started again, as a service manager would do. */
 const RESTART_DELAY_MS = 2000;
 
+/** The exit code of an agent. Unlike `stopped`, it also follows a test's `leave` or `stop`. */
+function endOf(agent: Agent): Promise<number> {
+  return new Promise((resolve) => {
+    void agent.stopped.then(resolve);
+    for (const method of ['leave', 'stop'] as const) {
+      const end = agent[method].bind(agent);
+      agent[method] = () => end().then(() => resolve(0));
+    }
+  });
+}
+
 /** Adds the machine of an agent to the world, and starts the agent on it. */
 export function addAgent(
-  { world, plan, caller }: AgentSurroundings,
+  { world, time, plan, caller }: AgentSurroundings,
   place: AgentPlace,
   config: AgentConfig,
 ): SimulatedAgent {
   const { name, address } = place;
   const exits: AgentExit[] = [];
-  let current: SimulatedNode | undefined;
+  let current: SimulatedHost | undefined;
   let started: Agent | undefined;
 
-  const exit = (node: SimulatedNode, exitCode: number, reason: string): void =>
+  const exit = (node: SimulatedHost, exitCode: number, reason: string): void =>
     // The node's clock drops this call if the world has killed the process meanwhile.
     node.clock.defer(() => {
       exits.push({ atMs: world.clock.nowMs(), exitCode, reason });
@@ -70,7 +89,7 @@ export function addAgent(
       });
     });
 
-  const boot = async (node: SimulatedNode): Promise<void> => {
+  const boot = async (node: SimulatedHost): Promise<void> => {
     current = node;
     started = undefined;
     const logger = createAgentLogger({
@@ -84,7 +103,7 @@ export function addAgent(
     });
     try {
       started = await startAgent(config, { logger, host: node });
-      exit(node, await started.stopped, '');
+      exit(node, await endOf(started), '');
     } catch (error) {
       exit(node, 1, error instanceof Error ? error.message : String(error));
     }
@@ -94,12 +113,16 @@ export function addAgent(
   const http = { host: address, port: config.ports.http };
   const dns = { host: address, port: config.ports.dns };
   const defaultToken = plan.acl ? MANAGEMENT_TOKEN : '';
-  const request: SimulatedAgent['request'] = (method, path, options = {}) =>
-    callHttp(
-      caller,
-      { to: http, method, path },
-      { ...options, token: options.token ?? defaultToken },
+  const request: SimulatedAgent['request'] = async (method, path, options = {}) => {
+    requireRequest(path, options);
+    time.expectRun(`${method} ${path}`);
+    // The agent prefers `X-Consul-Token`, so the default would hide the token of a test's header.
+    const hasBearer = Object.keys(options.headers ?? {}).some((key) =>
+      /^authorization$/i.test(key),
     );
+    const token = options.token ?? (hasBearer ? '' : defaultToken);
+    return await callHttp(caller, { to: http, method, path }, { ...options, token });
+  };
   return {
     ...place,
     exits,
@@ -107,7 +130,11 @@ export function addAgent(
       return world.isRunning(name) ? started : undefined;
     },
     request,
-    fetch: fetchOver(request),
-    resolve: (question, type = 'A') => callDns(caller, { to: dns, name: question, type }),
+    // The world traps the machine's timers only in code that an event has resumed, not a socket.
+    fetch: fetchOver((...call) => request(...call).finally(() => time.sleep(0))),
+    resolve(question, type = 'A') {
+      time.expectRun(`${type} ${question}`);
+      return callDns(caller, { to: dns, name: question, type });
+    },
   };
 }

@@ -25,7 +25,7 @@ export function loadSimulatedConfig(plan: FederationPlan, place: AgentPlace): Pr
     common,
     isServer ? serverSettings(plan) : '',
     plan.acl ? accessSettings(isServer) : '',
-    plan.config(place),
+    plan.config(place) ?? '',
   ];
   return loadAgentConfig(
     { hcl: hcl.filter((text) => text !== '') },

@@ -1,5 +1,11 @@
-import { describe, expect, test } from 'vitest';
-import { type FederationOptions, simulateFederation } from './index.js';
+import { once } from 'node:events';
+import { beforeAll, describe, expect, test } from 'vitest';
+import {
+  type FederationOptions,
+  type SimulatedAgent,
+  type SimulatedFederation,
+  simulateFederation,
+} from './index.js';
 
 const ONE = { seed: 1, datacenters: ['dc1'] };
 
@@ -95,6 +101,12 @@ describe('a request', () => {
     });
   });
 
+  test('that is malformed gets the answer that the agent sends just before it closes', async () => {
+    const { run, agent } = await simulateFederation(ONE);
+    const answer = await run(() => agent('dc1').request('NOMETHOD', '/v1/kv/a'));
+    expect(answer.status).toBe(400);
+  });
+
   test('ends when its signal is aborted', async () => {
     const { run, agent, sleep } = await simulateFederation({ ...ONE, acl: false });
     const controller = new AbortController();
@@ -104,11 +116,61 @@ describe('a request', () => {
   });
 });
 
+describe('a mistake of a test', () => {
+  let federation: SimulatedFederation;
+  beforeAll(async () => {
+    federation = await simulateFederation({ ...ONE, config: () => undefined });
+  });
+  const server = () => federation.agent('dc1');
+
+  test.each<[RegExp, () => Promise<unknown>]>([
+    [/path must be a text that begins with/, () => server().request('GET', 'v1/kv/a')],
+    [/Name/, () => server().request('PUT', '/v1/kv/a', { Name: 'web' } as never)],
+    [/record type.*SVR/, () => server().resolve('consul.service.consul', 'SVR')],
+    [/duration of sleep/, () => federation.sleep('500' as never)],
+    [/argument of run/, () => federation.run(Promise.resolve() as never)],
+    [/Date.now belongs to the machine/, async () => Date.now()],
+    [
+      /setTimeout belongs to the machine/,
+      async () => {
+        await (await server().fetch('/v1/status/leader')).json();
+        setTimeout(() => undefined);
+      },
+    ],
+  ])('is named: %s', async (reason, work) => {
+    await expect(federation.run(work)).rejects.toThrow(reason);
+  });
+
+  test('is not hidden by the management token', async () => {
+    const headers = { Authorization: 'Bearer unknown' };
+    const answer = await federation.run(() => server().request('PUT', '/v1/kv/a', { headers }));
+    expect(answer.status).toBe(403);
+  });
+
+  test('is not a path that fetch would escape', async () => {
+    await federation.run(async () => {
+      await server().request('PUT', '/v1/kv/menu/crème brûlée');
+      const keys = await server().request('GET', '/v1/kv/menu?keys');
+      expect(keys.json()).toEqual(['menu/crème brûlée']);
+    });
+  });
+
+  test('gets a warning if it waits outside of run', async () => {
+    const answer = server().request('GET', '/v1/status/leader');
+    const [warning] = await once(process, 'warning');
+    expect(warning.message).toMatch(/GET \/v1\/status\/leader .* inside federation.run/);
+    expect((await federation.run(() => answer)).status).toBe(200);
+  });
+});
+
 describe('an agent', () => {
-  test('that has left stays down', async () => {
+  test.each<[string, (agent: SimulatedAgent) => Promise<unknown> | undefined]>([
+    ['over HTTP', ({ request }) => request('PUT', '/v1/agent/leave')],
+    ['by a call', ({ running }) => running?.leave()],
+  ])('that has left %s stays down', async (_, leave) => {
     const { run, agent, sleep } = await simulateFederation({ ...ONE, clientCount: 1 });
     await run(async () => {
-      expect((await agent('dc1').request('PUT', '/v1/agent/leave')).status).toBe(200);
+      await leave(agent('dc1'));
       await sleep(10_000);
     });
     expect(agent('dc1').exits).toMatchObject([{ exitCode: 0 }]);

@@ -1,9 +1,10 @@
-import { type SimulatedNode, World } from '@konsul/simulation';
+import { type SimulatedHost, World } from '@konsul/simulation';
 import { AgentError } from '../errors.js';
 import { federate } from './federate.js';
 import { type FederationOptions, MANAGEMENT_TOKEN, planFederation } from './federation-options.js';
 import { addAgent, type SimulatedAgent } from './simulated-agent.js';
 import { loadSimulatedConfig } from './simulated-config.js';
+import { VirtualTime } from './virtual-time.js';
 
 /** Datacenters of real agents in one process. They hold no real resource, and need no stop. */
 export interface SimulatedFederation {
@@ -24,7 +25,7 @@ export interface SimulatedFederation {
   namesIn(...datacenters: readonly string[]): string[];
   /**
    * Runs a function, and moves virtual time until it has ended. Outside of `run`, time stands still
-   * and requests get no answer.
+   * and requests get no answer, which a warning of the process points out.
    *
    * @param withinMs - the virtual time after which it rejects with `PROMISE_STUCK`; 15 minutes by
    * default.
@@ -34,7 +35,6 @@ export interface SimulatedFederation {
   sleep(durationMs: number): Promise<void>;
 }
 
-const DEFAULT_RUN_MS = 900_000;
 /** The machine from which requests are sent. It is in no datacenter, so no partition cuts it off. */
 const CALLER = { name: 'caller', address: '10.0.0.1' };
 /** A sync takes time, so that a power failure can come between a write and its sync. */
@@ -51,11 +51,12 @@ export async function simulateFederation(options: FederationOptions): Promise<Si
     plan.places.map(async (place) => ({ place, config: await loadSimulatedConfig(plan, place) })),
   );
   const world = new World({ disk: DISK, ...plan.world, seed: plan.seed });
-  const caller = await new Promise<SimulatedNode>((resolve) => {
+  const time = new VirtualTime(world);
+  const caller = await new Promise<SimulatedHost>((resolve) => {
     world.addNode(CALLER.name, resolve, { address: CALLER.address });
   });
   const agents = configured.map(({ place, config }) =>
-    addAgent({ world, plan, caller }, place, config),
+    addAgent({ world, time, plan, caller }, place, config),
   );
   const agent = (name: string): SimulatedAgent => {
     const inside = agents.filter(({ datacenter }) => datacenter === name);
@@ -81,11 +82,8 @@ export async function simulateFederation(options: FederationOptions): Promise<Si
         const { datacenter } = agent(name);
         return agents.filter((one) => one.datacenter === datacenter).map((one) => one.name);
       }),
-    run: (work, withinMs = DEFAULT_RUN_MS) => world.complete(work(), withinMs),
-    sleep: (durationMs) =>
-      new Promise(
-        (resolve) => void world.clock.schedule(world.clock.nowMs() + durationMs, resolve),
-      ),
+    run: (work, withinMs) => time.run(work, withinMs),
+    sleep: (durationMs) => time.sleep(durationMs),
   };
   for (const datacenter of plan.datacenters) {
     const to = federation.namesIn(...plan.datacenters.filter((other) => other !== datacenter));
