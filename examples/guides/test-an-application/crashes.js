@@ -4,7 +4,8 @@ import fc from 'fast-check';
 const { redeem } = await import(process.argv[2]);
 
 async function hasOneWinner({ victim, atMs }) {
-  const federation = await simulateFederation({ seed: 1, acl: false });
+  const latency = { type: 'fixed', ms: 50 };
+  const federation = await simulateFederation({ seed: 1, acl: false, latency });
   const { world, sleep } = federation;
   const shop = (datacenter) => ({ fetch: federation.agent(datacenter).fetch, sleep });
   const crash = async () => {
