@@ -101,6 +101,52 @@ describe('a token that only the old primary has deleted', () => {
   );
 });
 
+test('an allow that was removed and given again stays when a datacenter between the two catches up', () =>
+  play(
+    async ({ dc1, dc2, dc3, cutOff, sleep }) => {
+      await dc1.intend({ web: 'allow', api: 'allow' });
+      // dc2 never sees the entry without `web`, and dc3 sees only that.
+      const healTwo = await cutOff(dc2);
+      await dc1.intend({ web: undefined });
+      await sleep(1000);
+      const healThree = await cutOff(dc3);
+      await dc1.intend({ web: 'allow' });
+      healTwo();
+      await dc2.follows(dc1);
+      await dc1.switchTo(dc2);
+      await dc2.becomes({ State: 'open' });
+      // Once a tombstone is gone, dc3 has to compare all its data.
+      await dc2.ok('PUT kv/global/gone', 'x');
+      await dc2.ok('DELETE kv/global/gone');
+      await sleep(15_000);
+      healThree();
+      await dc3.follows(dc2);
+      expect(await dc2.intentions()).toEqual({ web: 'allow', api: 'allow' });
+    },
+    { ...THREE, ...SHORT_TOMBSTONES },
+  ));
+
+test('the denials in a backup of another federation are no revocations', async () => {
+  let backup: Uint8Array | undefined;
+  await play(
+    async ({ dc2 }) => {
+      await dc2.intend({ web: 'deny' });
+      backup = (await dc2.ask('GET snapshot')).bytes;
+    },
+    { seed: 2, acl: false, datacenters: ['dc2', 'dc1'] },
+  );
+  await play(
+    async ({ dc1, dc2, sleep }) => {
+      await dc1.intend({ '*': 'allow' });
+      await dc2.ok('PUT snapshot', backup);
+      await sleep(3000);
+      await dc2.follows(dc1);
+      for (const site of [dc1, dc2]) expect(await site.intentions()).toEqual({ '*': 'allow' });
+    },
+    { acl: false },
+  );
+});
+
 describe('intentions that both sides have changed', () => {
   test('lose the allows that the old primary removed, source by source, and keep all denials', () =>
     play(async ({ dc1, dc2, cutOff }) => {

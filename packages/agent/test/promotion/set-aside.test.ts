@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { play, THREE, type Token } from './split.js';
+import { play, type Scene, THREE, type Token } from './split.js';
 
 test('a large recursive delete that a promotion undoes is listed, and can be repeated', () =>
   play(async ({ dc1, dc2, cutOff }) => {
@@ -142,3 +142,46 @@ test('a promotion that merges two histories duplicates no name and no secret, an
       expect((await site.ask('GET kv/a', undefined, SecretID)).status).toBe(403);
     }
   }, THREE));
+
+describe('when the datacenter that lost a name in a merge is promoted before it has copied anything', () => {
+  const token = { AccessorID: '', SecretID: '7c0e5a52-8d0e-4b7a-9f43-2c5d7e81b9a0' };
+
+  /** dc3 merges dc1, and then waits for dc2, so dc1 copies nothing. */
+  async function mergeAtThree({ dc1, dc2, dc3, cutOff, world }: Scene): Promise<void> {
+    const heal = await cutOff(dc1);
+    await dc2.promote();
+    await dc3.follows(dc2);
+    for (const site of [dc1, dc3]) {
+      await site.ok('PUT acl/policy', { Name: 'twice' });
+      await site.ok('PUT acl/token', { SecretID: token.SecretID });
+    }
+    world.crash('dc2-server1');
+    heal();
+    await dc1.becomes({ Primary: 'dc2' });
+    await dc3.ok('PUT operator/federation/promote?epoch=2');
+    await dc3.until(async () => expect(await dc3.setAside()).toHaveLength(2));
+  }
+
+  test('its own merge takes over the new name of its policy', () =>
+    play(async (scene) => {
+      const { dc1 } = scene;
+      await mergeAtThree(scene);
+      await dc1.promote();
+      const names = (await dc1.ok<{ Name: string }[]>('GET acl/policies')).map(({ Name }) => Name);
+      expect(names.filter((name) => name.startsWith('twice')).sort()).toEqual([
+        'twice',
+        expect.stringMatching(/^twice-[0-9a-f]{8}$/),
+      ]);
+    }, THREE));
+
+  test('its token, which the other has set aside, does not count as revoked', () =>
+    play(async (scene) => {
+      const { dc1, dc3, cutOff } = scene;
+      await mergeAtThree(scene);
+      const heal = await cutOff(dc1);
+      await dc1.promote();
+      heal();
+      await dc3.follows(dc1);
+      expect(await dc1.isValid(token)).toBe(true);
+    }, THREE));
+});

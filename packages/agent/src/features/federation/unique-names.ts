@@ -2,6 +2,8 @@ import {
   covers,
   type Item,
   type ItemReader,
+  isSameValue,
+  isSameVersion,
   itemKinds,
   type RoleAction,
   type RoleOutcome,
@@ -53,8 +55,9 @@ export function objectionToDuplicates(
 }
 
 /**
- * The labels, by key, of the items to which these operations would give a policy's name, a role's name or a
- * token's secret that another item has afterwards. Of two new holders, the first keeps the name.
+ * The labels, by key, of the items to which these operations would give a policy's name, a role's
+ * name or a token's secret that another item has afterwards. Of two new holders, the first keeps the
+ * name.
  */
 export function duplicatesIn(
   transaction: StateTransaction,
@@ -89,7 +92,12 @@ export function withoutMergedDuplicates(
   { action, items }: { readonly action: RoleAction; readonly items: ItemReader },
 ): RoleOutcome {
   if (action.type !== 'merge' || writtenFormatIn(transaction) < FORMAT) return outcome;
+  if (outcome.refusal !== undefined) return outcome;
   const changes = new Map(outcome.changes);
+  // The new name comes without a new version, so the merge of versions alone would miss it.
+  for (const item of action.items) {
+    if (isRenamed(transaction, item, items)) changes.set(item.key, item);
+  }
   const setAside = [...outcome.setAside];
   // A holder that the other side has seen is deleted or renamed by this merge, perhaps in a later part.
   const isRival = (key: ByteString): boolean => {
@@ -106,6 +114,19 @@ export function withoutMergedDuplicates(
     changes.set(key, isToken ? undefined : { ...item, value: renamed(item.kind, value) });
   }
   return { ...outcome, changes, setAside };
+}
+
+/** Whether an incoming item is this datacenter's own policy or role, renamed by another merge. */
+function isRenamed(transaction: StateTransaction, theirs: Item, items: ItemReader): boolean {
+  const { key, kind } = theirs;
+  if (kind !== itemKinds.aclPolicy && kind !== itemKinds.aclRole) return false;
+  const mine = items.get(key);
+  return (
+    mine?.value !== undefined &&
+    isSameVersion(mine.version, theirs.version) &&
+    uniqueNameOf(transaction, { type: 'set', key, kind, value: mine.value }) !== undefined &&
+    isSameValue(renamed(kind, mine.value), theirs.value)
+  );
 }
 
 /** The length of a name that leaves room for a suffix within a policy's 128 characters. */

@@ -1,7 +1,7 @@
 import type { Version } from '@konsul/replicator/core';
 import type { ByteString } from '../../store/byte-string.js';
 import type { Codec } from '../../store/codec.js';
-import { bytes, many, maybe, messageCodec, text, texts } from '../../store/message.js';
+import { bytes, many, maybe, maybeNested, messageCodec, text, texts } from '../../store/message.js';
 import { ownBytesCodec } from '../../store/own-bytes-codec.js';
 import { versionFields } from './table.js';
 
@@ -12,6 +12,8 @@ export interface ReportedItem {
   readonly value: Uint8Array | undefined;
   /** The sources of an intentions entry that were written by writes which the primary lacks. */
   readonly newSources: readonly string[];
+  /** The item's version, if the primary has received that write. Undefined if the write was lost. */
+  readonly received?: Version | undefined;
 }
 
 /** The access rules of a datacenter that holds writes which the primary never received. */
@@ -26,7 +28,12 @@ export const reportCodec: Codec<RevocationReport> = messageCodec({
   applied: many(1, messageCodec(versionFields)),
   items: many(
     2,
-    messageCodec<ReportedItem>({ key: text(1), value: maybe(bytes(2)), newSources: texts(3) }),
+    messageCodec<ReportedItem>({
+      key: text(1),
+      value: maybe(bytes(2)),
+      newSources: texts(3),
+      received: maybeNested(4, messageCodec(versionFields)),
+    }),
   ),
 });
 

@@ -9,6 +9,7 @@ import { INTENTIONS_KIND, WILDCARD } from '../intentions/model.js';
 import type { ReportedItem, RevocationReport } from './messages.js';
 import { AclNarrower, type Replacement, type RightsSettings } from './narrow-acl.js';
 import { narrowIntentions } from './narrow-intentions.js';
+import { setAsideIn } from './set-aside.js';
 import { entryIn, INTENTIONS_PREFIX, sourceVersionsOf } from './sources.js';
 
 /** The write of one item, on condition that the item is still as it was during the planning. */
@@ -22,7 +23,8 @@ const ORDER = [itemKinds.aclToken, itemKinds.aclRole, itemKinds.aclPolicy, itemK
  *
  * If the reporting datacenter has applied the write that gave a right its present form, then any
  * difference in the report comes from a later write. Otherwise the primary has changed the right
- * itself, and it stays. So a report that arrives again cannot undo a later grant.
+ * itself, and it stays. So a report that arrives again cannot undo a later grant, although
+ * it adds a lost denial again.
  *
  * Yields wherever the caller may let other work run.
  */
@@ -35,6 +37,7 @@ export function* planRevocations(
   const applied = new Map(report.applied.map(({ run, index }) => [run, index]));
   const isSeen = ({ run, index }: Version): boolean => index <= (applied.get(run) ?? -1);
   const acl = new AclNarrower(withoutStaged(state, globalKinds), settings);
+  const isSetAside = setAsideIn(state);
   const revocations: Revocation[] = [];
   for (const kind of ORDER) {
     for (const reported of report.items) {
@@ -50,6 +53,8 @@ export function* planRevocations(
       else if (present && isSeen(present.version))
         next = yield* acl.narrow(present, reported.value);
       if (next === undefined) continue;
+      // A received write is merely outdated, unless it has lost in a merge.
+      if (reported.received && !isSetAside({ key, version: reported.received })) continue;
       const expected = present?.version;
       revocations.push(
         next.value === undefined
