@@ -34,11 +34,13 @@ async function pathOf(calls: DatacenterCalls): Promise<string[]> {
 }
 
 async function reload({ federation }: Scenario, settings: object): Promise<void> {
-  const { running } = federation.agent('dc1');
-  if (running === undefined) throw new Error('dc1 is down');
-  const { config } = running;
-  const globalData = { ...config.globalData, ...settings };
-  await running.reload({ ...config, globalData, settings: { ...config.settings, globalData } });
+  for (const name of federation.namesIn('dc1')) {
+    const { running } = federation.agent(name);
+    if (running === undefined) throw new Error(`${name} is down`);
+    const { config } = running;
+    const globalData = { ...config.globalData, ...settings };
+    await running.reload({ ...config, globalData, settings: { ...config.settings, globalData } });
+  }
 }
 
 describe('global_data.primary_executes', () => {
@@ -193,3 +195,35 @@ test('requests that fail or change nothing count against the rate limit, but del
     expect(await statuses('PUT kv/global/k')).toEqual([200, 200, 429, 429]);
     expect(await statuses('DELETE kv/global/missing')).toEqual([200, 200, 200, 200]);
   }));
+
+test('a request whose condition comes to hold on its way into the log cannot exceed the quota', () =>
+  inFederation({ datacenters: ['dc1'], serverCount: 3 }, async (scenario) => {
+    const { dc1, federation } = scenario;
+    await reload(scenario, { maxItems: 20 });
+    await dc1.ok('PUT kv/global/flag', 'v');
+    await federation.sleep(5000);
+    const sets = Array.from({ length: 30 }, (_, at) => kvOperation('set', `global/k${at}`));
+    const [, { status }] = await Promise.all([
+      dc1.ok('DELETE kv/global/flag'),
+      dc1.ask('PUT txn', [kvOperation('check-not-exists', 'global/flag'), ...sets]),
+    ]);
+    expect([status, await dc1.key('global/k0')]).toEqual([413, undefined]);
+  }));
+
+test('a federation stays in the older format when a datacenter joins that had a federation of its own', () => {
+  const config = ({ datacenter }: { datacenter: string }): string =>
+    datacenter === 'dc1' ? 'global_data { primary_executes = "off" }' : '';
+  return inFederation({ config }, async (scenario) => {
+    const { dc1, dc2, federation } = scenario;
+    await reload(scenario, { primaryExecutes: 'auto' });
+    const { Epoch } = await dc1.ok<{ Epoch: number }>('GET operator/federation');
+    await dc1.ok(`PUT operator/federation/remove?name=dc2&epoch=${Epoch}`);
+    await federation.sleep(10_000);
+    await dc2.ok('PUT operator/federation/found');
+    expect(await formatOf(dc2)).toBe(4);
+    await dc2.ok('PUT operator/federation/join?name=dc1');
+    await federation.sleep(10_000);
+    expect([await pathOf(dc1), await pathOf(dc2)]).toEqual([['fallback'], ['fallback']]);
+    expect(await formatOf(dc1)).toBe(3);
+  });
+});

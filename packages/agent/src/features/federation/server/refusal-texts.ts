@@ -1,6 +1,7 @@
 import type { RoleRefusal } from '@konsul/replicator';
+import { OVERTAKEN } from '../requests/messages.js';
 
-const texts: Readonly<Record<RoleRefusal, string>> = {
+const texts: Readonly<Record<RoleRefusal | typeof OVERTAKEN, string>> = {
   'not-federated': 'this datacenter belongs to no federation',
   'already-federated': 'this datacenter belongs to a federation already',
   'not-primary': 'this datacenter is not the primary; see "datacenter list" for who is',
@@ -17,6 +18,7 @@ const texts: Readonly<Record<RoleRefusal, string>> = {
     'this was decided on an older state; to go on without silent datacenters, promote first and wait for the others',
   'never-level': 'this datacenter has never held all global data, so it cannot become primary',
   'unknown-datacenter': 'the datacenter named is no other member of the federation',
+  [OVERTAKEN]: 'other writes keep changing the data before the quota is checked; try again',
 };
 
 /** Explains a refusal to the operator. A refusal code of another release is shown unchanged. */

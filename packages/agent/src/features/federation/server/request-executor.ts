@@ -24,6 +24,8 @@ import { type ReadRequest, readRequest } from '../requests/registry.js';
 import { storedResult } from '../requests/stored-results.js';
 import type { ArrivedWrite, WriteGate, Writer } from './write-gate.js';
 
+type DryRun = Pick<ArrivedWrite, 'operations' | 'isFailing'>;
+
 export interface RequestExecutorOptions {
   readonly datacenter: string;
   readonly holder: { readonly state: State };
@@ -61,11 +63,13 @@ export async function executeRequest(
   };
   // The limits are settings of this leader, which the log does not know, so they judge a dry run.
   const limits = gates.filter((gate) => gate.isLimiting?.() === true);
-  const tried = limits.length === 0 ? { operations: [] } : dryRun(state, logged);
+  const tried: DryRun = limits.length === 0 ? { operations: [] } : dryRun(state, logged);
   const arrived = { ...writer, id: sent.id, ...tried };
   try {
     for (const gate of limits) gate.beforeAccept?.(arrived);
-    const result = await propose(entryOf(requestCommand, logged));
+    const result = await propose(
+      entryOf(requestCommand, { ...logged, isFailing: tried.isFailing }),
+    );
     if (result.type === 'value') return result.value as GlobalWriteResult;
     throw new RequestError('INTERNAL', result.type === 'failure' ? result.message : 'not applied');
   } finally {
@@ -93,10 +97,7 @@ function readWhole(bytes: Uint8Array): ReadRequest & { readonly sent: GlobalRequ
  * The write by which the limits judge a request. Every request costs a log entry, so one that
  * changes nothing is judged as a write of the present values.
  */
-function dryRun(
-  state: State,
-  logged: LoggedRequest,
-): Pick<ArrivedWrite, 'operations' | 'isFailing'> {
+function dryRun(state: State, logged: LoggedRequest): DryRun {
   const { plan } = decide(state, logged, DRY_RUN_INDEX);
   if (plan?.after === undefined) return { operations: [], isFailing: true };
   if (plan.operations.length > 0) return { operations: plan.operations };
