@@ -138,6 +138,16 @@ describe.each(WRITE_PATHS)('during a rollout, on the %s path,', (path) => {
     }));
 });
 
+test("the condition of a denial is compared with the federation's value, not the staged one", () =>
+  inFederation({}, async (scenario) => {
+    const { dc2 } = scenario;
+    await stageInDc2(scenario, allowWeb);
+    const { ModifyIndex } = await dc2.ok<{ ModifyIndex: number }>(`GET ${exact('web')}`);
+    expect(await dc2.ok(`PUT ${exact('web')}&cas=${ModifyIndex}`, DENY)).toBe(false);
+    expect(await dc2.ok(`PUT ${exact('web')}`, DENY)).toBe(true);
+    await expectIntentions(scenario, { web: 'deny' });
+  }));
+
 describe('a denial of another source', () => {
   const denials = { a: 'deny', b: 'deny', c: 'deny' };
 
