@@ -43,6 +43,10 @@ test('all workloads do their work beside each other and across a promotion', asy
   expect(NAMES.filter((name) => !counted.some((one) => one.startsWith(`${name}:`)))).toEqual([]);
 });
 
+test.each([1, 3])('seed %i keeps all promises', async (seed) => {
+  await expectToHold(generateScript(seed, 'small', workloads));
+});
+
 test('a seed keeps all promises, and has the same trace in another process', async () => {
   const [output, { traceHash }] = await Promise.all([
     outputOfRunner('--from', '2', '--seeds', '1'),
