@@ -27,7 +27,7 @@ test('1: a datacenter shows nothing of a rollout before a wave that names it ope
   }));
 
 test('2: all changes appear together and disappear together, however large they are', () =>
-  playInThree(async ({ id, all, dc1, open, level }) => {
+  playInThree(async ({ id, all, dc1, open, level, sleep }) => {
     // Use values so large that the rollout's final write does not fit into one replication response.
     const names = ['global/app', 'global/app/b', 'global/app/c', 'global/app/d'];
     const large = (letter: string): object => ({
@@ -41,13 +41,15 @@ test('2: all changes appear together and disappear together, however large they 
         }),
       ),
     );
+    // The readers need some time for their long answers after the data has arrived.
+    const settle = (): Promise<void> => level().then(() => sleep(200));
     await open(large('x'));
     await dc1.steer('abort');
-    await level();
+    await settle();
     expect(seen).toEqual([[0], [0, 4, 0], [0]]);
     await open({ ID: `${id}-2`, ...large('y') });
     await dc1.becomes('done', `${id}-2`);
-    await level();
+    await settle();
     expect(seen).toEqual([
       [0, 4],
       [0, 4, 0, 4],
