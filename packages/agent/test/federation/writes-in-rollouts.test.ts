@@ -82,6 +82,29 @@ describe.each(WRITE_PATHS)('during a rollout, on the %s path,', (path) => {
       await expectIntentions(scenario, { web: 'deny' });
     }));
 
+  test.each([
+    ['creates', 'other', allowWeb],
+    ['changes', 'web', { Intention: { ...allowWeb.Intention, Description: 'new' } }],
+    ['deletes', 'web', { Intention: { SourceName: 'web', DestinationName: 'db' }, Delete: true }],
+  ])('a denial with the shown index passes for an intention that it %s', (_, source, change) =>
+    inFederation({ path }, async (scenario) => {
+      const { dc1, dc2 } = scenario;
+      await dc2.ok(`PUT ${exact(source)}`, { Action: 'allow' });
+      const old = await dc2.ok<{ ModifyIndex: number }>(`GET ${exact(source)}`);
+      await stageInDc2(scenario, change);
+      const { status, text } = await dc2.ask(`GET ${exact('web')}`);
+      const shown = `PUT ${exact('web')}&cas=${status === 404 ? 0 : JSON.parse(text).ModifyIndex}`;
+      expect(await dc2.ok(`PUT ${exact('web')}&cas=${old.ModifyIndex}`, DENY)).toBe(false);
+      expect((await dc2.ask(shown, { Action: 'allow' })).status).toBe(400);
+      expect(await stateOf(scenario)).toBe('open');
+      expect(await dc2.ok(shown, DENY)).toBe(true);
+      expect(await dc2.ok(shown, DENY)).toBe(false);
+      await expectIntentions(scenario, { [source]: 'allow', web: 'deny' });
+      await scenario.until(async () => (await stateOf(scenario)) !== 'open');
+      expect(await dc1.intentions('db')).toMatchObject({ web: 'deny' });
+    }),
+  );
+
   test('tokens and roles keep their links to objects whose deletion is aborted', () =>
     inFederation({ path }, async (scenario) => {
       const { dc1, dc2 } = scenario;
@@ -137,16 +160,6 @@ describe.each(WRITE_PATHS)('during a rollout, on the %s path,', (path) => {
       expect(await dc2.ok(`PUT kv/global/k?cas=${staged?.index}`, 'mine')).toBe(true);
     }));
 });
-
-test("the condition of a denial is compared with the federation's value, not the staged one", () =>
-  inFederation({}, async (scenario) => {
-    const { dc2 } = scenario;
-    await stageInDc2(scenario, allowWeb);
-    const { ModifyIndex } = await dc2.ok<{ ModifyIndex: number }>(`GET ${exact('web')}`);
-    expect(await dc2.ok(`PUT ${exact('web')}&cas=${ModifyIndex}`, DENY)).toBe(false);
-    expect(await dc2.ok(`PUT ${exact('web')}`, DENY)).toBe(true);
-    await expectIntentions(scenario, { web: 'deny' });
-  }));
 
 describe('a denial of another source', () => {
   const denials = { a: 'deny', b: 'deny', c: 'deny' };

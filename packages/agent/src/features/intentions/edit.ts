@@ -9,8 +9,9 @@ export interface IntentionEdit {
    * - `index`: the intention must have `expectedIndex`; 0 means that it must not exist.
    * - `new`: no intention may have the same source.
    * - `id`: the command replaces or deletes the intention that has `id`, whatever its source is.
+   * - `none`: the caller's datacenter has already checked the condition.
    */
-  readonly condition: 'index' | 'new' | 'id';
+  readonly condition: 'index' | 'new' | 'id' | 'none';
   readonly expectedIndex: number;
   readonly id: string;
   /** Whether the command gives the intention with `id` another source. */
@@ -34,6 +35,7 @@ export function editedEntry(
   if (command.type === 'intention-delete') {
     return (entry && withoutIntention(entry, formerSource)) ?? 'deleted';
   }
-  if (condition !== 'index' && sameSource.some((one) => one.id !== command.id)) return 'duplicate';
+  const mayReplace = condition === 'index' || condition === 'none';
+  if (!mayReplace && sameSource.some((one) => one.id !== command.id)) return 'duplicate';
   return withIntention(entry, definitionOf(command), formerSource);
 }

@@ -63,12 +63,13 @@ export class RequestSender implements GlobalRequests {
 
   async write<Request, Response>(
     endpoint: GlobalEndpoint<Request, Response>,
-    request: Request,
+    asked: Request,
     caller: Caller,
   ): Promise<Committed<Response>> {
     const { holder, gates, writer, context } = this.#options;
     const { global: rule } = endpoint;
     const { token } = caller;
+    const request = rule.withoutStagedCondition?.(asked, holder.state) ?? asked;
     const problem = rule.localProblem?.(request, holder.state);
     if (problem !== undefined) return { answer: problem, isHeld: true };
     if (rule.denialOf?.(request) === undefined) {
