@@ -1,8 +1,10 @@
+import { emptyRoleState } from '@konsul/replicator/core';
 import { tableKey } from '../../../store/byte-string.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { type Area, areaTable } from '../../areas/table.js';
 import { nodeTable } from '../../catalog/table.js';
+import { federationRoleTable, otherPrimary, roleOf } from '../../federation/table.js';
 
 /**
  * Moves the nodes of a backup from another datacenter into this one. DNS builds the names of nodes
@@ -46,4 +48,21 @@ export function keepAreas(
       ...(saved?.relayTo === undefined ? {} : { relayTo: saved.relayTo }),
     });
   }
+}
+
+/**
+ * Drops the history of runs from another federation's backup at a secondary, as a join does. The
+ * primary would take these runs for writes that it has lost, and merge them. Without them, the
+ * secondary copies the primary's data and sets the backup's items aside. A primary keeps the runs,
+ * since its restore is the way to move global data into a new federation.
+ */
+export function dropForeignRuns(
+  transaction: StateTransaction,
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+): void {
+  if (otherPrimary(running, datacenter) === undefined) return;
+  const { record, removal, revision } = roleOf(backup);
+  if (record === undefined || record.id === roleOf(running).record?.id) return;
+  transaction.table(federationRoleTable).put({ ...emptyRoleState, record, removal, revision });
 }

@@ -15,7 +15,7 @@ import { globalKinds } from '../../federation/kinds.js';
 import { reduceFederation } from '../../federation/reduce.js';
 import { roleOf } from '../../federation/table.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
-import { keepAreas, moveNodes } from './adapt-backup.js';
+import { dropForeignRuns, keepAreas, moveNodes } from './adapt-backup.js';
 
 /** If no further part of an image arrives within this time, the restore is cancelled. */
 const PIECE_TIMEOUT_MS = 60_000;
@@ -179,7 +179,9 @@ export class StateImages {
     const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
     setIndexOffset(transaction, indexOffset(holder.state) + gap);
     noteFormat(transaction, writtenFormat(holder.state));
-    keepAreas(transaction, { backup: restored, running: holder.state }, datacenter);
+    const states = { backup: restored, running: holder.state };
+    keepAreas(transaction, states, datacenter);
+    dropForeignRuns(transaction, states, datacenter);
     if (record === undefined && roleOf(restored).record === undefined) {
       return transaction.commit().state;
     }
