@@ -156,6 +156,7 @@ async function upgrade(directory, release) {
       writers: new SteadyWriters(clients, 'dc2', prefix),
     });
   }
+  await cluster.listsServices();
   const watch = new CatalogWatch(cluster.agents, cluster.serviceIds);
   const run = { cluster, loads };
   try {

@@ -97,6 +97,16 @@ export class UpgradeCluster {
     };
   }
 
+  /** Waits until the catalogue has all services. An agent may acknowledge one before that. */
+  async listsServices() {
+    await eventually('all services are in the catalogue', async () => {
+      for (const [name, ids] of Object.entries(this.serviceIds)) {
+        const instances = await this.servers[0].get(`/v1/catalog/service/${name}`);
+        assert.deepEqual(instances.map(({ ServiceID }) => ServiceID).sort(), ids.toSorted());
+      }
+    });
+  }
+
   /**
    * Waits until all agents are alive, know a leader, pass their checks and reach the other
    * datacenter.
