@@ -1,7 +1,7 @@
 import { itemKinds } from '@konsul/replicator/core';
 import type { GlobalKind } from '../federation/global-kind.js';
 import { recordKind } from '../federation/record-kind.js';
-import { objectionToDuplicates } from '../federation/unique-names.js';
+import { checkDuplicates } from '../federation/unique-names.js';
 import { anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
 import { noteManager } from './managers.js';
 import type { AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
@@ -31,7 +31,7 @@ export const globalPolicies: GlobalKind<AclPolicy> = {
   }),
   commonKeys: builtInPolicies.map(({ id }) => policyKey(id)),
   // Covers roles and tokens, too.
-  objectionToWrite: objectionToDuplicates,
+  objectionToWrite: checkDuplicates,
 };
 
 /** Roles, which are the same in all datacenters. */

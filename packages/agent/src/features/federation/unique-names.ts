@@ -45,7 +45,7 @@ interface UniqueName {
  * Refuses a write of items that would create a duplicate. Write-backs and datacenters of older
  * releases send such writes, which they compute from a copy that may be out of date.
  */
-export function objectionToDuplicates(
+export function checkDuplicates(
   transaction: StateTransaction,
   operations: readonly WriteOperation[],
 ): string | undefined {

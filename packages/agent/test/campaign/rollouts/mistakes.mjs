@@ -2,7 +2,7 @@ const edit = (file, text, replacement) => ({ file: `features/${file}`, text, rep
 
 const NO_CLAIMS_ON_SUBJECTS = edit(
   'federation/requests/decide.ts',
-  'claimObjection(state, targetsOf(subjects))',
+  'claimConflict(state, targetsOf(subjects))',
   'undefined',
 );
 const NO_CLAIMS_IN_THE_LOG = edit('rollouts/global-rollouts.ts', '  objectionToWrite,\n', '');

@@ -7,7 +7,7 @@ import type { Workload, WorkloadContext } from '../workload.js';
 const PREFIX = 'global/cas/';
 const KEYS = ['a', 'b', 'c'].map((name) => PREFIX + name);
 
-/** What a client knows of the keys: from a read, or from the answer to its own transaction. */
+/** The keys as a client last saw them, in a read or in the answer to its own transaction. */
 type Known = ReadonlyMap<string, Pair>;
 
 /** Clients in all datacenters replace the same keys, by `?cas=` and by transactions. */

@@ -2,7 +2,7 @@ import { nextVersion, type Version, type WriteOperation } from '@konsul/replicat
 import type { GlobalRule } from '../../../request/global-rule.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { State } from '../../../store/state.js';
-import { claimObjection } from '../../rollouts/claims.js';
+import { claimConflict } from '../../rollouts/claims.js';
 import { withDenial } from '../../rollouts/denials.js';
 import { convertWrite, rolloutIdOf } from '../../rollouts/plain-writes.js';
 import { roleOf } from '../table.js';
@@ -49,7 +49,7 @@ export function decide(shown: State, logged: LoggedRequest, index: number): Deci
     return refused('the request names no global data of the primary; it may have been deleted');
   }
   const deny = rule.denialOf?.(read.request);
-  const claim = deny === undefined ? claimObjection(state, targetsOf(subjects)) : undefined;
+  const claim = deny === undefined ? claimConflict(state, targetsOf(subjects)) : undefined;
   if (claim !== undefined) return refused(claim);
 
   const request = withOwnIndexes(rule, read.request, { state, versions: sent.versions });
