@@ -29,7 +29,7 @@ const installed = Object.keys({ ...manifest.dependencies, ...manifest.peerDepend
 );
 
 const { output } = await build({
-  input: { cli: `${agent}/src/surfaces/cli/main.ts` },
+  input: { cli: `${agent}/src/cli/main.ts` },
   platform: 'node',
   tsconfig: `${root}tsconfig.base.json`,
   transform: { target: 'node20' },

@@ -24,7 +24,8 @@ export function packageEntries(directory) {
     if (name === '') libraries['index'] = 'src/index.ts';
     else libraries[name] = `src/${name}/index.ts`;
   }
-  const hasProgram = existsSync(`${directory}/${COMMAND_LINE}`);
+  const hasProgram =
+    manifest.name !== '@konsul/agent' && existsSync(`${directory}/${COMMAND_LINE}`);
   return { libraries, programs: hasProgram ? { cli: COMMAND_LINE } : {} };
 }
 

@@ -69,7 +69,25 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing', 'clouds'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
   watch: ['config', 'machine', 'outgoing'],
-  surfaces: [
+  surfaces: ['store', 'request', 'kit', 'features', 'config', 'telemetry'],
+  'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
+  agent: [
+    'store',
+    'request',
+    'kit',
+    'features',
+    'config',
+    'certificates',
+    'telemetry',
+    'outgoing',
+    'cluster',
+    'machine',
+    'control',
+    'watch',
+    'surfaces',
+    'own-certificate',
+  ],
+  cli: [
     'store',
     'request',
     'kit',
@@ -80,11 +98,10 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'outgoing',
     'clouds',
     'watch',
-    'load-agent-config',
-    'start-agent',
+    'surfaces',
+    'agent',
   ],
-  'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
-  testing: ['config', 'telemetry', 'agent-options', 'lasting-agent', 'load-agent-config'],
+  testing: ['config', 'telemetry', 'agent'],
 };
 
 const README_HEADINGS = [
@@ -343,7 +360,9 @@ describe('size and shape', () => {
       (path) => simulated.test(path) && !isTest(path) && ambient.test(readText(path)),
     );
     // Requests to other programs use the machine's network, and so its time.
-    expect(breaches).toEqual(['packages/agent/src/features/auth-methods/server/fetch-document.ts']);
+    expect(breaches).toEqual([
+      'packages/agent/src/features/access/auth-methods/server/fetch-document.ts',
+    ]);
   });
 });
 

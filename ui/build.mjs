@@ -10,7 +10,9 @@ const MEDIA_TYPES = {
   js: 'text/javascript; charset=utf-8',
   svg: 'image/svg+xml',
 };
-const target = fileURLToPath(new URL('../packages/agent/src/features/ui/built/', import.meta.url));
+const target = fileURLToPath(
+  new URL('../packages/agent/src/features/operations/ui/built/', import.meta.url),
+);
 
 const { output } = await build({
   root: fileURLToPath(new URL('.', import.meta.url)),

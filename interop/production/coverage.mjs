@@ -10,7 +10,7 @@ const EXEMPT = { demo: 'It starts a cluster of its own; `npm run demo-test` runs
 
 const SOURCE = `
   export { allRoutes } from './src/features/registry.js';
-  export { commandTree } from './src/surfaces/cli/command-tree.js';
+  export { commandTree } from './src/cli/command-tree.js';
   export { probeContext } from './test/reference/route-probe.js';`;
 
 function commandsIn(tree, above = []) {

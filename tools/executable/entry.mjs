@@ -1,5 +1,5 @@
 // The entry point of the single executable. It replaces both scripts in packages/agent/bin.
-import { main } from '../../packages/agent/src/surfaces/cli/main.js';
+import { main } from '../../packages/agent/src/cli/main.js';
 
 // The demo starts each agent by calling `fork` with the path of `demo-agent.mjs`. In the single
 // executable, `fork` starts the executable again, with that path as its first argument.

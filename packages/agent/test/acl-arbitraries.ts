@@ -1,6 +1,6 @@
 import { fc } from '@fast-check/vitest';
-import { anonymousToken, builtInPolicies } from '../src/features/acl/built-in.js';
-import type { AclGrants, TokenDefinition } from '../src/features/acl/model.js';
+import { anonymousToken, builtInPolicies } from '../src/features/access/acl/built-in.js';
+import type { AclGrants, TokenDefinition } from '../src/features/access/acl/model.js';
 import type { Command } from './support/commands.js';
 
 /**

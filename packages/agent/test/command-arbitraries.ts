@@ -6,7 +6,7 @@ import type {
   CheckProbe,
   NodeDefinition,
   ServiceDefinition,
-} from '../src/features/catalog/model.js';
+} from '../src/features/data/catalog/model.js';
 import { aclCommand } from './acl-arbitraries.js';
 import { federationCommand } from './federation-arbitraries.js';
 import type { Command } from './support/commands.js';

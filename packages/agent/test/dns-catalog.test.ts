@@ -1,11 +1,11 @@
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { catalogRegister } from '../src/features/catalog/endpoints.js';
+import { catalogRegister } from '../src/features/data/catalog/endpoints.js';
 import type {
   CheckDefinition,
   NodeDefinition,
   ServiceDefinition,
-} from '../src/features/catalog/model.js';
+} from '../src/features/data/catalog/model.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';
 import { MemoryGateway } from './http/memory-gateway.js';

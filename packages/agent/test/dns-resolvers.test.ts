@@ -1,9 +1,9 @@
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { catalogRegister } from '../src/features/catalog/endpoints.js';
-import { setEntry } from '../src/features/config-entries/commands.js';
-import { configApply } from '../src/features/config-entries/endpoints.js';
-import type { JsonObject } from '../src/features/config-entries/table.js';
+import { catalogRegister } from '../src/features/data/catalog/endpoints.js';
+import { setEntry } from '../src/features/mesh/config-entries/commands.js';
+import { configApply } from '../src/features/mesh/config-entries/endpoints.js';
+import type { JsonObject } from '../src/features/mesh/config-entries/table.js';
 import { entryOf } from '../src/store/command-set.js';
 import type { DnsBackend } from '../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../src/surfaces/dns/catalog-backend.js';

@@ -2,14 +2,14 @@ import { createReplicator, MemoryPeers, type Replicator } from '@konsul/replicat
 import { seededRng, silentLogger, systemClock } from '@konsul/runtime';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
-import { FederationStore } from '../src/features/federation/server/federation-store.js';
-import { setAsideTable } from '../src/features/federation/table.js';
-import { kvTable } from '../src/features/kv/table.js';
-import { openImage, packImage } from '../src/features/snapshots/archive.js';
+import { kvTable } from '../src/features/data/kv/table.js';
+import { FederationStore } from '../src/features/global/federation/server/federation-store.js';
+import { setAsideTable } from '../src/features/global/federation/table.js';
+import { openImage, packImage } from '../src/features/operations/snapshots/archive.js';
 import {
   StateImages,
   type StateImagesOptions,
-} from '../src/features/snapshots/server/state-images.js';
+} from '../src/features/operations/snapshots/server/state-images.js';
 import { stateRules, stateSchema } from '../src/features/state-machine.js';
 import { Turns } from '../src/request/turns.js';
 import type { CommandResult } from '../src/store/command-result.js';

@@ -3,8 +3,8 @@ import { connectService, serveAs } from '@konsul/mesh';
 import { type Logger, silentLogger, systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
-import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const [SERVER, CLIENT] = ['127.0.27.11', '127.0.27.12'];

@@ -12,11 +12,14 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ReleaseRecordings } from '../../../test-support/release-recordings.js';
 import { ReplicatedState } from '../src/cluster/replicated-state.js';
 import { defaultSettings } from '../src/config/defaults.js';
-import { aclAuthorizer } from '../src/features/acl/authorizer.js';
-import { autopilotSettings } from '../src/features/autopilot/endpoints.js';
-import { type StoredSettings, settingsInForce } from '../src/features/autopilot/settings.js';
-import { checkView } from '../src/features/catalog/check-view.js';
-import { openImage } from '../src/features/snapshots/archive.js';
+import { aclAuthorizer } from '../src/features/access/acl/authorizer.js';
+import { checkView } from '../src/features/data/catalog/check-view.js';
+import { autopilotSettings } from '../src/features/operations/autopilot/endpoints.js';
+import {
+  type StoredSettings,
+  settingsInForce,
+} from '../src/features/operations/autopilot/settings.js';
+import { openImage } from '../src/features/operations/snapshots/archive.js';
 import { stateRules } from '../src/features/state-machine.js';
 import { Turns } from '../src/request/turns.js';
 import { encodeSnapshot } from '../src/store/snapshot.js';

@@ -11,10 +11,10 @@ import {
   createAuthority,
   type IssuedCertificate,
 } from '../../../test-support/certificate-authority.js';
+import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import type { AgentConfig } from '../src/config/agent-config.js';
 import type { AgentPhase } from '../src/control/service-manager.js';
 import { type Agent, startAgent } from '../src/index.js';
-import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.5.34';

@@ -1,14 +1,14 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
-import { noEffectNotice } from '../src/features/config-entries/effect.js';
-import { configApply, configDelete } from '../src/features/config-entries/endpoints.js';
+import { demandsOf } from '../src/features/global/federation/write-rights.js';
+import { noEffectNotice } from '../src/features/mesh/config-entries/effect.js';
+import { configApply, configDelete } from '../src/features/mesh/config-entries/endpoints.js';
 import {
   entryDefinitionCodec,
   entryKey,
   type JsonObject,
-} from '../src/features/config-entries/table.js';
-import { demandsOf } from '../src/features/federation/write-rights.js';
+} from '../src/features/mesh/config-entries/table.js';
 import { MemoryGateway } from './http/memory-gateway.js';
 import { ClosedDatacenter } from './support/closed-datacenter.js';
 import { StateLog } from './support/state-log.js';

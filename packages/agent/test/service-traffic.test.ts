@@ -7,8 +7,8 @@ import { connectService, meshWorld, ownDatacenterOf, SidecarProxy, serveAs } fro
 import { silentLogger, systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
-import { loadAgentConfig } from '../src/load-agent-config.js';
 import { unknownRights } from '../src/request/access-rule.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../../test-support/certificate-authority.js';
+import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { startAgent } from '../src/index.js';
-import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.5.51';

@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { systemClock } from '@konsul/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../../test-support/eventually.js';
+import { loadAgentConfig } from '../src/agent/load-agent-config.js';
 import { type Agent, startAgent } from '../src/index.js';
-import { loadAgentConfig } from '../src/load-agent-config.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
 
 const HOST = '127.0.26.1';

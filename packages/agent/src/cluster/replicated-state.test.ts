@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
-import { tombstoneTable } from '../features/kv/table.js';
+import { tombstoneTable } from '../features/data/kv/table.js';
 import { stateRules, stateSchema } from '../features/state-machine.js';
 import { Turns } from '../request/turns.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';

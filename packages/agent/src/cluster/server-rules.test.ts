@@ -1,13 +1,13 @@
 import { fc, test as property } from '@fast-check/vitest';
 import { describe, expect, test } from 'vitest';
 import { clientMember, serverMember, serverTags } from '../../test/support/pool-members.js';
-import { planAreas, type RunningArea } from '../features/areas/server/area-rule.js';
-import type { Area } from '../features/areas/table.js';
 import {
   type CatalogView,
   catalogActionFor,
   reapedNodes,
-} from '../features/catalog/server/catalog-rule.js';
+} from '../features/data/catalog/server/catalog-rule.js';
+import { planAreas, type RunningArea } from '../features/links/areas/server/area-rule.js';
+import type { Area } from '../features/links/areas/table.js';
 import { awaitedBeginning, decideBootstrap } from './bootstrap-rule.js';
 import { serversToFlood } from './flood-rule.js';
 import { decodeServerTags, encodeServerTags, type ServerTags } from './gossip/member-tags.js';

@@ -10,8 +10,8 @@ import type {
   AgentSelf,
   ForceLeaveRequest,
   MembersRequest,
-} from '../features/agent/local-agent.js';
-import type { Recovery } from '../features/operator/recovery.js';
+} from '../features/operations/agent/local-agent.js';
+import type { Recovery } from '../features/operations/operator/recovery.js';
 import { RequestError } from '../request/request-error.js';
 import type { LogBuffer } from '../telemetry/log-buffer.js';
 import type { CumulativeSummary, IntervalSummary, MetricsSink } from '../telemetry/metrics-sink.js';

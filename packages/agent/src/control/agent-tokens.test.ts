@@ -1,8 +1,8 @@
 import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualDisk } from '@konsul/simulation';
 import { beforeEach, expect, test } from 'vitest';
+import { loadAgentConfig } from '../agent/load-agent-config.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { loadAgentConfig } from '../load-agent-config.js';
 import { KeptTokens } from './agent-tokens.js';
 import { createLiveConfig, type LiveConfig } from './live-config.js';
 

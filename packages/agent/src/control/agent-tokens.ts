@@ -1,7 +1,7 @@
 import { type Disk, type Logger, writeFileAtomically } from '@konsul/runtime';
 import type { AclTokenSettings } from '../config/access-settings.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import type { AgentTokenName, AgentTokens } from '../features/agent/local-agent.js';
+import type { AgentTokenName, AgentTokens } from '../features/operations/agent/local-agent.js';
 import { RequestError } from '../request/request-error.js';
 import type { LiveConfig } from './live-config.js';
 

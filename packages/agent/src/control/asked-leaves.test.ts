@@ -1,6 +1,6 @@
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import type { AgentMember } from '../features/agent/local-agent.js';
+import type { AgentMember } from '../features/operations/agent/local-agent.js';
 import { AskedLeaves } from './asked-leaves.js';
 
 function member(name: string, status: AgentMember['status']): AgentMember {

@@ -1,5 +1,5 @@
 import type { Clock } from '@konsul/runtime';
-import type { AgentMember } from '../features/agent/local-agent.js';
+import type { AgentMember } from '../features/operations/agent/local-agent.js';
 
 /**
  * How long a living member is shown as leaving after `force-leave`. This is longer than the member

@@ -2,9 +2,9 @@ import { silentLogger } from '@konsul/runtime';
 import type { Serf, SerfEvents } from '@konsul/serf';
 import { beforeEach, expect, test } from 'vitest';
 import { serviceWith } from '../../test/support/definitions.js';
-import { RecentEvents } from '../features/events/recent-events.js';
-import { fireEvent } from '../features/events/server/event-server.js';
-import type { UserEvent } from '../features/events/user-event.js';
+import { RecentEvents } from '../features/operations/events/recent-events.js';
+import { fireEvent } from '../features/operations/events/server/event-server.js';
+import type { UserEvent } from '../features/operations/events/user-event.js';
 import { takeEvents } from './event-intake.js';
 
 type Listener = (...event: SerfEvents['user-event']) => void;

@@ -1,9 +1,9 @@
 import type { Logger } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
-import type { LocalServices } from '../features/agent/local-agent.js';
-import type { RecentEvents } from '../features/events/recent-events.js';
-import { decodeEvent } from '../features/events/server/event-payload.js';
-import { EVENT_PREFIX, isFor } from '../features/events/user-event.js';
+import type { LocalServices } from '../features/operations/agent/local-agent.js';
+import type { RecentEvents } from '../features/operations/events/recent-events.js';
+import { decodeEvent } from '../features/operations/events/server/event-payload.js';
+import { EVENT_PREFIX, isFor } from '../features/operations/events/user-event.js';
 
 /** The event with which Consul runs a program on every agent. Konsul ignores it. */
 const REMOTE_EXECUTION = '_rexec';

@@ -1,8 +1,8 @@
 import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { LookupSettings } from '../features/acl/known-tokens.js';
-import type { TokenRights, TokenRightsRequest } from '../features/acl/token-rights.js';
+import type { LookupSettings } from '../features/access/acl/known-tokens.js';
+import type { TokenRights, TokenRightsRequest } from '../features/access/acl/token-rights.js';
 import { type AclDemand, refusalFor } from '../request/access-rule.js';
 import type { ReadOptions, RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';

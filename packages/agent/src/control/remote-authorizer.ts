@@ -5,9 +5,9 @@ import {
   type OccasionalLog,
   unreachable,
 } from '@konsul/runtime';
-import { ACL_DISABLED } from '../features/acl/access-rules.js';
-import { bearerOf, verdictFrom } from '../features/acl/bearer-verdict.js';
-import { rulesOfTexts } from '../features/acl/caller-rules.js';
+import { ACL_DISABLED } from '../features/access/acl/access-rules.js';
+import { bearerOf, verdictFrom } from '../features/access/acl/bearer-verdict.js';
+import { rulesOfTexts } from '../features/access/acl/caller-rules.js';
 import {
   type Judgement,
   judge,
@@ -17,9 +17,9 @@ import {
   type LookupSettings,
   type Now,
   planLookup,
-} from '../features/acl/known-tokens.js';
-import { RuleSet } from '../features/acl/rules/rule-set.js';
-import { type TokenRights, tokenRights } from '../features/acl/token-rights.js';
+} from '../features/access/acl/known-tokens.js';
+import { RuleSet } from '../features/access/acl/rules/rule-set.js';
+import { type TokenRights, tokenRights } from '../features/access/acl/token-rights.js';
 import type { AclVerdict } from '../request/access-rule.js';
 import type { AgentAuthorizer } from '../request/authorizer.js';
 import type { Consistency, ReadOptions, RequestGateway } from '../request/gateway.js';

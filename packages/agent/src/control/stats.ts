@@ -1,7 +1,7 @@
 import type { Raft } from '@konsul/raft';
 import type { Serf } from '@konsul/serf';
 import type { AgentSettings } from '../config/settings.js';
-import type { TextMap } from '../features/catalog/model.js';
+import type { TextMap } from '../features/data/catalog/model.js';
 import { VERSION } from '../version.js';
 
 /** The parts of an agent whose statistics are shown. */

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../kit/http/api-request.js';
 import { HttpError } from '../kit/http/http-error.js';
-import { aclReplication } from './acl/endpoints.js';
+import { aclReplication } from './access/acl/endpoints.js';
 import type { RouteContext } from './route-context.js';
 
 /**

@@ -7,18 +7,18 @@ import { isMalformed } from '../store/codec.js';
 import { allOf } from '../store/sifted.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
-import type { RegisterCommand } from './catalog/commands.js';
+import type { RegisterCommand } from './data/catalog/commands.js';
 import {
   catalogDeregister,
   catalogListNodes,
   catalogNodeServices,
   catalogRegister,
   catalogServiceNodes,
-} from './catalog/endpoints.js';
-import type { Coordinate } from './coordinates/coordinate.js';
-import { sortByDistance } from './coordinates/node-order.js';
-import { healthServiceNodes } from './health/endpoints.js';
-import { kvApply, kvGet, kvKeys } from './kv/endpoints.js';
+} from './data/catalog/endpoints.js';
+import type { Coordinate } from './data/coordinates/coordinate.js';
+import { sortByDistance } from './data/coordinates/node-order.js';
+import { healthServiceNodes } from './data/health/endpoints.js';
+import { kvApply, kvGet, kvKeys } from './data/kv/endpoints.js';
 import { stateEndpoints } from './registry.js';
 import { applyCommand } from './state-machine.js';
 

@@ -1,6 +1,6 @@
 import type { AnswerContext } from '../kit/http/route.js';
 import type { Turns } from '../request/turns.js';
-import type { LocalAgent } from './agent/local-agent.js';
+import type { LocalAgent } from './operations/agent/local-agent.js';
 
 /** The parts of the agent that routes need to answer requests. */
 export interface RouteContext extends AnswerContext {

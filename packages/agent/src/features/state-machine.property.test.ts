@@ -8,8 +8,8 @@ import { entryCodec } from '../store/command-set.js';
 import { emptyState, treeOf } from '../store/state.js';
 import { UnknownCommandError } from '../store/unknown-command-error.js';
 import { LOG_FORMAT } from '../version.js';
-import { deleteKvCommand, setKvCommand } from './kv/commands.js';
-import { kvTable } from './kv/table.js';
+import { deleteKvCommand, setKvCommand } from './data/kv/commands.js';
+import { kvTable } from './data/kv/table.js';
 import { applyCommand } from './state-machine.js';
 
 describe('commands of the log', () => {

@@ -3,7 +3,7 @@ import { type AppliedCommand, applyEntry, applyInSteps } from '../store/apply-en
 import type { State } from '../store/state.js';
 import { StateSchema } from '../store/state-schema.js';
 import { LOG_FORMAT } from '../version.js';
-import { delayLostLocks } from './kv/locks.js';
+import { delayLostLocks } from './data/kv/locks.js';
 import { features } from './registry.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { Cancel, Clock, Metrics } from '@konsul/runtime';
-import { catalogNodeServices } from '../features/catalog/endpoints.js';
-import { joinNode } from '../features/catalog/messages.js';
-import { healthNodeChecks } from '../features/health/endpoints.js';
+import { catalogNodeServices } from '../features/data/catalog/endpoints.js';
+import { joinNode } from '../features/data/catalog/messages.js';
+import { healthNodeChecks } from '../features/data/health/endpoints.js';
 import type { ReadOptions } from '../request/gateway.js';
 import type { Turns } from '../request/turns.js';
 import { CatalogSender, type CatalogSenderOptions } from './catalog-sender.js';

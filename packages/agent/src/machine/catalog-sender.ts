@@ -1,8 +1,8 @@
 import type { Logger } from '@konsul/runtime';
 import { AGENT_SERVICES } from '../config/agent-services.js';
-import type { DeregisterCommand, RegisterCommand } from '../features/catalog/commands.js';
-import { catalogDeregister, catalogRegister } from '../features/catalog/endpoints.js';
-import type { NodeDefinition } from '../features/catalog/model.js';
+import type { DeregisterCommand, RegisterCommand } from '../features/data/catalog/commands.js';
+import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
+import type { NodeDefinition } from '../features/data/catalog/model.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { RequestError, type RequestErrorCode } from '../request/request-error.js';
 import type { SyncOperation } from './sync-plan.js';

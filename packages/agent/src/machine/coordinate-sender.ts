@@ -1,6 +1,6 @@
 import { type Cancel, type Clock, type Logger, type Rng, randomRatio } from '@konsul/runtime';
-import type { NetworkPosition } from '../features/coordinates/coordinate.js';
-import { coordinateUpdate } from '../features/coordinates/endpoints.js';
+import type { NetworkPosition } from '../features/data/coordinates/coordinate.js';
+import { coordinateUpdate } from '../features/data/coordinates/endpoints.js';
 import type { RequestGateway } from '../request/gateway.js';
 
 const INTERVAL_MS_MIN = 15_000;

@@ -10,18 +10,18 @@ import { portFields } from '../config/network-settings.js';
 import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
 import { defaultsOf } from '../config/setting-fields.js';
-import type { ServiceRegistration } from '../features/agent/local-agent.js';
-import { failoverOf } from '../features/catalog/failover-targets.js';
+import { failoverOf } from '../features/data/catalog/failover-targets.js';
 import {
   type NodeDefinition,
   nodeFields,
   type ServiceAddress,
   type ServiceDefinition,
   type ServiceProxy,
-} from '../features/catalog/model.js';
-import { portsOf } from '../features/catalog/named-ports.js';
-import { proxyBody } from '../features/catalog/proxy-body.js';
-import { SERVER_SERVICE } from '../features/catalog/reserved-names.js';
+} from '../features/data/catalog/model.js';
+import { portsOf } from '../features/data/catalog/named-ports.js';
+import { proxyBody } from '../features/data/catalog/proxy-body.js';
+import { SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
+import type { ServiceRegistration } from '../features/operations/agent/local-agent.js';
 import { CONSUL_VERSION, VERSION } from '../version.js';
 import { type SidecarPorts, withSidecar } from './sidecar.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { services } from '../config/schema/definition-keys.js';
 import { foldKey, type KeyList } from '../config/schema/key-list.js';
-import { serviceRegistrationBody } from '../features/catalog/service-body.js';
+import { serviceRegistrationBody } from '../features/data/catalog/service-body.js';
 import type { JsonReader } from '../kit/http/json-decode.js';
 
 type Fields = NonNullable<JsonReader<unknown>['fields']>;

@@ -1,14 +1,14 @@
 import type { Cancel } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
+import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import type {
   LocalCheck,
   MaintenanceRequest,
   ServiceRegistration,
   TtlReport,
-} from '../features/agent/local-agent.js';
-import { unknownCheck, unknownService } from '../features/agent/local-rights.js';
-import type { ServiceDefinition } from '../features/catalog/model.js';
+} from '../features/operations/agent/local-agent.js';
+import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import { RequestError } from '../request/request-error.js';
 import { Turns } from '../request/turns.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { loadAgentConfig } from '../agent/load-agent-config.js';
 import { loadConfig } from '../config/load-config.js';
-import { loadAgentConfig } from '../load-agent-config.js';
 import { configuredServices } from './definitions.js';
 
 it('a file may describe the role of a service in the mesh', async () => {

@@ -3,7 +3,7 @@ import { checkFields } from '../config/check-fields.js';
 import type { CheckRegistration } from '../config/definitions.js';
 import { eachField, fieldsOf, type PlainField } from '../config/plain-fields.js';
 import { type ServiceFields, serviceFields } from '../config/service-fields.js';
-import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.js';
+import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/model.js';
 import { isSame } from '../store/structural-equality.js';
 import type { RegistrationOrigin } from './records.js';
 

@@ -1,12 +1,12 @@
 import { formatGoDuration } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { plainPart } from '../config/plain-fields.js';
-import { checkOf } from '../features/catalog/check-probe.js';
+import { checkOf } from '../features/data/catalog/check-probe.js';
 import {
   type CheckDefinition,
   probeFields,
   type ServiceDefinition,
-} from '../features/catalog/model.js';
+} from '../features/data/catalog/model.js';
 
 /**
  * The source of a definition: the API or a configuration file. Only definitions from the API are

@@ -1,10 +1,10 @@
 import { type CheckRegistration, checkDefinitionProblem } from '../config/definitions.js';
 import { WAN_FEDERATION_KEY } from '../config/service-fields.js';
-import { failoverProblem } from '../features/catalog/failover-targets.js';
-import { meshProblem } from '../features/catalog/mesh.js';
-import type { CheckStatus, ServiceDefinition } from '../features/catalog/model.js';
-import { portsProblem } from '../features/catalog/named-ports.js';
-import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/catalog/reserved-names.js';
+import { failoverProblem } from '../features/data/catalog/failover-targets.js';
+import { meshProblem } from '../features/data/catalog/mesh.js';
+import type { CheckStatus, ServiceDefinition } from '../features/data/catalog/model.js';
+import { portsProblem } from '../features/data/catalog/named-ports.js';
+import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
 import { targetProblem } from './checks/probe-target.js';
 

@@ -3,12 +3,12 @@ import { describe, expect } from 'vitest';
 import { CatalogGateway } from '../../test/local/catalog-gateway.js';
 import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
-import { catalogDeregister, catalogRegister } from '../features/catalog/endpoints.js';
+import { catalogDeregister, catalogRegister } from '../features/data/catalog/endpoints.js';
 import type {
   CheckDefinition,
   NodeDefinition,
   ServiceDefinition,
-} from '../features/catalog/model.js';
+} from '../features/data/catalog/model.js';
 import { RequestError } from '../request/request-error.js';
 import { type CheckRecord, checkRecordOf, type ServiceRecord } from './records.js';
 import { compareCatalogs, type IndexedCatalog, planSync, type RemoteCatalog } from './sync-plan.js';

@@ -5,8 +5,8 @@ import type {
   NodeDefinition,
   NodeService,
   ServiceDefinition,
-} from '../features/catalog/model.js';
-import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/catalog/reserved-names.js';
+} from '../features/data/catalog/model.js';
+import { SERF_CHECK_ID, SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
 import { tableKey } from '../store/byte-string.js';
 import { isSame } from '../store/structural-equality.js';
 import type { UnreadDefinitions } from './persistence.js';

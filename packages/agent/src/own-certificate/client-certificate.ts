@@ -8,7 +8,7 @@ import { createRequest } from '../certificates/request.js';
 import { LAN_AREA_ID, type PoolContext } from '../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../cluster/repeater.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { fetchCertificate } from '../features/authority/server/fetch-certificate.js';
+import { fetchCertificate } from '../features/mesh/authority/server/fetch-certificate.js';
 import { Admission } from '../request/admission.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { CertificateStore } from './certificate-store.js';

@@ -9,8 +9,8 @@ import { configuredAddresses, reachedAddresses } from '../config/agent-addresses
 import type { AgentConfig } from '../config/agent-config.js';
 import { nodeConfigHost } from '../config/config-host.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
-import { agentCertify } from '../features/authority/endpoints.js';
-import { issueOwnCertificate } from '../features/authority/server/agent-signer.js';
+import { agentCertify } from '../features/mesh/authority/endpoints.js';
+import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { CertificateStore } from './certificate-store.js';
 

@@ -1,6 +1,6 @@
-import { caRoots } from '../features/authority/endpoints.js';
-import type { SignedClientCertificate } from '../features/authority/messages.js';
-import { clientCertificateCodec } from '../features/authority/messages.js';
+import { caRoots } from '../features/mesh/authority/endpoints.js';
+import type { SignedClientCertificate } from '../features/mesh/authority/messages.js';
+import { clientCertificateCodec } from '../features/mesh/authority/messages.js';
 import type { ReadAnswer, RequestGateway } from '../request/gateway.js';
 import { isMalformed } from '../store/codec.js';
 import type { CertificateStore } from './certificate-store.js';

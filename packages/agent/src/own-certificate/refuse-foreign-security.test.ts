@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { createAgentAuthority } from '../certificates/agent-certificates.js';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { SecurityFile } from '../config/security-file-fields.js';
-import { issueOwnCertificate } from '../features/authority/server/agent-signer.js';
+import { issueOwnCertificate } from '../features/mesh/authority/server/agent-signer.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
 import { refuseForeignSecurity } from './refuse-foreign-security.js';

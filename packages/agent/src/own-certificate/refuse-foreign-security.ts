@@ -4,8 +4,8 @@ import type { AgentConfig } from '../config/agent-config.js';
 import type { ConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { AgentError } from '../errors.js';
-import { ACL_DISABLED } from '../features/acl/access-rules.js';
-import { tokenRights } from '../features/acl/token-rights.js';
+import { ACL_DISABLED } from '../features/access/acl/access-rules.js';
+import { tokenRights } from '../features/access/acl/token-rights.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
 

@@ -1,8 +1,8 @@
 import { silentMetrics } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
-import { healthServiceNodes } from '../features/health/endpoints.js';
-import { kvGet } from '../features/kv/endpoints.js';
+import { healthServiceNodes } from '../features/data/health/endpoints.js';
+import { kvGet } from '../features/data/kv/endpoints.js';
 import { Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import { FarCallMetrics } from './far-call-metrics.js';

@@ -2,7 +2,7 @@ import { RouterError } from '@konsul/federation-router';
 import { methodError, RpcError } from '@konsul/rpc';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { kvApply, kvGet } from '../features/kv/endpoints.js';
+import { kvApply, kvGet } from '../features/data/kv/endpoints.js';
 import { Answer, Call } from './call.js';
 import type { Endpoint } from './endpoint.js';
 import { FarCalls } from './far-calls.js';

@@ -11,8 +11,8 @@ import {
 import { createSystemRng, systemClock } from '@konsul/runtime';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
-import { kvList } from '../features/kv/endpoints.js';
-import type { KvPair } from '../features/kv/table.js';
+import { kvList } from '../features/data/kv/endpoints.js';
+import type { KvPair } from '../features/data/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
 import { applyCommand } from '../features/state-machine.js';
 import { StateHolder } from '../store/state-holder.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
-import { getKv } from '../features/kv/pairs.js';
+import { getKv } from '../features/data/kv/pairs.js';
 import { applyCommand } from '../features/state-machine.js';
 import { emptyState } from './state.js';
 import { StateHolder } from './state-holder.js';

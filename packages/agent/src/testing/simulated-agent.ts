@@ -1,7 +1,7 @@
 import type { SimulatedHost, World } from '@konsul/simulation';
-import type { Agent } from '../agent-options.js';
+import type { Agent } from '../agent/agent-options.js';
+import { startAgent } from '../agent/start-agent.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { startAgent } from '../lasting-agent.js';
 import { createAgentLogger } from '../telemetry/agent-logger.js';
 import { callDns, type DnsAnswer } from './dns-caller.js';
 import { type AgentPlace, type FederationPlan, MANAGEMENT_TOKEN } from './federation-options.js';

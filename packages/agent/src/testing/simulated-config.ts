@@ -1,5 +1,5 @@
+import { loadAgentConfig } from '../agent/load-agent-config.js';
 import type { AgentConfig } from '../config/agent-config.js';
-import { loadAgentConfig } from '../load-agent-config.js';
 import {
   type AgentPlace,
   type FederationPlan,

@@ -28,12 +28,12 @@ export const mistakes = [
   },
   {
     name: 'the primary executes a repeated request again',
-    file: 'features/federation/requests/stored-results.ts',
+    file: 'features/global/federation/requests/stored-results.ts',
     text: 'treeOf(state, knownWriteTable).get(id)?.result;',
     replacement: 'undefined;',
     also: [
       {
-        file: 'features/federation/reduce.ts',
+        file: 'features/global/federation/reduce.ts',
         text: 'transaction.table(knownWriteTable).get(id) !== undefined',
         replacement: 'false',
       },
@@ -43,7 +43,7 @@ export const mistakes = [
   },
   {
     name: 'an answer gets the index that the key has by then',
-    file: 'features/federation/requests/indexes.ts',
+    file: 'features/global/federation/requests/indexes.ts',
     text: 'found === undefined || !isSameVersion(found.version, version)',
     replacement: 'found === undefined',
     workloads: ['global-cas'],
@@ -51,7 +51,7 @@ export const mistakes = [
   },
   {
     name: 'the index of a prefix ignores deletions',
-    file: 'features/kv/pairs.ts',
+    file: 'features/data/kv/pairs.ts',
     text: 'Math.max(newestPair, treeOf(state, tombstoneTable).newestIndex(prefix))',
     replacement: 'newestPair',
     workloads: ['watches'],
@@ -59,7 +59,7 @@ export const mistakes = [
   },
   {
     name: 'any session can release a lock',
-    file: 'features/kv/locks.ts',
+    file: 'features/data/kv/locks.ts',
     text: 'if (tableKey(existing.session) !== tableKey(session)) return false;',
     replacement: '',
     workloads: ['local-keys'],

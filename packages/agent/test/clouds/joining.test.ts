@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@konsul/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { loadAgentConfig } from '../../src/agent/load-agent-config.js';
+import { FakeHost } from '../../src/cli/testing/fake-host.js';
 import { startAgent } from '../../src/index.js';
-import { loadAgentConfig } from '../../src/load-agent-config.js';
-import { FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
 import { createAgentLogger } from '../../src/telemetry/agent-logger.js';
 import { instancesXml, isSignedBy, mockCloud } from './mock-cloud.js';
 

@@ -16,7 +16,7 @@ import {
 } from '../../src/certificates/authority-certificates.js';
 import { createKey, publicKeyOf } from '../../src/certificates/keys.js';
 import { clientObjection } from '../../src/certificates/shown-certificates.js';
-import { CERTIFICATE_PROTOCOL } from '../../src/features/authority/server/certificate-desk.js';
+import { CERTIFICATE_PROTOCOL } from '../../src/features/mesh/authority/server/certificate-desk.js';
 import { requestEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { REQUEST_METHOD } from '../../src/request/forwarder.js';
 import { start, stopAgentsAfterEach, temporaryDirectory, tlsFiles } from './agents.js';

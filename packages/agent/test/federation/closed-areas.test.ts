@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
-import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
+import { nodeHttpTransport } from '../../src/cli/http-transport.js';
+import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { start, stopAgentsAfterEach } from './agents.js';
 import { Caller, ROOT } from './global-pair.js';
 

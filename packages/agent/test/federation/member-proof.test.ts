@@ -1,5 +1,8 @@
 import { beforeAll, expect, test } from 'vitest';
-import { isByMember, proveMember } from '../../src/features/federation/server/member-proof.js';
+import {
+  isByMember,
+  proveMember,
+} from '../../src/features/global/federation/server/member-proof.js';
 import { emptyState, type State } from '../../src/store/state.js';
 import { inFederation } from './simulated-calls.js';
 

@@ -1,10 +1,10 @@
 import { silentLogger, writeFileAtomically } from '@konsul/runtime';
 import { expect, test } from 'vitest';
-import { emptyToken } from '../../src/features/acl/built-in.js';
+import { emptyToken } from '../../src/features/access/acl/built-in.js';
 import {
   type AclBootstrapOptions,
   bootstrap,
-} from '../../src/features/acl/server/acl-bootstrap.js';
+} from '../../src/features/access/acl/server/acl-bootstrap.js';
 import { inFederation, type Scenario, startScenario } from './simulated-calls.js';
 
 /** Asks for another first token, and writes the number in the refusal into the reset file. */

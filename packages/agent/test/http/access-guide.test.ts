@@ -4,10 +4,10 @@ import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, SignJWT } from 'jose';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../../test-support/certificate-authority.js';
-import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { nodeHttpTransport } from '../../src/cli/http-transport.js';
+import { FakeHost } from '../../src/cli/testing/fake-host.js';
+import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
 import { Turns } from '../../src/request/turns.js';
-import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
-import { FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
 import { AclHarness } from './acl-harness.js';
 
 const page = readFileSync(new URL('../../../../docs/guides/access.md', import.meta.url), 'utf8');

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { SignJWT } from 'jose';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { nodeHttpTransport } from '../../src/cli/http-transport.js';
+import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
+import { writeSecret } from '../../src/cli/write-secret.js';
+import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
 import { Turns } from '../../src/request/turns.js';
-import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
-import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
-import { writeSecret } from '../../src/surfaces/cli/write-secret.js';
 import { AclHarness } from './acl-harness.js';
 
 const rules = 'key_prefix "a/" {\n  policy = "read"\n}';

@@ -1,10 +1,10 @@
 import { nodeDisk, silentLogger } from '@konsul/runtime';
-import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
-import { anonymousToken, builtInPolicies } from '../../src/features/acl/built-in.js';
-import { aclBootstrap } from '../../src/features/acl/endpoints.js';
-import type { TokenDefinition } from '../../src/features/acl/model.js';
-import { bootstrap } from '../../src/features/acl/server/acl-bootstrap.js';
-import type { GlobalLog } from '../../src/features/federation/server/write-everywhere.js';
+import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
+import { anonymousToken, builtInPolicies } from '../../src/features/access/acl/built-in.js';
+import { aclBootstrap } from '../../src/features/access/acl/endpoints.js';
+import type { TokenDefinition } from '../../src/features/access/acl/model.js';
+import { bootstrap } from '../../src/features/access/acl/server/acl-bootstrap.js';
+import type { GlobalLog } from '../../src/features/global/federation/server/write-everywhere.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { encodeCommand } from '../support/commands.js';

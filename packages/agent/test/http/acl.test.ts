@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeDisk, silentLogger } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
-import { anonymousToken, builtInPolicies } from '../../src/features/acl/built-in.js';
-import { aclBootstrap } from '../../src/features/acl/endpoints.js';
-import type { TokenDefinition } from '../../src/features/acl/model.js';
-import { bootstrap } from '../../src/features/acl/server/acl-bootstrap.js';
+import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
+import { anonymousToken, builtInPolicies } from '../../src/features/access/acl/built-in.js';
+import { aclBootstrap } from '../../src/features/access/acl/endpoints.js';
+import type { TokenDefinition } from '../../src/features/access/acl/model.js';
+import { bootstrap } from '../../src/features/access/acl/server/acl-bootstrap.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { encodeCommand } from '../support/commands.js';
@@ -289,7 +289,7 @@ test('while access control is off, all its routes answer that it is off', async 
     const answer = { status: 401, body: 'ACL support disabled' };
     expect(await off.put('/v1/acl/policy', { Name: 'x' })).toMatchObject(answer);
     expect(await off.get('/v1/acl/tokens')).toMatchObject(answer);
-    const { policyCreate } = await import('../../src/features/acl/write-endpoints.js');
+    const { policyCreate } = await import('../../src/features/access/acl/write-endpoints.js');
     const definition = { id: absent, name: 'x', description: '', rules: '', datacenters: [] };
     await expect(off.gateway.write(policyCreate, definition)).rejects.toMatchObject({
       code: 'DENIED',

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readRules } from '../../src/features/acl/rules/read-rules.js';
-import { RuleSet } from '../../src/features/acl/rules/rule-set.js';
+import { readRules } from '../../src/features/access/acl/rules/read-rules.js';
+import { RuleSet } from '../../src/features/access/acl/rules/rule-set.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import { RequestError } from '../../src/request/request-error.js';

@@ -6,7 +6,7 @@ import { createSystemRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { exportJWK, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { type Authority, createAuthority } from '../../../../test-support/certificate-authority.js';
-import { LoginDesk } from '../../src/features/auth-methods/server/login-desk.js';
+import { LoginDesk } from '../../src/features/access/auth-methods/server/login-desk.js';
 import { Turns } from '../../src/request/turns.js';
 import { AclHarness } from './acl-harness.js';
 import { parse } from './http-harness.js';

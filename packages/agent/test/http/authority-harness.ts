@@ -5,8 +5,8 @@ import {
   caFound,
   caSign,
   caSignIntermediate,
-} from '../../src/features/authority/endpoints.js';
-import { Authority } from '../../src/features/authority/server/authority.js';
+} from '../../src/features/mesh/authority/endpoints.js';
+import { Authority } from '../../src/features/mesh/authority/server/authority.js';
 import { type HarnessOptions, HttpHarness } from './http-harness.js';
 
 export interface AuthorityHarnessOptions extends HarnessOptions {

@@ -2,21 +2,21 @@ import { X509Certificate } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createKey } from '../../src/certificates/keys.js';
 import { createRequest } from '../../src/certificates/request.js';
-import { activateRoot, replaceSigner } from '../../src/features/authority/commands.js';
-import { caRoots, caSign } from '../../src/features/authority/endpoints.js';
+import { activateRoot, replaceSigner } from '../../src/features/mesh/authority/commands.js';
+import { caRoots, caSign } from '../../src/features/mesh/authority/endpoints.js';
 import {
   isHalfOver,
   requestIntermediate,
-} from '../../src/features/authority/server/intermediate.js';
-import { makeRoot } from '../../src/features/authority/server/make-root.js';
-import { signRequest } from '../../src/features/authority/server/sign-request.js';
-import { defaultAuthority } from '../../src/features/authority/settings.js';
-import type { Root } from '../../src/features/authority/table.js';
+} from '../../src/features/mesh/authority/server/intermediate.js';
+import { makeRoot } from '../../src/features/mesh/authority/server/make-root.js';
+import { signRequest } from '../../src/features/mesh/authority/server/sign-request.js';
+import { defaultAuthority } from '../../src/features/mesh/authority/settings.js';
+import type { Root } from '../../src/features/mesh/authority/table.js';
 import {
   rootTable,
   type SignerDefinition,
   signerTable,
-} from '../../src/features/authority/table.js';
+} from '../../src/features/mesh/authority/table.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { entryOf } from '../../src/store/command-set.js';

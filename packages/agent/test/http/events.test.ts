@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventIndex, type UserEvent } from '../../src/features/events/user-event.js';
+import { eventIndex, type UserEvent } from '../../src/features/operations/events/user-event.js';
 import { HttpHarness, parse, until } from './http-harness.js';
 
 let api: HttpHarness;

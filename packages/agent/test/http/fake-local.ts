@@ -1,4 +1,7 @@
 import type { CheckRegistration } from '../../src/config/definitions.js';
+import { emptyCheckProbe } from '../../src/features/data/catalog/check-probe.js';
+import type { ServiceDefinition } from '../../src/features/data/catalog/model.js';
+import { ServedLeaves } from '../../src/features/mesh/authority/leaves/served-leaves.js';
 import type {
   AgentControl,
   AgentMember,
@@ -10,11 +13,8 @@ import type {
   MaintenanceRequest,
   ServiceRegistration,
   TtlReport,
-} from '../../src/features/agent/local-agent.js';
-import { ServedLeaves } from '../../src/features/authority/leaves/served-leaves.js';
-import { emptyCheckProbe } from '../../src/features/catalog/check-probe.js';
-import type { ServiceDefinition } from '../../src/features/catalog/model.js';
-import { RecentEvents } from '../../src/features/events/recent-events.js';
+} from '../../src/features/operations/agent/local-agent.js';
+import { RecentEvents } from '../../src/features/operations/events/recent-events.js';
 import { type Authorizer, openAuthorizer } from '../../src/request/authorizer.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { LogBuffer } from '../../src/telemetry/log-buffer.js';

@@ -1,9 +1,9 @@
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ServiceHealth } from '../../src/features/catalog/service-health.js';
-import { summaryInstances, summaryServices } from '../../src/features/summary/endpoints.js';
-import type { GlobalLookup, GlobalPiece } from '../../src/features/summary/lookup-messages.js';
-import { healthOfTold } from '../../src/features/summary/told-instance.js';
+import type { ServiceHealth } from '../../src/features/data/catalog/service-health.js';
+import { summaryInstances, summaryServices } from '../../src/features/data/summary/endpoints.js';
+import type { GlobalLookup, GlobalPiece } from '../../src/features/data/summary/lookup-messages.js';
+import { healthOfTold } from '../../src/features/data/summary/told-instance.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { DnsBackend } from '../../src/surfaces/dns/backend.js';
 import { createCatalogBackend } from '../../src/surfaces/dns/catalog-backend.js';

@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { KeyringRequest, KeyringResult } from '../../src/features/keyring/endpoints.js';
+import type {
+  KeyringRequest,
+  KeyringResult,
+} from '../../src/features/operations/keyring/endpoints.js';
 import { HttpHarness, parse } from './http-harness.js';
 
 let api: HttpHarness;

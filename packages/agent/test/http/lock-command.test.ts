@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { nodeHttpTransport } from '../../src/cli/http-transport.js';
+import type { ProgramCall, RunningProgram } from '../../src/cli/run-program.js';
+import { type CliResult, FakeHost } from '../../src/cli/testing/fake-host.js';
 import { AgentError } from '../../src/errors.js';
-import { nodeHttpTransport } from '../../src/surfaces/cli/http-transport.js';
-import type { ProgramCall, RunningProgram } from '../../src/surfaces/cli/run-program.js';
-import { type CliResult, FakeHost } from '../../src/surfaces/cli/testing/fake-host.js';
 import { HttpHarness, parse, until } from './http-harness.js';
 
 /** A program that runs until it is told to end. */

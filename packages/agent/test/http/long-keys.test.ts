@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { kvApply } from '../../src/features/kv/endpoints.js';
+import { kvApply } from '../../src/features/data/kv/endpoints.js';
 import { defaultConfig, HttpHarness } from './http-harness.js';
 
 test('a new key has at most 16 KiB, and a longer stored one stays usable', async () => {

@@ -1,11 +1,14 @@
 import { seededRng } from '@konsul/runtime';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { catalogDatacenters } from '../../src/features/catalog/endpoints.js';
-import { queryExecute } from '../../src/features/queries/endpoints.js';
-import type { ExecuteRequest } from '../../src/features/queries/messages.js';
-import { QueryRunner } from '../../src/features/queries/server/query-runner.js';
-import { createSessionCommand, endSessionsCommand } from '../../src/features/sessions/commands.js';
-import { GradualReturn } from '../../src/features/summary/gradual-return.js';
+import { catalogDatacenters } from '../../src/features/data/catalog/endpoints.js';
+import { queryExecute } from '../../src/features/data/queries/endpoints.js';
+import type { ExecuteRequest } from '../../src/features/data/queries/messages.js';
+import { QueryRunner } from '../../src/features/data/queries/server/query-runner.js';
+import {
+  createSessionCommand,
+  endSessionsCommand,
+} from '../../src/features/data/sessions/commands.js';
+import { GradualReturn } from '../../src/features/data/summary/gradual-return.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { createCatalogBackend } from '../../src/surfaces/dns/catalog-backend.js';
 import { type HttpAnswer, HttpHarness, parse } from './http-harness.js';

@@ -1,12 +1,12 @@
 import { seededRng } from '@konsul/runtime';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { caFound } from '../../src/features/authority/endpoints.js';
-import { queryExecute } from '../../src/features/queries/endpoints.js';
-import type { ExecuteRequest } from '../../src/features/queries/messages.js';
-import { QueryRunner } from '../../src/features/queries/server/query-runner.js';
+import { queryExecute } from '../../src/features/data/queries/endpoints.js';
+import type { ExecuteRequest } from '../../src/features/data/queries/messages.js';
+import { QueryRunner } from '../../src/features/data/queries/server/query-runner.js';
+import { GradualReturn } from '../../src/features/data/summary/gradual-return.js';
+import { caFound } from '../../src/features/mesh/authority/endpoints.js';
 import { allRoutes } from '../../src/features/registry.js';
 import type { RouteContext } from '../../src/features/route-context.js';
-import { GradualReturn } from '../../src/features/summary/gradual-return.js';
 import { type RouteRights, routeRights } from '../reference/route-rights.js';
 import { ClosedDatacenter } from '../support/closed-datacenter.js';
 import { allBut, only } from '../support/spelled-rights.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { sessionRenew } from '../../src/features/sessions/endpoints.js';
+import { sessionRenew } from '../../src/features/data/sessions/endpoints.js';
 import { type HttpAnswer, HttpHarness, parse } from './http-harness.js';
 
 let api: HttpHarness;

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { eventually } from '../../../../test-support/eventually.js';
-import { kvTable } from '../../src/features/kv/table.js';
-import { openImage } from '../../src/features/snapshots/archive.js';
-import { snapshotSave } from '../../src/features/snapshots/endpoints.js';
+import { readState } from '../../src/cli/commands/snapshot/read-image.js';
+import { kvTable } from '../../src/features/data/kv/table.js';
+import { openImage } from '../../src/features/operations/snapshots/archive.js';
+import { snapshotSave } from '../../src/features/operations/snapshots/endpoints.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import { encodeSnapshot } from '../../src/store/snapshot.js';
 import { emptyState, type State, treeOf } from '../../src/store/state.js';
-import { readState } from '../../src/surfaces/cli/commands/snapshot/read-image.js';
 import { start, stopAgentsAfterEach } from '../federation/agents.js';
 import { HttpHarness } from './http-harness.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createSessionCommand } from '../../src/features/sessions/commands.js';
+import { createSessionCommand } from '../../src/features/data/sessions/commands.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { type HttpAnswer, HttpHarness, parse } from './http-harness.js';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { autopilotState } from '../../src/features/autopilot/endpoints.js';
-import { answerFile } from '../../src/features/ui/page-routes.js';
+import { autopilotState } from '../../src/features/operations/autopilot/endpoints.js';
+import { answerFile } from '../../src/features/operations/ui/page-routes.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { HttpHarness, parse } from './http-harness.js';
 

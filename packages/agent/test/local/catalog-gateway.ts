@@ -1,6 +1,6 @@
-import type { HealthCheck, NodeService } from '../../src/features/catalog/model.js';
-import { dumpNodes, type NodeDump } from '../../src/features/catalog/nodes.js';
-import { servicesOfNode } from '../../src/features/catalog/services.js';
+import type { HealthCheck, NodeService } from '../../src/features/data/catalog/model.js';
+import { dumpNodes, type NodeDump } from '../../src/features/data/catalog/nodes.js';
+import { servicesOfNode } from '../../src/features/data/catalog/services.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../src/request/endpoint.js';
 import type {

@@ -1,6 +1,10 @@
-import { anonymousToken, builtInPolicies, emptyToken } from '../../src/features/acl/built-in.js';
-import type { TokenDefinition } from '../../src/features/acl/model.js';
-import type { CheckStatus } from '../../src/features/catalog/model.js';
+import {
+  anonymousToken,
+  builtInPolicies,
+  emptyToken,
+} from '../../src/features/access/acl/built-in.js';
+import type { TokenDefinition } from '../../src/features/access/acl/model.js';
+import type { CheckStatus } from '../../src/features/data/catalog/model.js';
 import type { Command } from '../support/commands.js';
 import { checkWith, serviceWith } from '../support/definitions.js';
 

@@ -1,6 +1,6 @@
 import { silentMetrics } from '@konsul/runtime';
 import { expect } from 'vitest';
-import { kvApply } from '../../src/features/kv/endpoints.js';
+import { kvApply } from '../../src/features/data/kv/endpoints.js';
 import { STALE_LEASE_MS } from '../../src/request/kept/remote-basis.js';
 import { type Command, encodeCommand } from '../support/commands.js';
 import { firstCommands, put, SECRETS } from './commands.js';

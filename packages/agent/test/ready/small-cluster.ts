@@ -2,7 +2,7 @@ import { createFederationRouter } from '@konsul/federation-router';
 import type { CallOptions, ConnectionPool, Peer } from '@konsul/rpc';
 import { seededRng } from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
-import { aclAuthorizer } from '../../src/features/acl/authorizer.js';
+import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import type { Authorizer } from '../../src/request/authorizer.js';

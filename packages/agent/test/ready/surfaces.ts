@@ -11,9 +11,9 @@ import {
 } from '@konsul/runtime';
 import { decode, encode, type RecordType } from 'dns-packet';
 import { defaultSettings } from '../../src/config/defaults.js';
-import { catalogRoutes } from '../../src/features/catalog/routes.js';
-import { healthRoutes } from '../../src/features/health/routes.js';
-import { kvRoutes } from '../../src/features/kv/routes.js';
+import { catalogRoutes } from '../../src/features/data/catalog/routes.js';
+import { healthRoutes } from '../../src/features/data/health/routes.js';
+import { kvRoutes } from '../../src/features/data/kv/routes.js';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { RequestGateway } from '../../src/request/gateway.js';
 import { Turns } from '../../src/request/turns.js';

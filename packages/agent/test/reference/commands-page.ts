@@ -1,8 +1,8 @@
 import type { CommandNode, CommandTree, FlagSpec } from '@konsul/runtime/command-line';
+import { clientFlags, serverFlags } from '../../src/cli/client-flags.js';
+import type { CliCommand, CommandContext } from '../../src/cli/command.js';
+import { commandTree } from '../../src/cli/command-tree.js';
 import { agentFlags } from '../../src/config/agent-flags.js';
-import { clientFlags, serverFlags } from '../../src/surfaces/cli/client-flags.js';
-import type { CliCommand, CommandContext } from '../../src/surfaces/cli/command.js';
-import { commandTree } from '../../src/surfaces/cli/command-tree.js';
 import { defaultOfKey } from './configuration-page.js';
 import { code, table } from './markdown.js';
 

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { ACTIVE_MAX, ACTIVE_PER_TOKEN_MAX, ENDED_MAX } from '../../src/features/rollouts/limits.js';
+import {
+  ACTIVE_MAX,
+  ACTIVE_PER_TOKEN_MAX,
+  ENDED_MAX,
+} from '../../src/features/governance/rollouts/limits.js';
 import type { Datacenter } from './datacenter.js';
 import { keys, type RolloutJson } from './rollout-json.js';
 import { LONG, play, sharedFederation, TWO } from './scene.js';

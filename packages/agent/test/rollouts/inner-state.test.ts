@@ -1,22 +1,29 @@
 // Tests what the HTTP API does not show, and requests between servers that it cannot send.
 import { commandCodec } from '@konsul/replicator/wire';
 import { expect, test } from 'vitest';
-import { tokenDelete } from '../../src/features/acl/write-endpoints.js';
-import { stagedTable } from '../../src/features/federation/table.js';
-import { globalWriteRule } from '../../src/features/federation/write-rights.js';
-import { isExempt } from '../../src/features/global-bounds/exemptions.js';
-import { kvGet, kvList } from '../../src/features/kv/endpoints.js';
-import { damageOf } from '../../src/features/rollouts/damage.js';
-import { convertWrite } from '../../src/features/rollouts/plain-writes.js';
-import { itemsOf, startOperations, updateOperation } from '../../src/features/rollouts/records.js';
-import { operationsOf, requestedWrite } from '../../src/features/rollouts/requested-writes.js';
-import { Surveyor } from '../../src/features/rollouts/server/surveyor.js';
-import { shorten } from '../../src/features/rollouts/shorten.js';
+import { tokenDelete } from '../../src/features/access/acl/write-endpoints.js';
+import { kvGet, kvList } from '../../src/features/data/kv/endpoints.js';
+import { stagedTable } from '../../src/features/global/federation/table.js';
+import { globalWriteRule } from '../../src/features/global/federation/write-rights.js';
+import { isExempt } from '../../src/features/governance/global-bounds/exemptions.js';
+import { damageOf } from '../../src/features/governance/rollouts/damage.js';
+import { convertWrite } from '../../src/features/governance/rollouts/plain-writes.js';
+import {
+  itemsOf,
+  startOperations,
+  updateOperation,
+} from '../../src/features/governance/rollouts/records.js';
+import {
+  operationsOf,
+  requestedWrite,
+} from '../../src/features/governance/rollouts/requested-writes.js';
+import { Surveyor } from '../../src/features/governance/rollouts/server/surveyor.js';
+import { shorten } from '../../src/features/governance/rollouts/shorten.js';
 import {
   PREFIX_KEYS,
   prefixSettingCodec,
   standingTable,
-} from '../../src/features/rollouts/table.js';
+} from '../../src/features/governance/rollouts/table.js';
 import type { AclDemand } from '../../src/request/access-rule.js';
 import { type State, treeOf } from '../../src/store/state.js';
 import { ignoredWatches } from '../../src/store/watch-set.js';

@@ -1,22 +1,29 @@
 import type { RoleAction, WriteOperation } from '@konsul/replicator/core';
 import { seededRng } from '@konsul/runtime';
 import { ManualClock } from '@konsul/runtime/testing';
-import type { GlobalKind } from '../../src/features/federation/global-kind.js';
-import { globalKinds } from '../../src/features/federation/kinds.js';
-import { type FederationResult, reduceFederation } from '../../src/features/federation/reduce.js';
-import { roleOf } from '../../src/features/federation/table.js';
-import { kvTable } from '../../src/features/kv/table.js';
-import { changesOf } from '../../src/features/rollouts/changes.js';
-import type { Rollout, RolloutRecord } from '../../src/features/rollouts/model.js';
-import { NOT_BEGUN } from '../../src/features/rollouts/plain-writes.js';
+import { kvTable } from '../../src/features/data/kv/table.js';
+import type { GlobalKind } from '../../src/features/global/federation/global-kind.js';
+import { globalKinds } from '../../src/features/global/federation/kinds.js';
+import {
+  type FederationResult,
+  reduceFederation,
+} from '../../src/features/global/federation/reduce.js';
+import { roleOf } from '../../src/features/global/federation/table.js';
+import { changesOf } from '../../src/features/governance/rollouts/changes.js';
+import type { Rollout, RolloutRecord } from '../../src/features/governance/rollouts/model.js';
+import { NOT_BEGUN } from '../../src/features/governance/rollouts/plain-writes.js';
 import {
   decisionOperations,
   itemsOf,
   startOperations,
-} from '../../src/features/rollouts/records.js';
-import type { RolloutParts } from '../../src/features/rollouts/server/rollout-parts.js';
-import { ROLLOUT_FORMAT, rolloutKey, rolloutTable } from '../../src/features/rollouts/table.js';
-import { wavesOf } from '../../src/features/rollouts/waves.js';
+} from '../../src/features/governance/rollouts/records.js';
+import type { RolloutParts } from '../../src/features/governance/rollouts/server/rollout-parts.js';
+import {
+  ROLLOUT_FORMAT,
+  rolloutKey,
+  rolloutTable,
+} from '../../src/features/governance/rollouts/table.js';
+import { wavesOf } from '../../src/features/governance/rollouts/waves.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import { emptyState, type State, treeOf } from '../../src/store/state.js';
 import { StateTransaction } from '../../src/store/state-transaction.js';

@@ -2,17 +2,17 @@
 // `interop/rollout-upgrade-test.mjs` does so with real agents of such a release.
 import type { WriteOperation } from '@konsul/replicator/core';
 import { expect, test } from 'vitest';
-import { refusalText } from '../../src/features/federation/server/refusal-texts.js';
-import { kvApply } from '../../src/features/kv/endpoints.js';
-import type { Overview, StartRequest } from '../../src/features/rollouts/messages.js';
-import { rivalOf } from '../../src/features/rollouts/records.js';
-import type { DatacenterReport } from '../../src/features/rollouts/reports.js';
-import { requestedWrite } from '../../src/features/rollouts/requested-writes.js';
-import { Starter } from '../../src/features/rollouts/server/starter.js';
-import { steer } from '../../src/features/rollouts/server/steering.js';
-import { Surveyor } from '../../src/features/rollouts/server/surveyor.js';
-import { Watchdog } from '../../src/features/rollouts/server/watchdog.js';
-import { WaveCore } from '../../src/features/rollouts/wave-core.js';
+import { kvApply } from '../../src/features/data/kv/endpoints.js';
+import { refusalText } from '../../src/features/global/federation/server/refusal-texts.js';
+import type { Overview, StartRequest } from '../../src/features/governance/rollouts/messages.js';
+import { rivalOf } from '../../src/features/governance/rollouts/records.js';
+import type { DatacenterReport } from '../../src/features/governance/rollouts/reports.js';
+import { requestedWrite } from '../../src/features/governance/rollouts/requested-writes.js';
+import { Starter } from '../../src/features/governance/rollouts/server/starter.js';
+import { steer } from '../../src/features/governance/rollouts/server/steering.js';
+import { Surveyor } from '../../src/features/governance/rollouts/server/surveyor.js';
+import { Watchdog } from '../../src/features/governance/rollouts/server/watchdog.js';
+import { WaveCore } from '../../src/features/governance/rollouts/wave-core.js';
 import { RequestError } from '../../src/request/request-error.js';
 import { serverMember } from '../support/pool-members.js';
 import { keyWrite } from '../support/primary-log.js';

@@ -1,5 +1,5 @@
 import { type Rng, randomBetween } from '@konsul/runtime';
-import { kvTable } from '../../src/features/kv/table.js';
+import { kvTable } from '../../src/features/data/kv/table.js';
 import { treeOf } from '../../src/store/state.js';
 import { stateOfBackup } from '../support/backup-state.js';
 import { heldOf, type LockClients, TTL_MS } from './lock-clients.js';

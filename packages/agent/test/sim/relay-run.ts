@@ -1,6 +1,6 @@
 import { type Rng, randomBelow, randomBetween, seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
-import { kvApply, kvGet } from '../../src/features/kv/endpoints.js';
+import { kvApply, kvGet } from '../../src/features/data/kv/endpoints.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { CutKind, Link } from './relay-network.js';
 import { RelayOracle, type RelayPolicy } from './relay-oracle.js';

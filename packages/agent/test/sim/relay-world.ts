@@ -8,7 +8,7 @@ import {
 } from '@konsul/rpc';
 import { type Rng, seededRng } from '@konsul/runtime';
 import type { ClockView, VirtualClock } from '@konsul/simulation';
-import { REACH_METHOD, Reach } from '../../src/features/reach/server/reach.js';
+import { REACH_METHOD, Reach } from '../../src/features/links/reach/server/reach.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import type { Endpoint } from '../../src/request/endpoint.js';

@@ -1,6 +1,6 @@
 import { RpcError } from '@konsul/rpc';
 import { describe, expect, test } from 'vitest';
-import { advertsCodec } from '../../src/features/reach/adverts.js';
+import { advertsCodec } from '../../src/features/links/reach/adverts.js';
 import { isMalformed } from '../../src/store/codec.js';
 import { runRelays } from './relay-run.js';
 import type { Tampering } from './relay-world.js';

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import { readTar } from '../../src/features/snapshots/tar.js';
+import { readTar } from '../../src/features/operations/snapshots/tar.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import { SnapshotReader } from '../../src/store/snapshot-reader.js';
 import type { State } from '../../src/store/state.js';

@@ -1,11 +1,14 @@
 import type { Clock } from '@konsul/runtime';
-import { type AclAuthorizerOptions, aclAuthorizer } from '../../src/features/acl/authorizer.js';
+import {
+  type AclAuthorizerOptions,
+  aclAuthorizer,
+} from '../../src/features/access/acl/authorizer.js';
 import {
   anonymousToken,
   builtInPolicies,
   emptyToken,
   managementPolicy,
-} from '../../src/features/acl/built-in.js';
+} from '../../src/features/access/acl/built-in.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import { StateHolder } from '../../src/store/state-holder.js';

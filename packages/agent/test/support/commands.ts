@@ -1,24 +1,30 @@
-import type { bootstrapAcl, ensureBuiltIns } from '../../src/features/acl/bootstrap-commands.js';
-import type { ImportCommand } from '../../src/features/acl/import-commands.js';
-import type { PolicyCommand } from '../../src/features/acl/policy-commands.js';
-import type { RoleCommand } from '../../src/features/acl/role-commands.js';
-import type { TokenCommand } from '../../src/features/acl/token-commands.js';
-import type { AreaCommand } from '../../src/features/areas/commands.js';
-import type { loginToken } from '../../src/features/auth-methods/login-commands.js';
-import type { MethodCommand } from '../../src/features/auth-methods/method-commands.js';
-import type { RuleCommand } from '../../src/features/auth-methods/rule-commands.js';
-import type { DeregisterCommand, RegisterCommand } from '../../src/features/catalog/commands.js';
-import type { setEntry } from '../../src/features/config-entries/commands.js';
-import type { CoordinateCommand } from '../../src/features/coordinates/commands.js';
-import type { FederationInput } from '../../src/features/federation/commands.js';
-import type { requestCommand } from '../../src/features/federation/requests/command.js';
-import type { IntentionCommand } from '../../src/features/intentions/commands.js';
-import type { KvCommand, ReapCommand } from '../../src/features/kv/commands.js';
-import type { endLockDelaysCommand, LockCommand } from '../../src/features/kv/locks.js';
-import type { QueryCommand } from '../../src/features/queries/endpoints.js';
-import type { SessionCommand } from '../../src/features/sessions/commands.js';
+import type {
+  bootstrapAcl,
+  ensureBuiltIns,
+} from '../../src/features/access/acl/bootstrap-commands.js';
+import type { ImportCommand } from '../../src/features/access/acl/import-commands.js';
+import type { PolicyCommand } from '../../src/features/access/acl/policy-commands.js';
+import type { RoleCommand } from '../../src/features/access/acl/role-commands.js';
+import type { TokenCommand } from '../../src/features/access/acl/token-commands.js';
+import type { loginToken } from '../../src/features/access/auth-methods/login-commands.js';
+import type { MethodCommand } from '../../src/features/access/auth-methods/method-commands.js';
+import type { RuleCommand } from '../../src/features/access/auth-methods/rule-commands.js';
+import type {
+  DeregisterCommand,
+  RegisterCommand,
+} from '../../src/features/data/catalog/commands.js';
+import type { CoordinateCommand } from '../../src/features/data/coordinates/commands.js';
+import type { KvCommand, ReapCommand } from '../../src/features/data/kv/commands.js';
+import type { endLockDelaysCommand, LockCommand } from '../../src/features/data/kv/locks.js';
+import type { QueryCommand } from '../../src/features/data/queries/endpoints.js';
+import type { SessionCommand } from '../../src/features/data/sessions/commands.js';
+import type { txnCommand } from '../../src/features/data/transactions/commands.js';
+import type { FederationInput } from '../../src/features/global/federation/commands.js';
+import type { requestCommand } from '../../src/features/global/federation/requests/command.js';
+import type { AreaCommand } from '../../src/features/links/areas/commands.js';
+import type { setEntry } from '../../src/features/mesh/config-entries/commands.js';
+import type { IntentionCommand } from '../../src/features/mesh/intentions/commands.js';
 import { stateSchema } from '../../src/features/state-machine.js';
-import type { txnCommand } from '../../src/features/transactions/commands.js';
 import type { Tagged } from '../../src/store/command.js';
 
 /** Every command that a log entry can hold. */

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import { writeTar } from '../../src/features/snapshots/tar.js';
+import { writeTar } from '../../src/features/operations/snapshots/tar.js';
 
 /** The types of values in Consul's snapshots: bytes, text, lists and structures. */
 export type ConsulValue =

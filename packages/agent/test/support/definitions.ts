@@ -1,8 +1,8 @@
 import { plainPart } from '../../src/config/plain-fields.js';
 import { serviceFields } from '../../src/config/service-fields.js';
-import { emptyCheckProbe } from '../../src/features/catalog/check-probe.js';
-import type { CheckDefinition, ServiceDefinition } from '../../src/features/catalog/model.js';
-import type { QueryDefinition } from '../../src/features/queries/table.js';
+import { emptyCheckProbe } from '../../src/features/data/catalog/check-probe.js';
+import type { CheckDefinition, ServiceDefinition } from '../../src/features/data/catalog/model.js';
+import type { QueryDefinition } from '../../src/features/data/queries/table.js';
 
 /** A service. Missing fields get default values. */
 export function serviceWith(

@@ -1,9 +1,9 @@
 import type { WriteOperation } from '@konsul/replicator/core';
-import { guardedWrites } from '../../src/features/federation/requests/guarded-writes.js';
-import { versionAt } from '../../src/features/federation/requests/indexes.js';
-import type { GlobalRequest } from '../../src/features/federation/requests/messages.js';
-import { basisOf, planOf } from '../../src/features/federation/requests/plan.js';
-import { roleOf } from '../../src/features/federation/table.js';
+import { guardedWrites } from '../../src/features/global/federation/requests/guarded-writes.js';
+import { versionAt } from '../../src/features/global/federation/requests/indexes.js';
+import type { GlobalRequest } from '../../src/features/global/federation/requests/messages.js';
+import { basisOf, planOf } from '../../src/features/global/federation/requests/plan.js';
+import { roleOf } from '../../src/features/global/federation/table.js';
 import type { GlobalEndpoint } from '../../src/request/global-rule.js';
 import type { State } from '../../src/store/state.js';
 

@@ -1,7 +1,7 @@
 import { itemKinds, type RoleAction, type WriteOperation } from '@konsul/replicator/core';
-import { federationCommand } from '../../src/features/federation/commands.js';
-import type { FederationResult } from '../../src/features/federation/reduce.js';
-import { globalValue } from '../../src/features/kv/global-keys.js';
+import { globalValue } from '../../src/features/data/kv/global-keys.js';
+import { federationCommand } from '../../src/features/global/federation/commands.js';
+import type { FederationResult } from '../../src/features/global/federation/reduce.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { StateHolder } from '../../src/store/state-holder.js';

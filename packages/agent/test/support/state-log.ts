@@ -1,6 +1,6 @@
 import type { RoleAction } from '@konsul/replicator/core';
-import type { GlobalWriteResult } from '../../src/features/federation/messages.js';
-import { outcomeCodec } from '../../src/features/federation/requests/messages.js';
+import type { GlobalWriteResult } from '../../src/features/global/federation/messages.js';
+import { outcomeCodec } from '../../src/features/global/federation/requests/messages.js';
 import { applyCommand } from '../../src/features/state-machine.js';
 import type { GlobalEndpoint } from '../../src/request/global-rule.js';
 import type { CommandResult } from '../../src/store/command-result.js';

@@ -1,6 +1,9 @@
 import { fc, test } from '@fast-check/vitest';
 import { describe, expect, it } from 'vitest';
-import { serviceHealthSchema, serviceNodeSchema } from '../../features/catalog/filter-schemas.js';
+import {
+  serviceHealthSchema,
+  serviceNodeSchema,
+} from '../../features/data/catalog/filter-schemas.js';
 import { compileFilter, type FilterPredicate } from './filter-expression.js';
 
 const instance = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { catalogListNodes } from '../../features/catalog/endpoints.js';
+import { catalogListNodes } from '../../features/data/catalog/endpoints.js';
 import type { ReadAnswer } from '../../request/gateway.js';
 import { answerRead } from './answer-read.js';
 import { ApiRequest, type ApiRequestParts } from './api-request.js';

@@ -1,7 +1,7 @@
 import { type Cancel, type Clock, type Rng, randomRatio } from '@konsul/runtime';
-import { catalogNodeServices } from '../../features/catalog/endpoints.js';
-import type { CheckDefinition } from '../../features/catalog/model.js';
-import { healthNodeChecks } from '../../features/health/endpoints.js';
+import { catalogNodeServices } from '../../features/data/catalog/endpoints.js';
+import type { CheckDefinition } from '../../features/data/catalog/model.js';
+import { healthNodeChecks } from '../../features/data/health/endpoints.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import { tableKey } from '../../store/byte-string.js';
 import { aliasResult, isAliased } from './alias-rule.js';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { CheckDefinition, CheckStatus } from '../../features/catalog/model.js';
+import type { CheckDefinition, CheckStatus } from '../../features/data/catalog/model.js';
 import { checkRecordOf } from '../records.js';
 import { aliasResult } from './alias-rule.js';
 

@@ -1,4 +1,4 @@
-import type { CheckDefinition } from '../../features/catalog/model.js';
+import type { CheckDefinition } from '../../features/data/catalog/model.js';
 import { tableKey } from '../../store/byte-string.js';
 import type { ProbeResult } from './probe.js';
 

@@ -7,7 +7,7 @@ import {
 import { request as requestHttps } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import { systemReason } from '@konsul/runtime';
-import type { CheckStatus } from '../../features/catalog/model.js';
+import type { CheckStatus } from '../../features/data/catalog/model.js';
 import { OutputTail } from './check-output.js';
 import type { Probe, ProbeResult } from './probe.js';
 import { type ProbeTls, tlsOptionsOf } from './probe-tls.js';

@@ -2,7 +2,7 @@ import { seededRng } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { settle } from '../../../test/local/local-rig.js';
-import type { CheckStatus } from '../../features/catalog/model.js';
+import type { CheckStatus } from '../../features/data/catalog/model.js';
 import { PeriodicCheck, type PeriodicCheckOptions } from './periodic-check.js';
 import type { ProbeResult } from './probe.js';
 

@@ -1,4 +1,4 @@
-import type { CheckStatus } from '../../features/catalog/model.js';
+import type { CheckStatus } from '../../features/data/catalog/model.js';
 
 /** The result of one probe. */
 export interface ProbeResult {

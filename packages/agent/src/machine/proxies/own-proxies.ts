@@ -1,9 +1,9 @@
 import { planOfRegistration, type RegisteredProxy } from '@konsul/mesh/core';
 import type { Clock, Logger } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
-import { CONNECT_PROXY } from '../../features/catalog/mesh.js';
-import type { ServiceDefinition } from '../../features/catalog/model.js';
-import { agentServiceView } from '../../features/catalog/service-view.js';
+import { CONNECT_PROXY } from '../../features/data/catalog/mesh.js';
+import type { ServiceDefinition } from '../../features/data/catalog/model.js';
+import { agentServiceView } from '../../features/data/catalog/service-view.js';
 import { isSame } from '../../store/structural-equality.js';
 import type { LocalServicesRuntime } from '../local-services-options.js';
 import { OwnProxy, type ProxyOutcome, type Sidecar } from './own-proxy.js';

@@ -1,22 +1,22 @@
 import { type Clock, parseGoDurationMs } from '@konsul/runtime';
-import { catalogAddressOwner } from '../../features/catalog/address-owner.js';
+import { catalogAddressOwner } from '../../features/data/catalog/address-owner.js';
 import {
   catalogDatacenters,
   catalogListNodes,
   catalogNodeServices,
-} from '../../features/catalog/endpoints.js';
-import { healthConnectNodes } from '../../features/catalog/mesh-endpoints.js';
-import type { CatalogNode } from '../../features/catalog/model.js';
+} from '../../features/data/catalog/endpoints.js';
+import { healthConnectNodes } from '../../features/data/catalog/mesh-endpoints.js';
+import type { CatalogNode } from '../../features/data/catalog/model.js';
 import {
   type AddressView,
   nodeAddress,
   serviceAddress,
-} from '../../features/catalog/reachable-address.js';
-import { SERVER_SERVICE } from '../../features/catalog/reserved-names.js';
-import { type ServiceHealth, worstOf } from '../../features/catalog/service-health.js';
-import { healthServiceNodes } from '../../features/health/endpoints.js';
-import { queryExecute } from '../../features/queries/endpoints.js';
-import { summaryInstances } from '../../features/summary/endpoints.js';
+} from '../../features/data/catalog/reachable-address.js';
+import { SERVER_SERVICE } from '../../features/data/catalog/reserved-names.js';
+import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
+import { healthServiceNodes } from '../../features/data/health/endpoints.js';
+import { queryExecute } from '../../features/data/queries/endpoints.js';
+import { summaryInstances } from '../../features/data/summary/endpoints.js';
 import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
 import { forgoRest } from '../../request/long-answer.js';
 import { RequestError, type RequestErrorCode } from '../../request/request-error.js';

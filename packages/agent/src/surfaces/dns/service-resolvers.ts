@@ -1,9 +1,9 @@
 import { type ResolverEntry, resolveTargets, type Target } from '@konsul/mesh/core';
-import { serviceHealthView } from '../../features/catalog/check-view.js';
-import { serviceHealthSchema } from '../../features/catalog/filter-schemas.js';
-import { type ServiceHealth, worstOf } from '../../features/catalog/service-health.js';
-import { configGet } from '../../features/config-entries/endpoints.js';
-import { canonicalContent } from '../../features/config-entries/read-entry.js';
+import { serviceHealthView } from '../../features/data/catalog/check-view.js';
+import { serviceHealthSchema } from '../../features/data/catalog/filter-schemas.js';
+import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
+import { configGet } from '../../features/mesh/config-entries/endpoints.js';
+import { canonicalContent } from '../../features/mesh/config-entries/read-entry.js';
 import { compileFilter } from '../../kit/filter/filter-expression.js';
 import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
 import { RequestError } from '../../request/request-error.js';

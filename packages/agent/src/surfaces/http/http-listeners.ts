@@ -2,7 +2,7 @@ import { trustAnchors } from '@konsul/runtime';
 import type { AgentConfig } from '../../config/agent-config.js';
 import { demandUsable, readListenerPem } from '../../config/certificate-files.js';
 import { AgentError } from '../../errors.js';
-import type { LocalAgent } from '../../features/agent/local-agent.js';
+import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import { createAuditTrail } from '../../telemetry/audit-trail.js';
 import { createAuditor } from './auditor.js';

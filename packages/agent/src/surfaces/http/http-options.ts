@@ -1,6 +1,6 @@
 import type { ServerOptions as TlsServerOptions } from 'node:https';
 import type { Clock, Logger, Metrics, Network, Rng } from '@konsul/runtime';
-import type { LocalAgent } from '../../features/agent/local-agent.js';
+import type { LocalAgent } from '../../features/operations/agent/local-agent.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import type { RequestGateway } from '../../request/gateway.js';
 import type { Tracer } from '../../request/tracer.js';

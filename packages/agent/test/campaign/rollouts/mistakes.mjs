@@ -1,11 +1,15 @@
 const edit = (file, text, replacement) => ({ file: `features/${file}`, text, replacement });
 
 const NO_CLAIMS_ON_SUBJECTS = edit(
-  'federation/requests/decide.ts',
+  'global/federation/requests/decide.ts',
   'claimConflict(state, targetsOf(subjects))',
   'undefined',
 );
-const NO_CLAIMS_IN_THE_LOG = edit('rollouts/global-rollouts.ts', '  objectionToWrite,\n', '');
+const NO_CLAIMS_IN_THE_LOG = edit(
+  'governance/rollouts/global-rollouts.ts',
+  '  objectionToWrite,\n',
+  '',
+);
 
 /** The planted mistakes of rollouts, in the form of `../mistakes.mjs`. */
 export const rolloutMistakes = [
@@ -22,13 +26,13 @@ export const rolloutMistakes = [
   },
   {
     name: 'the primary ignores a datacenter that rolls back',
-    ...edit('rollouts/wave-core.ts', "if (reason !== '') return", 'if (false) return'),
+    ...edit('governance/rollouts/wave-core.ts', "if (reason !== '') return", 'if (false) return'),
     breaks: 'rollouts, rule 5:',
   },
   {
     name: 'critical checks are ignored',
     ...edit(
-      'rollouts/damage.ts',
+      'governance/rollouts/damage.ts',
       'return { certain: describeCheck(check), suspects };',
       'continue;',
     ),
@@ -36,13 +40,13 @@ export const rolloutMistakes = [
   },
   {
     name: 'vanished services are ignored',
-    ...edit('rollouts/damage.ts', 'certain: lost &&', 'certain: undefined &&'),
+    ...edit('governance/rollouts/damage.ts', 'certain: lost &&', 'certain: undefined &&'),
     breaks: 'rollouts, rule 3:',
   },
   {
     name: 'a new critical check does not delay the next wave',
     ...edit(
-      'rollouts/wave-core.ts',
+      'governance/rollouts/wave-core.ts',
       "suspect = '' } = standings[at] ?? {}",
       "suspect = '' } = { watchedForMs: standings[at]?.watchedForMs }",
     ),
@@ -50,20 +54,20 @@ export const rolloutMistakes = [
   },
   {
     name: 'a new leader continues the hold time of its predecessor',
-    ...edit('rollouts/wave-core.ts', ' && watchedForMs - suspectForMs >= holdMs', ''),
+    ...edit('governance/rollouts/wave-core.ts', ' && watchedForMs - suspectForMs >= holdMs', ''),
     // A secondary crashes, and no promotion or restore excuses a short hold time.
     needs: '^(?![^]*(promote|restore))[^]*crash dc[23]',
     breaks: 'rollouts, rule 7:',
   },
   {
     name: 'a datacenter that is cut off keeps the new values',
-    ...edit('rollouts/watchdog-core.ts', 'nowMs - lagMs', 'nowMs'),
+    ...edit('governance/rollouts/watchdog-core.ts', 'nowMs - lagMs', 'nowMs'),
     needs: 'for \\d{5}ms partition',
     breaks: 'rollouts, rule 6:',
   },
   {
     name: 'a restored backup keeps its staged values',
-    ...edit('rollouts/staging.ts', "action.type === 'restore'", 'false'),
+    ...edit('governance/rollouts/staging.ts', "action.type === 'restore'", 'false'),
     needs: 'restore',
     breaks: 'rollouts: a restored datacenter',
   },
@@ -73,13 +77,13 @@ export const rolloutMistakes = [
     ...NO_CLAIMS_ON_SUBJECTS,
     also: [
       NO_CLAIMS_IN_THE_LOG,
-      edit('rollouts/staging.ts', ' || claimOn(active, { key }) !== undefined', ''),
+      edit('governance/rollouts/staging.ts', ' || claimOn(active, { key }) !== undefined', ''),
     ],
     breaks: 'rollouts, rule 2:',
   },
   {
     name: 'a datacenter sends writes of its staged keys to the primary',
-    ...edit('rollouts/plain-writes.ts', 'if (staged.size === 0) return', 'return'),
+    ...edit('governance/rollouts/plain-writes.ts', 'if (staged.size === 0) return', 'return'),
     needs: 'partition|block',
     breaks: 'rollouts, rule 9:',
   },

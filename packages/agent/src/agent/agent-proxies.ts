@@ -1,0 +1,50 @@
+import type { AgentApi } from '@konsul/discovery';
+import { SidecarProxy } from '@konsul/mesh';
+import type { PoolContext } from '../cluster/gossip/pools.js';
+import type { LocalAgent } from '../features/operations/agent/local-agent.js';
+import type { LocalServicesRuntime } from '../machine/local-services-options.js';
+import { OwnProxies } from '../machine/proxies/own-proxies.js';
+import type { RequestGateway } from '../request/gateway.js';
+import { createInnerClient, type InnerClient } from '../surfaces/http/inner-client.js';
+
+/** The parts of an agent that its own proxies use. */
+export interface ProxyParts {
+  readonly gateway: RequestGateway;
+  readonly shown: LocalAgent;
+  readonly local: LocalServicesRuntime;
+}
+
+/**
+ * Starts the proxies that run inside the agent. They call its HTTP API directly, without a network
+ * connection. Each uses the token of its registration, so they have the same rights as `konsul
+ * connect proxy`.
+ */
+export function startOwnProxies(
+  context: PoolContext,
+  { gateway, shown, local }: ProxyParts,
+): OwnProxies {
+  const { config, clock, rng, logger, metrics, turns } = context;
+  let ask: InnerClient | undefined;
+  const proxies = new OwnProxies({
+    ...{ config, local, clock, logger },
+    createSidecar(service, token) {
+      ask ??= createInnerClient({ ...context, gateway, local: shown }, turns);
+      const world = { api: innerApi(ask, token), clock, rng, logger, metrics };
+      return new SidecarProxy(world, service, config.datacenter);
+    },
+  });
+  proxies.start();
+  return proxies;
+}
+
+function innerApi(ask: InnerClient, token: () => string): AgentApi {
+  return {
+    address: 'this machine',
+    async send({ path: target, ...call }) {
+      const { status, headers, body: text } = await ask({ ...call, target, token: token() });
+      call.signal.throwIfAborted();
+      const index = Number(headers['X-Consul-Index'] ?? 0);
+      return { status, index, hash: headers['X-Consul-Contenthash'] ?? '', text };
+    },
+  };
+}

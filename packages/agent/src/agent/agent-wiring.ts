@@ -1,0 +1,318 @@
+import type { FederationRouter } from '@konsul/federation-router';
+import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
+import type { Client } from '../cluster/client.js';
+import { watchClocks } from '../cluster/clock-watch.js';
+import { LAN_AREA_ID, type PoolContext } from '../cluster/gossip/pools.js';
+import { reportLeadership } from '../cluster/leader-metrics.js';
+import { Server, type ServerOptions } from '../cluster/server.js';
+import type { DataDirectory } from '../config/data-directory.js';
+import { agentTokenOf } from '../config/own-tokens.js';
+import { withRecovery } from '../control/agent-recovery.js';
+import { RemoteAuthorizer } from '../control/remote-authorizer.js';
+import { aclAuthorizer } from '../features/access/acl/authorizer.js';
+import { reportFederationHealth } from '../features/global/federation/server/federation-health.js';
+import { federationServer } from '../features/global/federation/server/federation-server.js';
+import { reachServer } from '../features/links/reach/server/reach-server.js';
+import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
+import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
+import type { LocalAgent } from '../features/operations/agent/local-agent.js';
+import { adviceFor } from '../features/operations/explain/server/advice.js';
+import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
+import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
+import { allEndpoints, features } from '../features/registry.js';
+import { stateRules } from '../features/state-machine.js';
+import { isSameSecret } from '../kit/same-secret.js';
+import { createCoordinateSender } from '../machine/coordinate-sender.js';
+import type { LocalServicesRuntime } from '../machine/local-services-options.js';
+import { createMachineTrust } from '../outgoing/machine-trust.js';
+import type { Admission } from '../request/admission.js';
+import { type AgentAuthorizer, type Authorizer, openAuthorizer } from '../request/authorizer.js';
+import { CALL_LIMITS } from '../request/call-limits.js';
+import type { Endpoint } from '../request/endpoint.js';
+import type { RequestGateway } from '../request/gateway.js';
+import { createLiveBucket } from '../request/live-bucket.js';
+import { createRequestLimits } from '../request/request-limits.js';
+import { RequestPath } from '../request/request-path.js';
+import { createInnerClient } from '../surfaces/http/inner-client.js';
+import type { WatchAnswer, WatchRequest } from '../watch/watch-plan.js';
+import { createWatches, type Watches } from '../watch/watches.js';
+
+/**
+ * Makes the object that decides what callers may do on an agent. A server decides by its own state;
+ * a client asks the servers.
+ */
+export function createAgentAuthorizer(
+  context: PoolContext,
+  { member, gateway }: { readonly member: Server | Client; readonly gateway: RequestGateway },
+): AgentAuthorizer {
+  const { config } = context;
+  if (config.acl.isEnabled !== true) return openAuthorizer;
+  const authorizer =
+    member instanceof Server
+      ? serverAuthorizer(context, member)
+      : remoteAuthorizer(context, gateway);
+  return withRecovery(authorizer, {
+    nodeName: config.nodeName,
+    token: () => config.acl.tokens.agentRecovery ?? '',
+  });
+}
+
+function remoteAuthorizer(
+  { config, clock, logger }: PoolContext,
+  gateway: RequestGateway,
+): AgentAuthorizer {
+  const { datacenter, primaryDatacenter } = config;
+  return new RemoteAuthorizer({
+    gateway,
+    datacenter,
+    primaryDatacenter,
+    settings: () => {
+      const { downPolicy, defaultPolicy, tokenTtlMs, policyTtlMs, roleTtlMs } = config.acl;
+      const ttlMs = Math.min(tokenTtlMs, policyTtlMs, roleTtlMs);
+      return { downPolicy, defaultPolicy, ttlMs };
+    },
+    clock,
+    logger,
+  });
+}
+
+/**
+ * A keep-alive ping is sent on a connection to a server after this much silence. A call on a dead
+ * connection therefore fails after at most this time plus the ping's timeout of 10 s.
+ */
+const KEEP_ALIVE_INTERVAL_MS = 5000;
+/**
+ * The longest wait before a server that could not be reached is dialled again. It must be short: a
+ * datacenter must be reachable again within two seconds after its link is restored.
+ */
+const REDIAL_DELAY_MS_MAX = 1000;
+
+/** The connections of an agent to the servers. All its requests share them. */
+export function createAgentConnections(
+  { config, nodeId, clock, rng, network, logger, metrics }: PoolContext,
+  tls: TlsCredentials | undefined,
+): ConnectionPool {
+  return createConnectionPool({
+    identity: { datacenter: config.datacenter, nodeName: config.nodeName, nodeId },
+    localHost: config.bindAddress,
+    keepAliveIntervalMs: KEEP_ALIVE_INTERVAL_MS,
+    reconnect: { delayMsMax: REDIAL_DELAY_MS_MAX },
+    network,
+    clock,
+    rng,
+    logger,
+    metrics,
+    ...CALL_LIMITS,
+    ...(tls === undefined ? {} : { tls }),
+  });
+}
+
+/** The objects from which an agent's request path is built. */
+export interface RequestPathParts {
+  readonly connections: ConnectionPool;
+  readonly router: FederationRouter;
+  readonly member: Server | Client;
+  readonly usesTls: boolean;
+  /**
+   * Provides the certificate that the servers issued. Set only on clients that get their
+   * certificate from the servers.
+   */
+  readonly admission?: Admission | undefined;
+}
+
+/**
+ * Creates the request path, through which all of an agent's requests go, with the limits from the
+ * agent's configuration.
+ */
+export function createRequestPath(
+  context: PoolContext,
+  { connections, router, member, usesTls, admission }: RequestPathParts,
+): RequestPath {
+  const { config, clock, rng, turns } = context;
+  // Read the limits at each request, because a reload can change them.
+  const takeOne = createLiveBucket(
+    () => ({ perSecond: config.limits.rpcRate, burst: config.limits.rpcMaxBurst }),
+    clock,
+  );
+  return new RequestPath({
+    datacenter: config.datacenter,
+    endpoints: allEndpoints,
+    router,
+    pool: connections,
+    holdTimeoutMs: config.performance.rpcHoldTimeoutMs,
+    callTimeoutMs: () => config.limits.rpcClientTimeoutMs,
+    usesTls,
+    clock,
+    rng,
+    turns,
+    admit: takeOne,
+    metrics: context.metrics,
+    tracer: context.tracer,
+    admission,
+    ...(member instanceof Server
+      ? {
+          role: member.role,
+          relays: member.use(reachServer).reach,
+          advise: (datacenter, error) =>
+            adviceFor(datacenter, error, member.use(reachServer).reach.failuresOf(datacenter)),
+          limit: limitOf(context, member),
+          authorizer: serverAuthorizer(context, member),
+        }
+      : {
+          detour: (datacenter) => member.detours.open(datacenter),
+          advise: (datacenter, error) => adviceFor(datacenter, error, []),
+        }),
+  });
+}
+
+/**
+ * Creates a server's authorizer, which decides what callers may do based on the replicated state.
+ */
+export function serverAuthorizer({ config, clock }: PoolContext, server: Server): Authorizer {
+  const { acl, datacenter } = config;
+  if (acl.isEnabled !== true) return openAuthorizer;
+  const primary = config.settings.primaryDatacenter?.toLowerCase() || datacenter;
+  return aclAuthorizer({
+    datacenter,
+    isSetupSecret: (secret) =>
+      primary !== datacenter && isSameSecret(secret, acl.tokens.initialManagement ?? ''),
+    defaultPolicy: acl.defaultPolicy,
+    isListingGuarded: acl.enableKeyListPolicy,
+    state: () => server.role.state,
+    wallMs: () => clock.wallMs(),
+    hindrance: () => server.use(federationServer).federation.hindrance,
+  });
+}
+
+function limitOf(context: PoolContext, { role }: Server): (endpoint: Endpoint) => void {
+  return createRequestLimits({
+    ...context,
+    limits: () => {
+      const { mode, readRate, writeRate } = context.config.limits.requestLimits;
+      return { mode, readRate, writeRate };
+    },
+    isLeader: () => role.isReadyLeader,
+  });
+}
+
+/** Makes a server with all features. */
+export function createServer(
+  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves'>,
+): Server {
+  return new Server({
+    ...options,
+    rules: stateRules,
+    countPeers: (peer) => countPeers(options.connections, peer),
+    halves: features.flatMap(({ server }) => server ?? []),
+  });
+}
+
+/**
+ * Warns if this machine's clock differs from those of the servers. @returns a function that stops
+ * the comparison.
+ */
+export function compareClocks(
+  context: PoolContext,
+  { connections, router, member, usesTls }: RequestPathParts,
+): () => void {
+  const { config, clock } = context;
+  return watchClocks({
+    ...context,
+    lan: member.lan,
+    servers: () => router.servers(LAN_AREA_ID, config.datacenter),
+    askAheadMs: (server) => askAheadMs(connections, server, { usesTls, clock }),
+  });
+}
+
+/**
+ * Sends this agent's network coordinate to the servers, so that they can sort answers by distance.
+ *
+ * @returns a function that stops this.
+ */
+export function sendCoordinates(
+  { config, clock, rng, logger }: PoolContext,
+  { member, gateway }: { readonly member: Server | Client; readonly gateway: RequestGateway },
+): () => void {
+  if (config.disableCoordinates) return () => undefined;
+  const sender = createCoordinateSender({
+    nodeName: config.nodeName,
+    segment: config.segment,
+    position: () => member.lan.coordinate(),
+    clusterSize: () => member.lan.memberCount,
+    gateway,
+    token: () => agentTokenOf(config),
+    clock,
+    rng,
+    logger,
+  });
+  sender.start();
+  return () => sender.stop();
+}
+
+/**
+ * Starts the configured watches, which run programs on changes. They send their queries to the
+ * agent itself.
+ */
+export function createAgentWatches(
+  context: PoolContext,
+  { gateway, local }: { readonly gateway: RequestGateway; readonly local: LocalAgent },
+): Watches {
+  const { clock, logger } = context;
+  const ask = createInnerClient({ ...context, gateway, local }, context.turns);
+  return createWatches({
+    clock,
+    logger,
+    trust: createMachineTrust(process.env, logger),
+    async ask(request, options): Promise<WatchAnswer> {
+      const { status, headers, body } = await ask({ ...options, target: targetOf(request) });
+      const isMissingKey = status === 404 && request.path.startsWith('kv/');
+      if (status !== 200 && !isMissingKey) throw new Error(body || `status ${status}`);
+      const index = headers['X-Consul-Index'] ?? headers['X-Consul-Contenthash'] ?? '';
+      return { status, index, body };
+    },
+  });
+}
+
+function targetOf({ path, query }: WatchRequest): string {
+  const parameters = new URLSearchParams();
+  for (const [name, value] of Object.entries(query)) {
+    if (value === undefined) continue;
+    const texts = value === true ? [''] : typeof value === 'string' ? [value] : value;
+    for (const text of texts) parameters.append(name, text);
+  }
+  return `/v1/${path}?${parameters}`;
+}
+
+/** The parts whose health an agent shows as checks of its own node. */
+export interface HealthParts {
+  readonly member: Server | Client;
+  readonly local: LocalServicesRuntime;
+  readonly servedLeaves: ServedLeaves;
+  readonly dataDirectory: DataDirectory | undefined;
+}
+
+/**
+ * Reports the state of the certificates as a health check of this node. On a server, it also
+ * updates the leadership gauges, runs the backups, and reports the state of the backups and of the
+ * federation as checks.
+ *
+ * @returns functions that stop these activities.
+ */
+export function reportOwnHealth(
+  context: PoolContext,
+  { member, local, servedLeaves, dataDirectory }: HealthParts,
+): readonly (() => void)[] {
+  const role = member instanceof Server ? member.role : undefined;
+  const certificates = reportCertificates({ ...context, local, role, servedLeaves });
+  if (!(member instanceof Server)) return [certificates];
+  return [
+    certificates,
+    reportLeadership(context, member.role),
+    startBackups(context, { member, local, dataDirectory }),
+    reportFederationHealth({
+      ...context,
+      report: () => member.use(federationServer).federation.standing(),
+      local,
+    }),
+  ];
+}

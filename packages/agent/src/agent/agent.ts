@@ -1,0 +1,337 @@
+import type { TlsCredentials } from '@konsul/rpc';
+import { randomUuid } from '@konsul/runtime';
+import { Client } from '../cluster/client.js';
+import { openKeyrings } from '../cluster/gossip/keyrings.js';
+import { decodeServerTags } from '../cluster/gossip/member-tags.js';
+import type { PoolContext } from '../cluster/gossip/pools.js';
+import { joinPools } from '../cluster/join-pools.js';
+import { createRouter } from '../cluster/router.js';
+import { Server } from '../cluster/server.js';
+import type { AgentConfig } from '../config/agent-config.js';
+import { openDataDirectory } from '../config/data-directory.js';
+import { dialsWithTls, loadServerCredentials } from '../config/tls-material.js';
+import { KeptTokens } from '../control/agent-tokens.js';
+import { createLiveConfig } from '../control/live-config.js';
+import { leaveInTime, stopInSteps } from '../control/stop-steps.js';
+import { AgentError, isAgentError } from '../errors.js';
+import { RESTORED_EVENT } from '../features/data/catalog/reserved-names.js';
+import { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
+import { Prober } from '../features/operations/explain/server/prober.js';
+import { FarServers } from '../features/operations/operator/server/far-servers.js';
+import { pingServer } from '../features/operations/operator/server/ping.js';
+import { createLocalServices } from '../machine/local-services.js';
+import { RequestError } from '../request/request-error.js';
+import { Turns } from '../request/turns.js';
+import { createDnsListeners } from '../surfaces/dns/dns-listeners.js';
+import { createHttpListeners } from '../surfaces/http/http-listeners.js';
+import { startTelemetry } from '../telemetry/start-telemetry.js';
+import type { Agent, ReloadOptions, RunOptions } from './agent-options.js';
+import type { Parts } from './agent-parts.js';
+import { startOwnProxies } from './agent-proxies.js';
+import {
+  compareClocks,
+  createAgentConnections,
+  createAgentWatches,
+  createRequestPath,
+  createServer,
+  reportOwnHealth,
+  sendCoordinates,
+} from './agent-wiring.js';
+import { type AgentInsides, createLocalAgent } from './local-agent-wiring.js';
+import { reloadAgent } from './reload-agent.js';
+
+/**
+ * Builds an agent from its configuration and starts it.
+ *
+ * If a part cannot be started, stops the parts before it again, and rejects with an AgentError that
+ * names the part.
+ */
+export async function runAgent(config: AgentConfig, options: RunOptions): Promise<Agent> {
+  const { logger, host } = options;
+  const { clock, rng, disk, network } = host;
+  const dataDirectory =
+    config.dataDirectory === undefined
+      ? undefined
+      : await openDataDirectory({
+          path: config.dataDirectory,
+          datacenter: config.datacenter,
+          nodeName: config.nodeName,
+          isServer: config.isServer,
+          nodeId: config.nodeId,
+          disk,
+          rng,
+        });
+  for (const warning of dataDirectory?.warnings ?? []) logger.warn(warning);
+  const nodeId = dataDirectory?.nodeId ?? config.nodeId ?? randomUuid(rng);
+  const live = createLiveConfig(config);
+  const tokens = new KeptTokens({ config: live, dataDirectory, logger });
+  await tokens.load();
+  const keyrings = await openKeyrings({ config, dataDirectory, logger }).catch(async (error) => {
+    await dataDirectory?.release();
+    throw error;
+  });
+  const telemetry = await startTelemetry(config, { nodeId, logger, clock });
+  const context: PoolContext = {
+    config: live.view,
+    nodeId,
+    keyrings,
+    clock,
+    rng,
+    disk,
+    network,
+    logger,
+    metrics: telemetry.metrics,
+    tracer: telemetry.tracer,
+    turns: new Turns(host),
+  };
+  const running = new RunningAgent(context, { ...options, live, tokens, dataDirectory, telemetry });
+  try {
+    await running.start(loadServerCredentials(config));
+    return running;
+  } catch (error) {
+    await running.stop();
+    if (isAgentError(error)) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new AgentError('START_FAILED', `the agent cannot start: ${reason}`, { cause: error });
+  }
+}
+
+class RunningAgent implements Agent {
+  readonly nodeId: string;
+  readonly isGossipEncrypted: boolean;
+  readonly config: AgentConfig;
+  readonly stopped: Promise<number>;
+  readonly #context: PoolContext;
+  readonly #options: AgentInsides;
+  readonly #cancellations: (() => void)[] = [];
+  /** Functions that end the drain time after a leave early. */
+  readonly #drainEnds: (() => void)[] = [];
+  #parts: Partial<Parts> = {};
+  #tls: TlsCredentials | undefined;
+  gateway: Agent['gateway'];
+  #isReady = false;
+  #reloading: Promise<void> = Promise.resolve();
+  #stopping: Promise<void> | undefined;
+  #finish: (exitCode: number) => void = () => undefined;
+
+  constructor(context: PoolContext, options: AgentInsides) {
+    this.#context = context;
+    this.#options = options;
+    this.config = context.config;
+    this.nodeId = context.nodeId;
+    this.isGossipEncrypted = context.keyrings.lan.keyring !== undefined;
+    this.stopped = new Promise((resolve) => {
+      this.#finish = resolve;
+    });
+  }
+
+  async start(tls: TlsCredentials | undefined): Promise<void> {
+    this.#tls = tls;
+    const { config, clock, rng, logger } = this.#context;
+    const { dataDirectory } = this.#options;
+    const connections = createAgentConnections(this.#context, tls);
+    const usesTls = dialsWithTls(config);
+    const router = createRouter(this.#context, (server) =>
+      pingServer(connections, server, { usesTls }),
+    );
+    this.#parts = { connections, router };
+    const member = config.isServer
+      ? createServer({ context: this.#context, connections, router, tls, dataDirectory })
+      : new Client(this.#context, router, new FarServers({ ...this.#context, router }));
+    this.#parts = { ...this.#parts, member };
+    const { certificate } = this.#options;
+    const admission = certificate?.admission;
+    const way = { connections, router, member, usesTls, admission };
+    const requests = createRequestPath(this.#context, way);
+    const cluster = { context: this.#context, router, lan: member.lan };
+    const gateway = certificate?.connect(cluster, requests) ?? requests;
+    this.gateway = gateway;
+    const local = createLocalServices({
+      config,
+      nodeId: this.nodeId,
+      gateway,
+      clusterSize: () => member.lan.memberCount,
+      turns: this.#context.turns,
+      clock,
+      rng,
+      logger,
+      metrics: this.#context.metrics,
+      ...(dataDirectory === undefined ? {} : { dataDirectory }),
+    });
+    const servedLeaves = new ServedLeaves();
+    const wan = member instanceof Server ? member.wan : undefined;
+    const shown = createLocalAgent(this.#context, this.#options, {
+      ...{ member, router, local, gateway, servedLeaves },
+      prober: new Prober({ ...way, context: this.#context, lan: member.lan, wan }),
+      leave: () => this.#leaveOnRequest(member),
+      reload: (options) => this.#reloadAnew(options),
+    });
+    const http = createHttpListeners({ config, gateway, local: shown, context: this.#context });
+    this.#parts = { ...this.#parts, http };
+    // A server that was already part of a cluster may need seconds to load its state. Start HTTP
+    // early in that case, to tell callers that the agent is starting.
+    const loading = member instanceof Server && dataDirectory?.clusterId ? member.group : undefined;
+    if (loading !== undefined)
+      await http.start(() => `the agent is starting: ${loading.progress()}`);
+    await member.start(requests);
+    this.#parts = { ...this.#parts, local };
+    await local.start();
+    this.#cancellations.push(
+      ...reportOwnHealth(this.#context, { member, local, servedLeaves, dataDirectory }),
+      sendCoordinates(this.#context, { member, gateway }),
+      compareClocks(this.#context, way),
+    );
+    member.lan.on('member-join', (members) => {
+      if (members.some(({ tags }) => decodeServerTags(tags) !== undefined)) local.serverAppeared();
+    });
+    member.lan.on('user-event', ({ name }) => {
+      if (name === RESTORED_EVENT) local.catalogRestored();
+    });
+    if (member instanceof Server) await member.group.replayed();
+    await http.start();
+    const dns = createDnsListeners({ config, gateway, context: this.#context });
+    this.#parts = { ...this.#parts, dns };
+    await dns.start();
+    const watches = createAgentWatches(this.#context, { gateway, local: shown });
+    const proxies = startOwnProxies(this.#context, { gateway, shown, local });
+    this.#parts = { ...this.#parts, watches, proxies };
+    watches.run(config.watches);
+    this.#joinPools(member);
+    if (member instanceof Server) member.group.raft.on('fault', (error) => this.#onFault(error));
+    for (const pool of member.pools) pool.on('fault', (error) => this.#onFault(error));
+  }
+
+  async leave(): Promise<void> {
+    const { member } = this.#parts;
+    if (member === undefined) return await this.stop();
+    await this.#leaveCluster(member);
+    await this.stop();
+  }
+
+  /**
+   * Leaves the gossip pools because of a request over HTTP, and then stops the agent with exit code
+   * 0.
+   */
+  async #leaveOnRequest(member: Server | Client): Promise<void> {
+    await this.#leaveCluster(member);
+    // Defer the stop, so that the HTTP caller gets its answer before the port closes.
+    this.#context.clock.defer(() => void this.#end(0));
+  }
+
+  /**
+   * Leaves the gossip pools. A server then keeps answering for `leave_drain_time`, because other
+   * agents call it until they hear that it has left. Stopping the agent ends this wait.
+   */
+  async #leaveCluster(member: Server | Client): Promise<void> {
+    for (const cancel of this.#cancellations) cancel();
+    this.#parts.local?.stopSyncing();
+    await leaveInTime(() => member.leave(), this.#context);
+    if (!(member instanceof Server) || this.#stopping !== undefined) return;
+    const { clock, config, logger } = this.#context;
+    const drainMs = config.performance.leaveDrainTimeMs;
+    logger.info('draining requests before stopping', { drainMs });
+    await new Promise<void>((resolve) => {
+      this.#drainEnds.push(clock.schedule(clock.nowMs() + drainMs, resolve), resolve);
+    });
+  }
+
+  /** Runs reloads one after the other, so that the configuration of the last request wins. */
+  reload(config: AgentConfig): Promise<void> {
+    const reloading = this.#reloading.then(() => this.#takeOver(config));
+    this.#reloading = reloading.catch(() => undefined);
+    return reloading;
+  }
+
+  async #takeOver(config: AgentConfig): Promise<void> {
+    const { live, tokens, logger, onPhase = () => undefined } = this.#options;
+    const { local, http, watches } = this.#parts;
+    // Do not call `onPhase` until the agent has been ready once. Otherwise the end of a reload
+    // would report `ready` before the agent has joined its pool.
+    const tell = this.#isReady ? onPhase : () => undefined;
+    tell('reloading');
+    try {
+      const parts = { config: live, logger, local, http, watches, tls: this.#tls };
+      await reloadAgent(parts, tokens.over(config));
+      this.#parts.proxies?.changed();
+    } finally {
+      tell('ready');
+    }
+  }
+
+  /**
+   * Runs a reload that was requested over HTTP. Rejects if it fails, so that the caller gets the
+   * error.
+   */
+  async #reloadAnew(options: ReloadOptions): Promise<void> {
+    try {
+      await this.#options.reloadAnew(options);
+    } catch (error) {
+      if (!isAgentError(error)) throw error;
+      throw new RequestError('INTERNAL', error.detail, { cause: error });
+    }
+  }
+
+  stop(): Promise<void> {
+    if (this.#stopping === undefined) this.#options.onPhase?.('stopping');
+    this.#stopping ??= this.#stopAll();
+    return this.#stopping;
+  }
+
+  /**
+   * Stops the parts in the opposite order of starting: first those that send requests, then those that
+   * answer them.
+   */
+  async #stopAll(): Promise<void> {
+    const { connections, router, member, local, http, dns, watches } = this.#parts;
+    for (const cancel of [...this.#cancellations, ...this.#drainEnds]) cancel();
+    // Drain the proxies first, since they need the other parts while they drain. They have their
+    // own time limit.
+    await this.#parts.proxies?.stop();
+    const unfinished = await stopInSteps(
+      [
+        // Take the final Raft snapshot first, while the server still answers, so that it adds no
+        // downtime.
+        { name: 'snapshot', stop: () => member instanceof Server && member.group.lastSnapshot() },
+        { name: 'watches', stop: () => watches?.stop() },
+        { name: 'DNS', stop: () => dns?.stop() },
+        { name: 'HTTP API', stop: () => http?.stop() },
+        { name: 'services and checks', stop: () => local?.stop() },
+        { name: 'gossip and Raft', stop: () => member?.stop() },
+        { name: 'router', stop: () => router?.stop() },
+        { name: 'connections', stop: () => connections?.close() },
+        { name: 'metrics and traces', stop: () => this.#options.telemetry.stop() },
+      ],
+      this.#context,
+    );
+    // Unlock the data directory only if all parts have stopped. Otherwise one may still write to
+    // it, so the lock stays until the process ends.
+    if (unfinished.length === 0) await this.#options.dataDirectory?.release();
+  }
+
+  /**
+   * Joins the gossip pools. The agent is ready once it has joined the pool of its own datacenter,
+   * since other datacenters may be unreachable for long.
+   */
+  #joinPools(member: Server | Client): void {
+    const joins = joinPools(this.#context, {
+      lan: member.lan,
+      wan: member instanceof Server ? member.wan : undefined,
+      onReady: () => {
+        this.#isReady = true;
+        if (this.#stopping === undefined) this.#options.onPhase?.('ready');
+      },
+      onExhausted: () => void this.#end(1),
+    });
+    this.#cancellations.push(...joins);
+  }
+
+  #onFault(error: unknown): void {
+    this.#context.logger.error('a part of the agent has stopped for good; exiting', { error });
+    void this.#end(1);
+  }
+
+  async #end(exitCode: number): Promise<void> {
+    await this.stop();
+    this.#finish(exitCode);
+  }
+}

@@ -1,0 +1,187 @@
+import { recoverServer } from '../cluster/recover-server.js';
+import type { AgentConfig } from '../config/agent-config.js';
+import { nodeConfigHost } from '../config/config-host.js';
+import { foreignSecurity } from '../config/foreign-security.js';
+import { type Host, resolveHost } from '../host.js';
+import type { ClientCertificate } from '../own-certificate/client-certificate.js';
+import type { CertifiedAgent } from '../own-certificate/closed-cluster-certificate.js';
+import { systemCertificates } from '../own-certificate/system-certificates.js';
+import { createAgentLogger } from '../telemetry/agent-logger.js';
+import { runAgent } from './agent.js';
+import type { Agent, AgentOptions, ReloadOptions } from './agent-options.js';
+
+/**
+ * Builds an agent from its configuration and starts it.
+ *
+ * If a part fails to start, the parts that were already started are stopped, and the promise
+ * rejects with an AgentError that names the failed part.
+ *
+ * Without a logger, the agent logs to standard error, with the configured level and format.
+ */
+export async function startAgent(
+  config: AgentConfig,
+  options: Partial<AgentOptions> = {},
+): Promise<Agent> {
+  const host = resolveHost(options.host);
+  const logger =
+    options.logger ??
+    createAgentLogger({
+      clock: host.clock,
+      level: config.logLevel,
+      isJson: config.logJson,
+      write: (line) => void process.stderr.write(line),
+    });
+  const agent = new LastingAgent({ ...options, logger, host });
+  await agent.begin(config);
+  return agent;
+}
+
+/**
+ * A stable handle for an agent. It stays valid while the inner agent is stopped and restarted,
+ * which happens during a quorum recovery.
+ */
+class LastingAgent implements Agent {
+  readonly stopped: Promise<number>;
+  readonly #options: AgentOptions & { readonly host: Host };
+  #current: Agent | undefined;
+  readonly #certificates: ReturnType<typeof systemCertificates>;
+  #recovering: Promise<void> | undefined;
+  #certificate: ClientCertificate | undefined;
+  #stopRenewing: () => void = () => undefined;
+  #isStopped = false;
+  #finish: (exitCode: number) => void = () => undefined;
+
+  constructor(options: AgentOptions & { readonly host: Host }) {
+    this.#options = options;
+    this.#certificates = systemCertificates(options.host, options.logger);
+    this.stopped = new Promise((resolve) => {
+      this.#finish = resolve;
+    });
+  }
+
+  /** Starts the agent for the first time. */
+  async begin(config: AgentConfig): Promise<void> {
+    const foreign = foreignSecurity(config, nodeConfigHost, this.#options.host.clock.wallMs());
+    if (foreign !== undefined) {
+      const text = `${foreign}. Agents that have the former file will refuse this one`;
+      this.#options.logger.warn(text);
+    }
+    await this.#certificates.prepare(config);
+    this.#certificate = await this.#certificates.ofClient(config);
+    await this.run(config);
+    const renewed = this.#renewed();
+    this.#stopRenewing =
+      this.#certificate?.renew(renewed) ?? (await this.#certificates.renew(renewed));
+  }
+
+  async run(config: AgentConfig): Promise<void> {
+    const { onPhase = () => undefined } = this.#options;
+    this.#current = await runAgent(config, {
+      ...this.#options,
+      certificate: this.#certificate,
+      reloadAnew: async (options) => {
+        await this.reload((await this.#options.loadConfig?.()) ?? this.config, options);
+      },
+      // During a quorum recovery, report `reloading` instead of `stopping`: only the inner agent
+      // stops, and the process keeps running.
+      onPhase: (phase) =>
+        onPhase(phase === 'stopping' && this.#recovering !== undefined ? 'reloading' : phase),
+      recover: () => {
+        this.#recovering ??= this.#recover().finally(() => {
+          this.#recovering = undefined;
+        });
+      },
+    });
+    void this.#current.stopped.then(this.#finish);
+  }
+
+  get nodeId(): string {
+    return this.#running.nodeId;
+  }
+
+  get isGossipEncrypted(): boolean {
+    return this.#running.isGossipEncrypted;
+  }
+
+  get config(): AgentConfig {
+    return this.#running.config;
+  }
+
+  get gateway(): Agent['gateway'] {
+    return this.#running.gateway;
+  }
+
+  async leave(): Promise<void> {
+    this.#end();
+    await this.#recovering;
+    await this.#running.leave();
+  }
+
+  async stop(): Promise<void> {
+    this.#end();
+    await this.#recovering;
+    await this.#running.stop();
+  }
+
+  async reload(config: AgentConfig, { isForced = false }: ReloadOptions = {}): Promise<void> {
+    await this.#recovering;
+    if (!isForced) await this.#certificates.refuseForeign(config, this.#running);
+    await this.#certificates.prepare(config);
+    await this.#running.reload(config);
+  }
+
+  /**
+   * Wraps the running agent for the code that renews certificates. Its `reload` only applies the
+   * new certificates, since a renewal changes no configuration file.
+   */
+  #renewed(): CertifiedAgent {
+    const running = (): Agent => this.#running;
+    return {
+      get config() {
+        return running().config;
+      },
+      get gateway() {
+        return running().gateway;
+      },
+      reload: async (config) => {
+        await this.#recovering;
+        await running().reload(config);
+      },
+    };
+  }
+
+  #end(): void {
+    this.#isStopped = true;
+    this.#stopRenewing();
+  }
+
+  get #running(): Agent {
+    if (this.#current === undefined) throw new Error('the agent was never started');
+    return this.#current;
+  }
+
+  /**
+   * Makes this server the only member of its Raft group, then starts the agent again. If that
+   * fails, starts the agent unchanged.
+   */
+  async #recover(): Promise<void> {
+    const { logger, host } = this.#options;
+    const config = { ...this.#running.config };
+    if (this.#isStopped) return;
+    logger.warn('this server is stopped, to go on as the only one of its datacenter');
+    await this.#running.stop();
+    try {
+      const { lastIndex, uncertainCount } = await recoverServer(config, host);
+      logger.warn('this server is the only one of its datacenter', { lastIndex, uncertainCount });
+    } catch (error) {
+      logger.error('the server was not recovered, and nothing was changed', { error });
+    }
+    if (this.#isStopped) return;
+    try {
+      await this.run(config);
+    } catch (error) {
+      logger.error('the agent does not start again; exiting', { error });
+      this.#finish(1);
+    }
+  }
+}

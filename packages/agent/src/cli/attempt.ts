@@ -1,0 +1,38 @@
+import { AgentError } from '../errors.js';
+import type { ApiCall, ApiClient } from './http-client.js';
+import { JsonView } from './json-view.js';
+
+/**
+ * Awaits a call. If it fails with an `AgentError` other than `INVALID_USAGE`, the error text is
+ * prefixed with `words` and a colon.
+ */
+export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
+    throw new AgentError(error.code, `${words}: ${error.detail}`, { cause: error });
+  }
+}
+
+/** Sends a call and returns its JSON answer. @throws AgentError whose text begins with `words`. */
+export async function view(words: string, client: ApiClient, call: ApiCall): Promise<JsonView> {
+  return new JsonView(await attempt(words, client.json(call)));
+}
+
+/** Refuses more arguments than a command accepts. @throws AgentError `INVALID_USAGE`. */
+export function refuseMore(positionals: readonly string[], countMax: number): void {
+  if (positionals.length <= countMax) return;
+  const detail = `Too many arguments (expected ${countMax}, got ${positionals.length})`;
+  throw new AgentError('INVALID_USAGE', detail);
+}
+
+/**
+ * Refuses addresses that begin with a dash: they are most likely misplaced flags. @throws AgentError
+ * `INVALID_USAGE`.
+ */
+export function refuseDashes(addresses: readonly string[]): void {
+  const flag = addresses.find((address) => address.startsWith('-'));
+  if (flag === undefined) return;
+  throw new AgentError('INVALID_USAGE', `${JSON.stringify(flag)} is no address`);
+}

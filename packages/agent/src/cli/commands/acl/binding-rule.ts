@@ -1,0 +1,112 @@
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { view } from '../../attempt.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { fullId, kinds } from './lookup.js';
+import {
+  type AccessObjects,
+  type ApiFields,
+  defined,
+  deleteCommand,
+  listCommand,
+  pathOf,
+  readCommand,
+  shownCommand,
+} from './object-commands.js';
+import { required } from './output.js';
+import { renderRule, renderRules } from './render.js';
+
+const rules: AccessObjects = {
+  word: 'binding rule',
+  flags: valueFlags({ id: 'Id of the rule, or a prefix of the id.' }),
+  usage: '-id ID [options]',
+  path: 'acl/binding-rule',
+  listPath: 'acl/binding-rules',
+  async find(context) {
+    const id = context.flags.text('id') ?? '';
+    if (id === '') throw new AgentError('INVALID_USAGE', 'Must specify the -id parameter');
+    return await fullId(context, kinds.rule, id);
+  },
+  render: renderRule,
+  renderAll: renderRules,
+};
+const content: readonly FlagSpec[] = valueFlags({
+  description: 'Human-readable description.',
+  selector:
+    'Filter that selects the logins that the rule applies to, by the identity attributes that the auth method reports. Default: all.',
+  'bind-type':
+    'Kind of right that it gives: service, node, role, policy or templated-policy. Default service.',
+  'bind-name':
+    'Name of the service, node, role, policy or template to bind to. It may contain variables of the auth method.',
+  'bind-vars':
+    'Variable of a template: name=VALUE. The value may contain variables of the auth method.',
+});
+
+function contentOf({ flags }: CommandContext): ApiFields {
+  const variables = flags.text('bind-vars');
+  const [, value] = /^name=(.*)$/is.exec(variables ?? '') ?? [];
+  if (variables !== undefined && value === undefined) {
+    throw new AgentError('INVALID_USAGE', "Failed to decode '-bind-vars': it must be name=VALUE");
+  }
+  return defined({
+    Description: flags.text('description'),
+    Selector: flags.text('selector'),
+    BindType: flags.text('bind-type'),
+    BindName: flags.text('bind-name'),
+    BindVars: value === undefined ? undefined : { Name: value },
+  });
+}
+
+/** `acl binding-rule create`. Source: Consul's command of that name. */
+export const bindingRuleCreate: CliCommand = shownCommand({
+  usage: '-method NAME -bind-name NAME [options]',
+  help: 'Creates a binding rule, which decides what rights a token gets when a caller logs in by an auth method.',
+  flags: [...valueFlags({ method: 'The auth method.' }), ...content],
+  failure: 'Failed to create new binding rule',
+  render: renderRule,
+  async callOf(context) {
+    required(context, 'bind-name');
+    const body = JSON.stringify({
+      AuthMethod: required(context, 'method'),
+      BindType: 'service',
+      ...contentOf(context),
+    });
+    return { method: 'PUT', path: 'acl/binding-rule', body };
+  },
+});
+
+/** `acl binding-rule update`. Source: Consul's command of that name. */
+export const bindingRuleUpdate: CliCommand = shownCommand({
+  usage: '-id ID [options]',
+  help: 'Changes a binding rule. Settings without a flag stay as they are.',
+  flags: [
+    ...rules.flags,
+    ...content,
+    ...booleanFlags({ 'no-merge': 'Clear all settings that are not given as flags.' }),
+  ],
+  failure: 'Error updating binding rule',
+  render: renderRule,
+  async callOf(context) {
+    const { client, flags } = context;
+    const path = await pathOf(context, rules);
+    const before = await view('Error when retrieving current binding rule', client, { path });
+    const kept = flags.isOn('no-merge') ? { BindType: 'service' } : before.fields();
+    const body = JSON.stringify({ ...kept, ...contentOf(context) });
+    return { method: 'PUT', path, body };
+  },
+});
+
+/** `acl binding-rule read`. Source: Consul's command of that name. */
+export const bindingRuleRead: CliCommand = readCommand(rules, 'Shows a binding rule.');
+
+/** `acl binding-rule delete`. Source: Consul's command of that name. */
+export const bindingRuleDelete: CliCommand = deleteCommand(
+  rules,
+  'Deletes a binding rule. Tokens from earlier logins keep the rights that they got from the rule.',
+);
+
+/** `acl binding-rule list`. Source: Consul's command of that name. */
+export const bindingRuleList: CliCommand = listCommand(rules, 'Lists binding rules.', {
+  flags: valueFlags({ method: 'List only the rules of this auth method.' }),
+  parameters: { authmethod: 'method' },
+});

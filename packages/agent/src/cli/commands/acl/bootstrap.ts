@@ -1,0 +1,28 @@
+import { AgentError } from '../../../errors.js';
+import { refuseMore, view } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import { readData, textOf } from '../../given-data.js';
+import { checkFormat, outputFlags, show } from './output.js';
+import { renderToken } from './render.js';
+
+/** `acl bootstrap`. Source: Consul's command of that name. */
+export const aclBootstrap: CliCommand = {
+  usage: '[options] [@FILE|-]',
+  help: 'Creates the first token, which may do everything. Its secret is generated, or read from a file or from standard input.',
+  flags: [...outputFlags, ...clientFlags],
+  async run(context) {
+    const { client, host, positionals } = context;
+    refuseMore(positionals, 1);
+    checkFormat(context);
+    const [from] = positionals;
+    // Refuse a secret as an argument: it would stay in the shell's history.
+    if (from !== undefined && !/^(-|@.+)$/.test(from)) {
+      throw new AgentError('INVALID_USAGE', 'The secret must come from @FILE or, as -, from stdin');
+    }
+    const secret = from === undefined ? '' : textOf(await readData(from, host)).trim();
+    const body = secret === '' ? '' : JSON.stringify({ BootstrapSecret: secret });
+    const call = { method: 'PUT', path: 'acl/bootstrap', body } as const;
+    return show(context, await view('Failed ACL bootstrapping', client, call), renderToken);
+  },
+};

@@ -1,0 +1,39 @@
+import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import type { CommandContext } from '../../command.js';
+import type { JsonView } from '../../json-view.js';
+
+/** Flags of commands that show objects of access control. */
+export const outputFlags: readonly FlagSpec[] = [
+  ...valueFlags({ format: 'pretty, or json for tools. Default pretty.' }),
+  ...booleanFlags({ meta: 'Show hashes and indexes, too.' }),
+];
+
+/**
+ * Writes an object as lines for people. @param hasMeta - whether to show hashes and indexes, too.
+ */
+export type Render = (view: JsonView, hasMeta: boolean) => string;
+
+/** Prints an object or a list, either as JSON or as `render` writes it. @returns the exit code 0 */
+export function show({ flags, say }: CommandContext, view: JsonView, render: Render): number {
+  const format = flags.text('format') ?? 'pretty';
+  if (format === 'json') say(JSON.stringify(view.raw(), undefined, 4));
+  else say(render(view, flags.isOn('meta')));
+  return 0;
+}
+
+/**
+ * Refuses an unknown `-format` before the command does anything. @throws AgentError `INVALID_USAGE`
+ */
+export function checkFormat({ flags }: Pick<CommandContext, 'flags'>): void {
+  const format = flags.text('format') ?? 'pretty';
+  if (format === 'pretty' || format === 'json') return;
+  throw new AgentError('INVALID_USAGE', `Unknown format: ${format}`);
+}
+
+/** The text of a required flag. @throws AgentError `INVALID_USAGE` */
+export function required({ flags }: Pick<CommandContext, 'flags'>, name: string): string {
+  const given = flags.text(name) ?? '';
+  if (given !== '') return given;
+  throw new AgentError('INVALID_USAGE', `Missing required '-${name}' flag`);
+}

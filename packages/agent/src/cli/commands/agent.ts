@@ -1,0 +1,199 @@
+import {
+  booleanFlags,
+  type FlagSpec,
+  listFlags,
+  type ProcessSignal,
+  valueFlags,
+} from '@konsul/runtime/command-line';
+import { loadAgentConfig } from '../../agent/load-agent-config.js';
+import type { AgentConfig } from '../../config/agent-config.js';
+import { agentFlags } from '../../config/agent-flags.js';
+import type { ConfigSources } from '../../config/load-config.js';
+import { AgentError } from '../../errors.js';
+import { refuseMore } from '../attempt.js';
+import { digestOf, SettledChange } from '../changed-files.js';
+import type { CliCommand, CommandContext, RunningAgent } from '../command.js';
+import { readFormat } from '../config-format.js';
+import { PRODUCT_NAME } from '../product.js';
+import { startupBlock } from '../startup-block.js';
+
+/** Time between two checks of the configuration files, if automatic reloading is on. */
+const LOOK_INTERVAL_MS = 1000;
+
+const sourceFlags: readonly FlagSpec[] = [
+  ...booleanFlags({ dev: 'Run a single server that keeps its state in memory, for development.' }),
+  ...listFlags({
+    'config-dir': 'Directory of configuration files, read in the order of their names.',
+    'config-file': 'Configuration file; may be a directory.',
+    hcl: 'Configuration given as text.',
+  }),
+  ...valueFlags({
+    'config-format': 'Format of all files, whatever their names: json, hcl or yaml.',
+  }),
+];
+
+/** `agent`. Source: Consul's command of that name. */
+export const agentCommand: CliCommand = {
+  usage: '[options]',
+  help: 'Runs an agent until it is told to stop.',
+  flags: [
+    ...sourceFlags,
+    ...agentFlags.map(({ name, kind, help }) => ({ name, kind: flagKind(kind), help })),
+  ],
+  async run(context) {
+    refuseMore(context.positionals, 0);
+    // Catch SIGHUP during the start, which may take long. An uncaught SIGHUP would end the process,
+    // and systemd would count that as a clean exit and not restart the agent.
+    let isReloadAsked = false;
+    const noteReload = (): void => {
+      isReloadAsked = true;
+    };
+    const cancel = context.host.onSignal(noteReload, { only: ['SIGHUP'], survivesFullDisk: true });
+    try {
+      return await runAgent(context, () => isReloadAsked);
+    } finally {
+      cancel();
+    }
+  },
+};
+
+async function runAgent(context: CommandContext, wasReloadAsked: () => boolean): Promise<number> {
+  const { host, say } = context;
+  const sources = sourcesOf(context);
+  let latest: AgentConfig;
+  const load = async (): Promise<AgentConfig> => {
+    latest = await loadAgentConfig(sources, { host: host.configHost });
+    return latest;
+  };
+  const config = await load();
+  const digest = (): string => digestOf(sources, latest, host.configHost);
+  // Compute the digest before the start, which may take long: files can change meanwhile.
+  const change = new SettledChange(digest());
+  say(`==> Starting ${PRODUCT_NAME} agent...`);
+  const agent = await host.startAgent(config, load);
+  const { pidFile } = config;
+  if (pidFile !== undefined) {
+    try {
+      await host.writeFile(pidFile, String(host.processId));
+    } catch (cause) {
+      await agent.stop();
+      throw unwritable(pidFile, cause);
+    }
+  }
+  try {
+    say(startupBlock(config, agent));
+    return await untilStopped(context, {
+      agent,
+      config,
+      load,
+      hasChanged: () => change.look(digest()),
+      wasReloadAsked,
+    });
+  } finally {
+    if (pidFile !== undefined) await host.removeFile(pidFile);
+  }
+}
+
+function unwritable(pidFile: string, cause: unknown): AgentError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  const detail = `pid_file "${pidFile}" cannot be written: ${reason}`;
+  return new AgentError('INVALID_CONFIG', detail, { cause });
+}
+
+function flagKind(kind: (typeof agentFlags)[number]['kind']): FlagSpec['kind'] {
+  if (kind === 'boolean') return 'boolean';
+  return kind === 'list' || kind === 'pairs' ? 'list' : 'value';
+}
+
+function sourcesOf({ flags }: CommandContext): ConfigSources {
+  const format = readFormat(flags.text('config-format'));
+  return {
+    paths: flags.inOrder('config-file', 'config-dir'),
+    hcl: flags.list('hcl'),
+    flags: flags.all(),
+    isDev: flags.isOn('dev'),
+    ...(format === undefined ? {} : { format }),
+  };
+}
+
+interface Running {
+  readonly agent: RunningAgent;
+  readonly config: AgentConfig;
+  readonly load: () => Promise<AgentConfig>;
+  /**
+   * Whether the files have changed and have then stayed the same since the previous call. Each
+   * change is reported once.
+   */
+  readonly hasChanged: () => boolean;
+  /** Whether a SIGHUP has arrived since the command began. */
+  readonly wasReloadAsked: () => boolean;
+}
+
+/**
+ * Waits until the agent has stopped, and returns the exit code. SIGHUP reloads the configuration.
+ * Other signals stop the agent, which first leaves the cluster if its configuration says so. A
+ * second such signal stops it at once.
+ */
+async function untilStopped(context: CommandContext, running: Running): Promise<number> {
+  const { agent, config } = running;
+  const ending = new AbortController();
+  if (config.isReloadedOnChange) void reloadOnChange(context, running, ending.signal);
+  return new Promise<number>((resolve, reject) => {
+    let isLeaving = false;
+    const end = (work: Promise<void>, code: number): void => {
+      work.then(() => resolve(code), reject);
+    };
+    const cancel = context.host.onSignal((signal) => {
+      if (signal === 'SIGHUP') {
+        context.say('Caught signal: SIGHUP');
+        reload(context, running);
+        return;
+      }
+      ending.abort();
+      context.say(`Caught signal: ${signal}`);
+      if (isLeaving || !leavesOn(signal, config)) {
+        end(agent.stop(), 1);
+        return;
+      }
+      isLeaving = true;
+      context.say('Gracefully shutting down agent...');
+      end(agent.leave(), 0);
+    });
+    if (running.wasReloadAsked()) reload(context, running);
+    agent.stopped.then(resolve, reject);
+    const forget = (): void => {
+      ending.abort();
+      cancel();
+    };
+    void agent.stopped.finally(forget).catch(() => undefined);
+  });
+}
+
+function leavesOn(signal: ProcessSignal, config: AgentConfig): boolean {
+  return signal === 'SIGINT' ? !config.skipLeaveOnInterrupt : config.leaveOnTerminate;
+}
+
+async function reloadOnChange(
+  context: CommandContext,
+  running: Running,
+  signal: AbortSignal,
+): Promise<void> {
+  for (;;) {
+    await context.host.pause(LOOK_INTERVAL_MS, signal);
+    if (signal.aborted) return;
+    if (!running.hasChanged()) continue;
+    context.say('Files of the configuration have changed');
+    reload(context, running);
+  }
+}
+
+/** Reloads the configuration. If it is invalid, reports that, and keeps the current one. */
+function reload({ say, complain }: CommandContext, { agent, load }: Running): void {
+  say('Reloading configuration...');
+  agent.reload(load).then(
+    () => say('Configuration reload completed'),
+    (error: unknown) => {
+      complain(`Reload failed: ${error instanceof Error ? error.message : String(error)}`);
+    },
+  );
+}

@@ -1,0 +1,85 @@
+import { Buffer } from 'node:buffer';
+import { AgentError } from '../../../errors.js';
+import { kvTable } from '../../../features/data/kv/table.js';
+import { globalKinds } from '../../../features/global/federation/kinds.js';
+import { withoutStaged } from '../../../features/global/federation/staged-items.js';
+import type { Image } from '../../../features/operations/snapshots/archive.js';
+import { fromByteString, toByteString } from '../../../store/byte-string.js';
+import { treeOf } from '../../../store/state.js';
+import { attempt } from '../../attempt.js';
+import type { CommandContext } from '../../command.js';
+import { isConfirmed } from '../../confirm.js';
+import { readJson } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
+import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
+import { restorableState } from '../snapshot/read-image.js';
+
+/**
+ * Restores the keys below a prefix from a backup, after the user has confirmed. Keys that the
+ * backup does not have stay.
+ * @returns the exit code: 1 if some keys were skipped because they changed meanwhile, 2 if the user
+ * did not confirm.
+ */
+export async function restoreKeys(
+  context: CommandContext,
+  image: Image,
+  prefix: string,
+): Promise<number> {
+  const { client, flags, say } = context;
+  const { origin } = image;
+  const saved = savedKeys(image, prefix);
+  if (saved.length === 0) {
+    throw new AgentError('INVALID_USAGE', `The backup holds no key below "${prefix}"`);
+  }
+  const call = { path: kvPath(prefix), query: { recurse: true }, accepts: [404] } as const;
+  const response = await attempt('Error reading the keys that are there', client.send(call));
+  const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();
+  const present = new Map(pairs.map(readPair).map((pair) => [pair.key, pair]));
+  const changes = changesTo(present, saved);
+  const missing = changes.filter(({ expectedIndex }) => expectedIndex === '0').length;
+  const newer = present.size - (saved.length - missing);
+  const plan = [
+    `Keys below "${prefix}" become what they were in ${origin.datacenter} at ${origin.madeAt}.`,
+    `Written anew: ${missing}. Changed back: ${changes.length - missing}. The same already: ${saved.length - changes.length}.`,
+    ...(newer === 0 ? [] : [`Keys that the backup does not have stay: ${newer}.`]),
+  ];
+  if (!(await isConfirmed(context, plan))) return 2;
+  const missed = await attempt('Error writing keys', new KeyWriter(client).write(changes));
+  const doneCount = changes.length - missed.length;
+  if (flags.text('format') === 'json') say(JSON.stringify({ Restored: doneCount, Missed: missed }));
+  else {
+    say(`Restored keys: ${doneCount}`);
+    if (missed.length > 0) say(`Changed meanwhile, and left as they are: ${missed.join(', ')}`);
+  }
+  return missed.length === 0 ? 0 : 1;
+}
+
+type SavedPair = Pick<ApiKvPair, 'key' | 'value' | 'flags'>;
+
+function savedKeys(image: Image, prefix: string): readonly SavedPair[] {
+  const read = restorableState(image, 'The backup');
+  // Leave out staged values: a backup taken during a rollout may contain new values that were still
+  // on trial and were rolled back later.
+  const pairs = treeOf(withoutStaged(read, globalKinds), kvTable);
+  return [...pairs.entries(toByteString(prefix))].map(({ value: pair }) => ({
+    key: fromByteString(pair.key),
+    value: Buffer.from(pair.value),
+    flags: String(pair.flags),
+  }));
+}
+
+/**
+ * The writes that restore the saved keys. Each has a condition, so that a change by somebody else
+ * after the comparison is not lost.
+ */
+function changesTo(
+  present: ReadonlyMap<string, ApiKvPair>,
+  saved: readonly SavedPair[],
+): readonly KeyWrite[] {
+  return saved.flatMap((pair) => {
+    const there = present.get(pair.key);
+    if (there?.flags === pair.flags && there.value.equals(pair.value)) return [];
+    return [{ ...pair, expectedIndex: there?.modifyIndex ?? '0' }];
+  });
+}

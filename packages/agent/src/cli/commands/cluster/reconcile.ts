@@ -1,0 +1,206 @@
+import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { refuseMore, view } from '../../attempt.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { isConfirmed } from '../../confirm.js';
+import type { ApiClient } from '../../http-client.js';
+import { change, changeFlags, silentState, standingOf } from '../datacenter/standing.js';
+import {
+  adviceOf,
+  type FederationView,
+  foreignWordsOf,
+  isDeserted,
+  isLevel,
+  isReconciled,
+  viewFederation,
+  waitingMember,
+  wordsOf,
+} from './federation-view.js';
+import { type Member, memberOf } from './member.js';
+
+/** Maximum time to wait for a comparison of all data. */
+const COMPARE_WAIT_MS = 60_000;
+const LOOK_INTERVAL_MS = 500;
+const COLUMNS = ['Datacenter', 'Primary', 'Epoch', 'State', 'Proven', 'Set aside', 'Error'];
+
+/** `cluster reconcile`. */
+export const clusterReconcile: CliCommand = {
+  usage: '[options]',
+  help: 'Checks whether the datacenters of a federation have the same primary and the same global data, and makes them agree again, for example after a network failure or two promotions. Each reachable secondary compares all its global data with that of the primary. The exit code is 1 if a datacenter does not answer, or if they do not agree within a minute.',
+  flags: [
+    ...changeFlags,
+    ...booleanFlags({
+      force:
+        'Like -yes. In addition, a primary that waits for datacenters that do not answer continues without them.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, positionals } = context;
+    refuseMore(positionals, 0);
+    const before = await lookAround(client);
+    const isForced = flags.isOn('force');
+    if (!(await isConfirmed(context, wordsOf(before), isForced))) return 2;
+    if (isForced) await goOn(client, before);
+    const { after, uncompared } = await untilReconciled(context, before);
+    tell(context, after, uncompared);
+    return isReconciled(after) && after.silent.length + uncompared.length === 0 ? 0 : 1;
+  },
+};
+
+async function lookAround(client: ApiClient): Promise<FederationView> {
+  const standing = await standingOf(client);
+  const own = memberOf(standing);
+  if (own.primary === '') {
+    const detail = `${own.name} belongs to no federation; see "datacenter federate"`;
+    throw new AgentError('INVALID_USAGE', detail);
+  }
+  const known = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
+  const names = [...standing.field('Members').items(), ...known.items()].map((name) => name.text());
+  const others = [...new Set(names)].filter((name) => name !== own.name);
+  return viewFederation(own, [
+    own,
+    ...(await Promise.all(others.map((name) => askMember(client, name)))),
+  ]);
+}
+
+async function askMember(client: ApiClient, name: string): Promise<Member> {
+  try {
+    return memberOf(await standingOf(client, name));
+  } catch (error) {
+    const reason = ignoreRefusal(error);
+    const state = error instanceof AgentError ? silentState(error) : silentMember.state;
+    return { ...silentMember, name, state, error: reason };
+  }
+}
+
+const silentMember: Omit<Member, 'name' | 'error'> = {
+  federation: '',
+  primary: '',
+  listed: [],
+  epoch: 0,
+  removals: 0,
+  state: 'unreachable',
+  heard: [],
+  proofAge: '',
+  setAsideCount: 0,
+  itemCount: 0,
+};
+
+/**
+ * Returns the text of an `AgentError`, which means that a request failed. Any other error is a bug
+ * in this program, and is rethrown.
+ */
+function ignoreRefusal(error: unknown): string {
+  if (!(error instanceof AgentError)) throw error;
+  return error.cause instanceof AgentError ? error.cause.detail : error.detail;
+}
+
+async function goOn(client: ApiClient, before: FederationView): Promise<void> {
+  const closed = waitingMember(before);
+  if (closed === undefined) return;
+  await change(client, 'promote', {
+    dc: closed.name,
+    epoch: String(closed.epoch),
+    without: 'silent',
+  });
+}
+
+/**
+ * Asks each secondary once to compare its data, also one that begins to answer only later, and waits
+ * for the results.
+ *
+ * @returns the last view, and a sentence for each secondary that could not be made to compare.
+ */
+async function untilReconciled(
+  { client, host }: CommandContext,
+  before: FederationView,
+): Promise<{ readonly after: FederationView; readonly uncompared: readonly string[] }> {
+  host.progress?.describe('Waiting until all datacenters hold the same global data');
+  const comparing = new Set<string>();
+  const missing = ({ members, leading }: FederationView): readonly string[] =>
+    members
+      .map(({ name }) => name)
+      .filter((name) => name !== leading.primary && !comparing.has(name));
+  const errors = new Map<string, string>();
+  const compare = (name: string): Promise<unknown> =>
+    change(client, 'compare', { dc: name }).then(
+      () => comparing.add(name),
+      (error: unknown) => {
+        // A token that lacks the right would fail again and again.
+        if (error instanceof AgentError && silentState(error) === 'refused') throw error;
+        errors.set(name, ignoreRefusal(error));
+      },
+    );
+  for (let after = before, waitedMs = 0; ; waitedMs += LOOK_INTERVAL_MS) {
+    await Promise.all(missing(after).map(compare));
+    after = await lookAround(client);
+    const isDone = isLevel(after) && missing(after).length === 0;
+    if (isDone || isDeserted(after) || waitedMs >= COMPARE_WAIT_MS) {
+      const failed = missing(after).filter((name) => errors.has(name));
+      return {
+        after,
+        uncompared: failed.map((name) => `${name} has not compared its data: ${errors.get(name)}`),
+      };
+    }
+    await host.pause(LOOK_INTERVAL_MS);
+  }
+}
+
+function tell(
+  { flags, say }: CommandContext,
+  after: FederationView,
+  uncompared: readonly string[],
+): void {
+  const all = [...after.members, ...after.foreign, ...after.silent];
+  const isDone = isReconciled(after) && uncompared.length === 0;
+  if (flags.text('format') === 'json') {
+    const outcome = {
+      IsReconciled: isDone,
+      Datacenters: all.map(objectOf),
+      Advice: [...uncompared, ...adviceOf(after)],
+    };
+    say(JSON.stringify(outcome, undefined, 2));
+    return;
+  }
+  const rows = all.map((one) => [
+    one.name,
+    one.primary || '-',
+    String(one.epoch),
+    one.state,
+    one.proofAge === '' ? '-' : `${one.proofAge} ago`,
+    String(one.setAsideCount),
+    one.error || '-',
+  ]);
+  const isAside = all.some(({ setAsideCount }) => setAsideCount > 0);
+  say(
+    [
+      formatTable([COLUMNS, ...rows]),
+      '',
+      ...(uncompared.length > 0 ? uncompared : [outcomeOf(after)]),
+      ...foreignWordsOf(after),
+      ...(isAside ? ['"datacenter set-aside", asked there, lists what was set aside.'] : []),
+    ].join('\n'),
+  );
+}
+
+function outcomeOf(after: FederationView): string {
+  const { primary } = after.leading;
+  if (isReconciled(after)) return `All that answer hold the same as ${primary}.`;
+  if (isDeserted(after))
+    return `This federation has no primary: ${primary} belongs to another one.`;
+  return isLevel(after)
+    ? `The members of this federation hold the same as ${primary}, but there is another federation.`
+    : 'They do not agree yet; "datacenter list" shows the last error of each.';
+}
+
+function objectOf(one: Member): Readonly<Record<string, unknown>> {
+  return {
+    Datacenter: one.name,
+    Primary: one.primary,
+    Epoch: one.epoch,
+    State: one.state,
+    ProofAge: one.proofAge,
+    SetAside: one.setAsideCount,
+    Error: one.error,
+  };
+}

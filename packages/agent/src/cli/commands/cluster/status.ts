@@ -1,0 +1,79 @@
+import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { refuseMore, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import type { ApiClient } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+
+const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
+
+/** A datacenter's row in the status table, and the warnings that fit in no column. */
+interface Standing {
+  readonly row: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** `cluster status`. */
+export const clusterStatus: CliCommand = {
+  usage: '[options]',
+  help: 'Shows the leader of a datacenter, whether its servers are healthy, and how many more of them may fail without a loss of the quorum. The exit code is 1 if a datacenter that is shown is unhealthy or does not answer.',
+  flags: [
+    ...serverFlags,
+    ...booleanFlags({ 'all-datacenters': 'Show every known datacenter.' }),
+    ...valueFlags({ format: 'pretty, or json for tools.' }),
+  ],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const names = flags.isOn('all-datacenters') ? await allDatacenters(client) : [undefined];
+    const standings = await Promise.all(names.map((name) => standingOf(client, name)));
+    if (flags.text('format') === 'json') {
+      const keys = COLUMNS.map((column) => column.replaceAll(' ', ''));
+      const objects = standings.map(({ row, warnings }) => ({
+        ...Object.fromEntries(keys.map((key, at) => [key, row[at]])),
+        Warnings: warnings,
+      }));
+      say(JSON.stringify(objects, undefined, 2));
+    } else {
+      say(formatTable([COLUMNS, ...standings.map(({ row }) => row)]));
+      for (const { row, warnings } of standings) {
+        for (const warning of warnings) say(`Warning: ${row[0]}: ${warning}`);
+      }
+    }
+    return standings.every(({ row }) => row[4] === 'yes') ? 0 : 1;
+  },
+};
+
+async function allDatacenters(client: ApiClient): Promise<readonly string[]> {
+  const answer = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
+  return answer.items().map((name) => name.text());
+}
+
+async function standingOf(client: ApiClient, name: string | undefined): Promise<Standing> {
+  const query = name === undefined ? {} : { dc: name };
+  const ask = async (path: string, accepts: readonly number[] = []): Promise<JsonView> =>
+    new JsonView(await client.json({ path, accepts, query }));
+  try {
+    const [health, federation] = await Promise.all([
+      ask('operator/autopilot/health', [429]),
+      ask('operator/federation'),
+    ]);
+    const servers = health.field('Servers').items();
+    const leader = servers.find((server) => server.field('Leader').isTrue());
+    const row = [
+      federation.field('Datacenter').text(),
+      leader?.field('Name').text() ?? 'none',
+      String(servers.filter((server) => server.field('Voter').isTrue()).length),
+      String(servers.length),
+      health.field('Healthy').isTrue() ? 'yes' : 'no',
+      health.field('FailureTolerance').text(),
+      `${federation.field('Role').text()}, ${federation.field('State').text()}`,
+    ];
+    const warnings = health.field('Warnings').items();
+    return { row, warnings: warnings.map((warning) => warning.text()) };
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    const row = [name ?? '-', 'unknown', '-', '-', 'no', '-', error.detail];
+    return { row, warnings: [] };
+  }
+}

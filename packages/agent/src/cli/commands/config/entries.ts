@@ -1,0 +1,136 @@
+import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { kindNamed } from '../../../features/mesh/config-entries/kinds.js';
+import { attempt, refuseMore, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { readEntryFile } from './entry-text.js';
+
+const kindFlag = valueFlags({ kind: 'Kind of the entry, such as service-defaults.' });
+const nameFlag = valueFlags({ name: 'Name of the entry.' });
+
+function required(flags: FlagValues, name: string): string {
+  const text = flags.text(name) ?? '';
+  if (text !== '') return text;
+  throw new AgentError('INVALID_USAGE', `Must specify the -${name} parameter`);
+}
+
+function pathOf(flags: FlagValues): string {
+  const kind = encodeURIComponent(required(flags, 'kind'));
+  return `config/${kind}/${encodeURIComponent(required(flags, 'name'))}`;
+}
+
+/** `config read`. Source: Consul's command of that name. */
+export const configRead: CliCommand = {
+  usage: '-kind=KIND -name=NAME [options]',
+  help: 'Prints a config entry.',
+  flags: [...serverFlags, ...kindFlag, ...nameFlag],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const path = pathOf(flags);
+    const words = `Error reading config entry ${path.slice('config/'.length)}`;
+    say(JSON.stringify(await attempt(words, client.json({ path })), undefined, 4));
+    return 0;
+  },
+};
+
+/** `config list`. Source: Consul's command of that name. */
+export const configList: CliCommand = {
+  usage: '-kind=KIND [options]',
+  help: 'Lists the names of all entries of a kind.',
+  flags: [...serverFlags, ...kindFlag],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const kind = required(flags, 'kind');
+    const path = `config/${encodeURIComponent(kind)}`;
+    const entries = await view(`Error listing config entries for kind "${kind}"`, client, { path });
+    for (const entry of entries.items()) say(entry.field('Name').text());
+    return 0;
+  },
+};
+
+/** `config write`. Source: Consul's command of that name. */
+export const configWrite: CliCommand = {
+  usage: '[options] FILE',
+  help: 'Writes a config entry from a file in HCL or JSON, or from standard input for "-".',
+  flags: [
+    ...serverFlags,
+    ...booleanFlags({ cas: 'Write it only if it was not changed since -modify-index.' }),
+    ...valueFlags({
+      'modify-index': 'Index that -cas compares with; 0: the entry must not exist.',
+    }),
+  ],
+  async run({ client, flags, host, positionals, say, complain }) {
+    const [path, ...more] = positionals;
+    if (path === undefined || more.length > 0) {
+      throw new AgentError(
+        'INVALID_USAGE',
+        'Must provide exactly one positional argument to specify the config entry to write',
+      );
+    }
+    const entry = await readEntryFile(path, host);
+    const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
+    const call = client.send({ method: 'PUT', path: 'config', query, body: JSON.stringify(entry) });
+    const { body, headers } = await attempt('Error writing config entry', call);
+    const kind = String(entry['Kind'] ?? entry['kind']);
+    const name = `${kind}/${String(entry['Name'] ?? entry['name'] ?? '')}`.replace(/\/$/, '');
+    if (new TextDecoder().decode(body).trim() === 'false') {
+      complain(`Config entry not updated: ${name} was changed meanwhile`);
+      return 1;
+    }
+    say(`Config entry written: ${name}`);
+    const effect = headers['x-konsul-no-effect'];
+    if (effect !== undefined) say(`Note: ${String(effect)}`);
+    return 0;
+  },
+};
+
+/** `config delete`. Source: Consul's command of that name. */
+export const configDelete: CliCommand = {
+  usage: '-kind=KIND -name=NAME [options] | -filename=FILE [options]',
+  help: 'Deletes a config entry.',
+  flags: [
+    ...serverFlags,
+    ...kindFlag,
+    ...nameFlag,
+    ...booleanFlags({ cas: 'Delete it only if it was not changed since -modify-index.' }),
+    ...valueFlags({
+      filename: 'File that defines the entry to delete; an alternative to -kind and -name.',
+      'modify-index': 'Index that -cas compares with.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, positionals, say, complain } = context;
+    refuseMore(positionals, 0);
+    const entry = await entryToDelete(context);
+    const path = `config/${entry.map(encodeURIComponent).join('/')}`;
+    const name = entry.join('/');
+    const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
+    const call = client.json({ method: 'DELETE', path, query });
+    if ((await attempt(`Error deleting config entry ${name}`, call)) === false) {
+      complain(`Config entry not deleted: ${name} was changed meanwhile`);
+      return 1;
+    }
+    say(`Config entry deleted: ${name}`);
+    return 0;
+  },
+};
+
+/** The kind and name of the entry to delete, from the flags or a file. */
+async function entryToDelete({
+  flags,
+  host,
+}: CommandContext): Promise<readonly [kind: string, name: string]> {
+  const path = flags.text('filename');
+  if (path === undefined) return [required(flags, 'kind'), required(flags, 'name')];
+  if (flags.text('kind') !== undefined || flags.text('name') !== undefined) {
+    throw new AgentError('INVALID_USAGE', '-filename takes the place of -kind and -name');
+  }
+  const entry = await readEntryFile(path, host);
+  const kind = entry['Kind'] ?? entry['kind'];
+  if (typeof kind !== 'string') throw new AgentError('INVALID_USAGE', `${path}: must have Kind`);
+  // The name is optional for kinds of entries that allow only one name.
+  const name = entry['Name'] ?? entry['name'] ?? kindNamed(kind.toLowerCase())?.onlyName;
+  if (typeof name === 'string') return [kind, name];
+  throw new AgentError('INVALID_USAGE', `${path}: must have Name`);
+}

@@ -1,0 +1,162 @@
+import { FollowedValue } from '@konsul/discovery';
+import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh';
+import {
+  listenerFields,
+  type ProxyPlan,
+  placeText,
+  planOfRegistration,
+  type RegisteredProxy,
+} from '@konsul/mesh/core';
+import { AgentError } from '../../../errors.js';
+import { attempt, refuseMore } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { meshFlags, meshWorldOf, runUntilSignal } from './mesh-program.js';
+import { proxyFlagOf, proxySettingOf, withPortAdvice } from './port-advice.js';
+import { proxyFlags, wishOf } from './proxy-flags.js';
+import { startProxy, waitForRights } from './start-proxy.js';
+
+/** Time limit for deregistering, so that the proxy can exit even if the agent does not answer. */
+const LEAVE_MS_MAX = 5000;
+
+type World = ReturnType<typeof meshWorldOf>;
+
+/** `connect proxy`. Source: Consul's command of that name. */
+export const connectProxy: CliCommand = {
+  usage: '[options]',
+  help: 'Runs a sidecar proxy, which connects one service with others by mutual TLS. The proxy passes an incoming connection on to its service only if the intentions allow the caller. For each upstream (a service that this service calls), the proxy listens on a local port and forwards the connections. With -sidecar-for or -proxy-id, the settings come from the proxy that is registered with the agent. Otherwise give -service, with -upstream or with -listen and -service-addr.',
+  flags: [...clientFlags, ...meshFlags, ...proxyFlags],
+  async run(context) {
+    refuseMore(context.positionals, 0);
+    const wish = wishOf(context);
+    const world = meshWorldOf(context);
+    await context.client.checkToken();
+    if (context.flags.text('pprof-addr') !== undefined) {
+      context.host.stderr('Warning: -pprof-addr has no effect; use node --cpu-prof instead\n');
+    }
+    if (!(await waitForRights(context, world))) return 0;
+    if (wish.type === 'flags') return await runPlan(context, world, wish.plan, wish.registerId);
+    const id = wish.type === 'proxy' ? wish.id : await sidecarOf(context, wish.id);
+    return await runRegistered(context, world, id);
+  },
+};
+
+/** Runs a proxy as flags describe it. */
+async function runPlan(
+  context: CommandContext,
+  world: World,
+  plan: ProxyPlan,
+  registerId: string | undefined,
+): Promise<number> {
+  const datacenter = await ownDatacenterOf(world);
+  const starting = startProxy(context.host, world, { plan, datacenter });
+  const proxy = await withPortAdvice(starting, (error) => proxyFlagOf(plan, error));
+  if (proxy === undefined) return 0;
+  try {
+    const opened = withPort(plan, proxy.inboundPort);
+    const leave =
+      registerId === undefined ? undefined : await register(context, registerId, opened);
+    context.say(describe(opened));
+    return await runUntilSignal(context, world, proxy, leave);
+  } finally {
+    proxy.stop();
+  }
+}
+
+/** The plan with the port that the system has chosen for `-listen :0`. */
+function withPort(plan: ProxyPlan, port: number | undefined): ProxyPlan {
+  const { inbound } = plan;
+  if (inbound === undefined || port === undefined) return plan;
+  return { ...plan, inbound: { ...inbound, listen: { ...inbound.listen, port } } };
+}
+
+/**
+ * The ID of the one proxy that is registered for a service. As in Consul, the comparison ignores
+ * letter case.
+ */
+async function sidecarOf({ client }: CommandContext, serviceId: string): Promise<string> {
+  const all = await attempt('Failed looking up the proxy', client.json({ path: 'agent/services' }));
+  const ids = Object.values(all as Record<string, RegisteredProxy>)
+    .filter((one) => one.Proxy?.DestinationServiceID?.toLowerCase() === serviceId.toLowerCase())
+    .map(({ ID }) => ID);
+  if (ids[0] !== undefined && ids.length === 1) return ids[0];
+  const text =
+    ids.length === 0
+      ? `No proxy is registered for service ID "${serviceId}" at this agent`
+      : `Several proxies are registered for "${serviceId}": choose one of ${ids.join(', ')} with -proxy-id`;
+  throw new AgentError('INVALID_USAGE', text);
+}
+
+/** Runs a proxy as it is registered, and follows changes of the registration. */
+async function runRegistered(context: CommandContext, world: World, id: string): Promise<number> {
+  const datacenter = await ownDatacenterOf(world);
+  const missing = `No service with ID "${id}" is registered at this agent`;
+  let proxy: SidecarProxy | undefined;
+  let plan = missing as ProxyPlan | string;
+  const apply = (): void => {
+    if (proxy === undefined) return;
+    const next = plan;
+    const applied =
+      typeof next === 'string'
+        ? Promise.reject(new Error(next))
+        : withPortAdvice(proxy.apply(next), (error) => proxySettingOf(next, error));
+    applied.catch((error: unknown) => {
+      world.logger.error('the changed registration could not be applied', { error });
+    });
+  };
+  const registration = new FollowedValue(world, {
+    path: `agent/service/${encodeURIComponent(id)}`,
+    onValue: (text) => {
+      const before = JSON.stringify(plan);
+      plan = text === undefined ? missing : planOfRegistration(JSON.parse(text));
+      if (JSON.stringify(plan) !== before) apply();
+    },
+  });
+  await registration.start();
+  try {
+    const first = plan;
+    if (typeof first === 'string') throw new AgentError('INVALID_USAGE', first);
+    const starting = startProxy(context.host, world, { plan: first, datacenter });
+    proxy = await withPortAdvice(starting, (error) => proxySettingOf(first, error));
+    if (proxy === undefined) return 0;
+    if (plan !== first) apply();
+    context.say(describe(first));
+    return await runUntilSignal(context, world, proxy);
+  } finally {
+    // Stop following the registration: its open blocking query would keep the process running.
+    registration.stop();
+  }
+}
+
+/** Registers the proxy. @returns a function that removes the registration. */
+async function register(
+  { client }: CommandContext,
+  id: string,
+  { service, inbound }: ProxyPlan,
+): Promise<() => Promise<void>> {
+  const local = inbound !== undefined && 'host' in inbound.local ? inbound.local : undefined;
+  const body = JSON.stringify({
+    ...{ ID: id, Name: `${service}-proxy`, Kind: 'connect-proxy' },
+    ...(inbound && listenerFields(inbound.listen)),
+    Proxy: {
+      DestinationServiceName: service,
+      ...(local && { LocalServiceAddress: local.host, LocalServicePort: local.port }),
+    },
+  });
+  const call = client.send({ method: 'PUT', path: 'agent/service/register', body });
+  await attempt('Failed registering the proxy', call);
+  return async () => {
+    const path = `agent/service/deregister/${encodeURIComponent(id)}`;
+    await client.send({ method: 'PUT', path, timeoutMs: LEAVE_MS_MAX });
+  };
+}
+
+function describe({ service, inbound, upstreams }: ProxyPlan): string {
+  const lines = [
+    inbound === undefined
+      ? `${service}: only calls other services`
+      : `${service}: callers connect to ${placeText(inbound.listen)}, the service is at ${placeText(inbound.local)}`,
+    ...upstreams.map(({ service: name, listen }) => `${name}: reached at ${placeText(listen)}`),
+  ];
+  return lines.join('\n');
+}

@@ -1,0 +1,83 @@
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { refuseMore } from '../../attempt.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { isConfirmed } from '../../confirm.js';
+import { type Member, memberOf } from '../cluster/member.js';
+import { changeFlags, standingOf, tell } from './standing.js';
+import { planUnion, type UnionStep } from './union-plan.js';
+import { carryOut, checkSteps, wordsOfSteps } from './union-steps.js';
+
+/** `datacenter federate`. */
+export const datacenterFederate: CliCommand = {
+  usage: '[options] -primary=DATACENTER',
+  help: 'Brings two datacenters into one federation, in which they share global data. If only one of the two belongs to a federation, the other joins it: the joining datacenter takes over the global data, and sets aside its own global items that differ. If -primary and -secondary are the same datacenter, it creates a federation with itself as the only member.',
+  flags: [
+    ...changeFlags,
+    ...valueFlags({
+      primary: 'The datacenter that is the primary.',
+      secondary:
+        'The secondary datacenter, by default that of the agent. If this flag is given and the federation has a different primary, that one hands its role over to -primary.',
+    }),
+  ],
+  async run(context) {
+    try {
+      return await federate(context);
+    } catch (error) {
+      if (!(error instanceof AgentError) || !error.detail.includes('lacks permission')) throw error;
+      const detail = `${error.detail}. Federating takes acl:write and operator:write`;
+      throw new AgentError(error.code, detail, { cause: error });
+    }
+  },
+};
+
+async function federate(context: CommandContext): Promise<number> {
+  const { client, flags, positionals } = context;
+  refuseMore(positionals, 0);
+  const primary = flags.text('primary')?.toLowerCase();
+  if (primary === undefined) throw new AgentError('INVALID_USAGE', '-primary is missing');
+  const own = await standingOf(client);
+  const ownName = own.field('Datacenter').text();
+  const named = flags.text('secondary')?.toLowerCase();
+  const secondary = named ?? ownName;
+  const placeOf = (name: string): string | undefined => (name === ownName ? undefined : name);
+  const before = secondary === ownName ? own : await standingOf(client, secondary);
+  if (before.field('Primary').text() === primary) {
+    tell(context, before);
+    return 0;
+  }
+  const steps = await stepsTo(context, { primary, follower: memberOf(before), placeOf });
+  await checkSteps(context, steps, placeOf);
+  if (!(await isConfirmed(context, await wordsOfSteps(context, steps, placeOf)))) return 2;
+  await carryOut(context, steps, placeOf);
+  tell(context, await standingOf(client, placeOf(secondary)));
+  return 0;
+}
+
+async function stepsTo(
+  { client, flags }: CommandContext,
+  wish: {
+    readonly primary: string;
+    readonly follower: Member;
+    readonly placeOf: (name: string) => string | undefined;
+  },
+): Promise<readonly UnionStep[]> {
+  const { primary, follower, placeOf } = wish;
+  const ask = async (name: string): Promise<Member> =>
+    memberOf(await standingOf(client, placeOf(name)));
+  const leader = primary === follower.name ? follower : await ask(primary);
+  const answering = new Set([leader.name, follower.name]);
+  for (const name of new Set([leader.primary, follower.primary])) {
+    if (name === '' || answering.has(name)) continue;
+    const isThere = await ask(name).then(
+      // Check that the datacenter is still the primary: it is not if it has lost its data.
+      ({ primary: current }) => current === name,
+      () => false,
+    );
+    if (isThere) answering.add(name);
+  }
+  const mustLead = flags.text('secondary') !== undefined;
+  const plan = planUnion({ primary: leader, secondary: follower, answering, mustLead });
+  if (typeof plan !== 'string') return plan;
+  throw new AgentError('INVALID_USAGE', plan);
+}

@@ -1,0 +1,97 @@
+import { formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { refuseMore, view } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import type { ApiClient } from '../../http-client.js';
+import type { JsonView } from '../../json-view.js';
+import { memberOf } from '../cluster/member.js';
+import { type Union, unionsOf } from '../cluster/rival-federations.js';
+import { lastKnownStandingOf, silentState } from './standing.js';
+
+const COLUMNS = ['Datacenter', 'Role', 'State', 'Epoch', 'Lag', 'Proven', 'Last error'];
+
+/** `datacenter list`. */
+export const datacenterList: CliCommand = {
+  usage: '[options]',
+  help: 'Lists the known datacenters with their role in the federation, how far each is behind, and when it was last proven to hold the same global data as the primary.',
+  flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const names = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
+    const federation = await federationOf(client);
+    const known = new Set([...names.items().map((name) => name.text()), ...federation.members]);
+    const answers = await Promise.all([...known].map((name) => ask(client, name)));
+    const standings = answers.flatMap(({ standing }) => standing ?? []);
+    const unions = unionsOf(standings.map(memberOf));
+    const rows = answers.map((answer) => rowOf(answer, federation, unions));
+    if (flags.text('format') === 'json') {
+      const objects = rows.map((row) =>
+        Object.fromEntries(COLUMNS.map((column, at) => [column.replaceAll(' ', ''), row[at]])),
+      );
+      say(JSON.stringify(objects, undefined, 2));
+    } else say(formatTable([COLUMNS, ...rows]));
+    return 0;
+  },
+};
+
+interface Federation {
+  readonly primary: string;
+  readonly members: readonly string[];
+}
+
+/**
+ * The federation as the agent's own datacenter describes it. It also lists lost datacenters, which
+ * gossip may have forgotten since a restart.
+ */
+async function federationOf(client: ApiClient): Promise<Federation> {
+  try {
+    const standing = await lastKnownStandingOf(client);
+    const members = standing.field('Members').items();
+    return {
+      primary: standing.field('Primary').text(),
+      members: members.map((name) => name.text()),
+    };
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    return { primary: '', members: [] };
+  }
+}
+
+/** The state that a datacenter reports, or the reason why there is none. */
+type Answer =
+  | { readonly name: string; readonly standing: JsonView }
+  | { readonly name: string; readonly standing?: undefined; readonly error: AgentError };
+
+async function ask(client: ApiClient, name: string): Promise<Answer> {
+  try {
+    return { name, standing: await lastKnownStandingOf(client, name) };
+  } catch (error) {
+    if (!(error instanceof AgentError)) throw error;
+    return { name, error };
+  }
+}
+
+function rowOf(
+  answer: Answer,
+  { primary, members }: Federation,
+  unions: readonly Union[],
+): readonly string[] {
+  const { name, standing } = answer;
+  if (standing === undefined) {
+    const role = name === primary ? 'primary' : members.includes(name) ? 'secondary' : 'unknown';
+    return [name, role, silentState(answer.error), '-', '-', '-', answer.error.detail];
+  }
+  const ago = standing.field('ProofAge').text();
+  const rivals = unions.filter(({ yielding }) => yielding.includes(name));
+  const errors = [standing.field('LastError').text(), ...rivals.map(({ advice }) => advice)];
+  return [
+    name,
+    standing.field('Role').text(),
+    standing.field('State').text(),
+    standing.field('Epoch').text(),
+    standing.field('Lag').text() || '-',
+    ago === '' ? '-' : `${ago} ago`,
+    errors.filter((error) => error !== '').join('; ') || '-',
+  ];
+}

@@ -1,0 +1,143 @@
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { isConfirmed } from '../../confirm.js';
+import type { JsonView } from '../../json-view.js';
+import { warnOfCutOff } from './cut-off.js';
+import {
+  change,
+  changeFlags,
+  checkChange,
+  membersOf,
+  standingOf,
+  tell,
+  tellAlready,
+} from './standing.js';
+
+/**
+ * The time that the members have to answer. After that, the promotion continues without those that
+ * have not answered, unless `-without=nobody` is given.
+ */
+const ANSWER_WAIT_MS = 3000;
+/** Maximum time to wait until the members' data is merged. */
+const OPEN_WAIT_MS = 60_000;
+const LOOK_INTERVAL_MS = 250;
+
+/** `datacenter promote`. */
+export const datacenterPromote: CliCommand = {
+  usage: '[options] [DATACENTER]',
+  help: 'Makes a datacenter, by default that of the agent, the primary of its federation when the old primary is lost. Before it accepts global writes, the new primary fetches the global data that it lacks from the other datacenters. By default it continues without those that do not answer within 3 s, so writes that only they hold are missing.',
+  flags: [
+    ...changeFlags,
+    ...valueFlags({
+      without:
+        'Datacenters not to wait for: silent (those that do not answer; default), unmerged (also those that cannot send their data) or nobody.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, positionals } = context;
+    const dc = otherThanAsked(positionals, flags.text('datacenter'));
+    const before = await standingOf(client, dc);
+    const own = before.field('Datacenter').text();
+    const primary = before.field('Primary').text();
+    if (primary === '') throw new AgentError('INVALID_USAGE', `${own} belongs to no federation`);
+    if (primary === own && isOpen(before)) {
+      tellAlready(context, before);
+      return 0;
+    }
+    const without = flags.text('without') ?? 'silent';
+    await checkChange(client, 'promote', { dc, epoch: before.field('Epoch').text(), without });
+    if (!(await isConfirmed(context, await planOfPromotion(context, before)))) return 2;
+    const standing = await promote(context, before, { dc, without });
+    tell(context, standing);
+    return isOpen(standing) ? 0 : 1;
+  },
+};
+
+/**
+ * Returns the datacenter that the arguments name. Returns undefined if the default applies, which
+ * is the datacenter in `flag` or else the agent's own.
+ */
+function otherThanAsked(
+  positionals: readonly string[],
+  flag: string | undefined,
+): string | undefined {
+  const [name, ...more] = positionals;
+  if (more.length > 0) throw new AgentError('INVALID_USAGE', 'Name one datacenter');
+  if (name === undefined || flag === undefined) return name?.toLowerCase();
+  if (name.toLowerCase() === flag.toLowerCase()) return undefined;
+  throw new AgentError('INVALID_USAGE', `Name one datacenter, not both ${flag} and ${name}`);
+}
+
+/**
+ * Makes a datacenter the primary.
+ * @returns its state, which may still be `closed` (not yet accepting global writes).
+ */
+export async function promote(
+  context: CommandContext,
+  before: JsonView,
+  { dc, without }: { readonly dc: string | undefined; readonly without: string },
+): Promise<JsonView> {
+  const { client } = context;
+  const epoch = before.field('Epoch').text();
+  let standing = await change(client, 'promote', { dc, epoch, without: 'nobody' });
+  standing = await untilOpen(context, { dc, standing }, ANSWER_WAIT_MS);
+  if (isOpen(standing) || without === 'nobody') return standing;
+  standing = await change(client, 'promote', { dc, epoch, without });
+  return await untilOpen(context, { dc, standing }, OPEN_WAIT_MS);
+}
+
+/** Describes a promotion, and the data that it may lose, for the operator to confirm. */
+export async function planOfPromotion(
+  { client }: Pick<CommandContext, 'client'>,
+  standing: JsonView,
+): Promise<readonly string[]> {
+  const own = standing.field('Datacenter').text();
+  const primary = standing.field('Primary').text();
+  if (primary === own) {
+    return [
+      `${own} is the primary already, but takes no global writes: it goes on without datacenters that are silent.`,
+      'What they alone hold is merged when they return, or set aside there.',
+    ];
+  }
+  const proof = standing.field('ProofAge').text();
+  // Check that the old primary is still in this federation. If it lost its data and created a new
+  // federation, it has nothing to hand over.
+  const mark = standing.field('Federation').text();
+  const isThere = await standingOf(client, primary).then(
+    (other) => other.field('Federation').text() === mark,
+    () => false,
+  );
+  const others = membersOf(standing).filter((name) => name !== own && name !== primary);
+  return [
+    `${own} becomes the primary datacenter in place of ${primary}.`,
+    ...(await warnOfCutOff(client, { primary: own, others })),
+    proof === ''
+      ? `It was not proven equal to ${primary} since its leader was elected.`
+      : `It was last proven equal to ${primary} ${proof} ago; what ${primary} accepted since then may be missing.`,
+    `Whatever ${primary} alone holds is listed there when it returns ("datacenter set-aside").`,
+    `Rights that only ${primary} has revoked are valid until then.`,
+    ...(isThere
+      ? [`${primary} answers: "datacenter switch ${own}" moves the primary without any loss.`]
+      : []),
+  ];
+}
+
+/** Whether a primary accepts global writes, by its reported state. */
+export function isOpen(standing: JsonView): boolean {
+  return standing.field('State').text() === 'open';
+}
+
+async function untilOpen(
+  { client, host }: CommandContext,
+  first: { readonly dc: string | undefined; readonly standing: JsonView },
+  waitMs: number,
+): Promise<JsonView> {
+  host.progress?.describe('Waiting until the new primary accepts global writes');
+  let { standing } = first;
+  for (let waitedMs = 0; !isOpen(standing) && waitedMs < waitMs; waitedMs += LOOK_INTERVAL_MS) {
+    await host.pause(LOOK_INTERVAL_MS);
+    standing = await standingOf(client, first.dc);
+  }
+  return standing;
+}

@@ -1,0 +1,152 @@
+import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt, refuseMore, view } from '../../attempt.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { isConfirmed } from '../../confirm.js';
+import type { JsonView } from '../../json-view.js';
+import { itemName } from './item-name.js';
+import { changeFlags } from './standing.js';
+import { type Fates, newestOf, previewWriteBack, SET_ASIDE_PATH, writeBack } from './write-back.js';
+
+const COLUMNS = ['Index', 'Key', 'Value', 'Reason', 'Set aside'];
+/** Maximum number of characters of a value that the table shows. */
+const CHARACTERS_MAX = 40;
+/** Maximum number of keys that the printed plan lists. */
+const KEYS_SHOWN_MAX = 10;
+
+/** `datacenter set-aside`. */
+export const datacenterSetAside: CliCommand = {
+  usage: '[options]',
+  help: 'Lists the global items that a datacenter set aside: replication replaced or removed them because the primary had another value or none, and kept a copy in this list. For example, a former primary that returns sets aside the writes that it had not replicated. Restore the items that you still need with -write-back, then clear the list with -forget.',
+  flags: [
+    ...changeFlags,
+    ...booleanFlags({
+      forget: 'Delete all listed items. There may be no other copy.',
+      overwrite: 'With -write-back: also replace keys that somebody else has written or deleted.',
+      'write-back':
+        'Write the items back, except keys that somebody else has written or deleted during the split or since, and names that are taken.',
+    }),
+    ...valueFlags({ prefix: 'Only keys with this prefix, for example global/app/.' }),
+  ],
+  async run(context) {
+    const { client, flags, positionals } = context;
+    refuseMore(positionals, 0);
+    const prefix = flags.text('prefix')?.replace(/^\/+/, '') ?? '';
+    if (flags.isOn('forget') && (prefix !== '' || flags.isOn('write-back'))) {
+      const detail = '-forget is about the whole list: it goes with no -prefix and no -write-back';
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    const call = { path: SET_ASIDE_PATH };
+    const listed = await view('Error reading what was set aside', client, call);
+    const items = listed
+      .items()
+      .filter((item) => itemName(item.field('Key').text()).startsWith(prefix))
+      .sort(compareItems);
+    if (flags.isOn('write-back')) return await writeItemsBack(context, items);
+    if (flags.isOn('forget') && items.length > 0) return await forget(context, items);
+    show(context, items);
+    return 0;
+  },
+};
+
+/** Sorts set-aside items by key, and those with the same key by age. */
+function compareItems(one: JsonView, other: JsonView): number {
+  const [a, b] = [one, other].map((item) => item.field('Key').text());
+  if (a === b) return indexOf(one) - indexOf(other);
+  return (a ?? '') < (b ?? '') ? -1 : 1;
+}
+
+function indexOf(item: JsonView): number {
+  return item.field('Index').number() ?? 0;
+}
+
+function show({ flags, say }: CommandContext, items: readonly JsonView[]): void {
+  if (flags.text('format') === 'json') {
+    say(
+      JSON.stringify(
+        items.map((item) => item.raw()),
+        undefined,
+        2,
+      ),
+    );
+  } else if (items.length === 0) say('Nothing was set aside.');
+  else {
+    const rows = items.map(rowOf);
+    const isCut = rows.some(([, , value = '']) => value.endsWith('...'));
+    const hint = 'Long values are cut; -format=json has them whole.';
+    say([formatTable([COLUMNS, ...rows]), ...(isCut ? ['', hint] : [])].join('\n'));
+  }
+}
+
+function rowOf(item: JsonView): readonly string[] {
+  const isDeletion = item.field('IsDeletion').text() === 'true';
+  const value = Buffer.from(item.field('Value').text(), 'base64').toString();
+  const shown = JSON.stringify(value.slice(0, CHARACTERS_MAX));
+  return [
+    item.field('Index').text(),
+    itemName(item.field('Key').text()),
+    isDeletion ? '(deleted)' : value.length > CHARACTERS_MAX ? `${shown}...` : shown,
+    item.field('Reason').text(),
+    item.field('SetAsideAt').text() || '-',
+  ];
+}
+
+async function writeItemsBack(
+  context: CommandContext,
+  items: readonly JsonView[],
+): Promise<number> {
+  const { flags, say } = context;
+  const newest = newestOf(items);
+  const planned = await previewWriteBack(context, newest);
+  const plan = [
+    `To be written again as they were when they were set aside: ${countAndKeys(planned.written)}.`,
+    ...(planned.same.length > 0 ? [`As they were already: ${planned.same.length}.`] : []),
+    ...(planned.changed.length > 0
+      ? [
+          flags.isOn('overwrite')
+            ? `Left alone, because another item has the name or the secret: ${countAndKeys(planned.changed)}.`
+            : `Written, deleted or named alike by somebody else, and left alone without -overwrite: ${countAndKeys(planned.changed)}.`,
+        ]
+      : []),
+  ];
+  if (planned.written.length === 0 && planned.changed.length === 0 && !flags.isOn('yes')) {
+    say('There is nothing to write back.');
+    return 0;
+  }
+  if (!(await isConfirmed(context, plan))) return 2;
+  const done = await writeBack(context, newest);
+  if (flags.text('format') === 'json') {
+    const names = (keys: readonly string[]): readonly string[] => keys.map(itemName);
+    say(JSON.stringify({ Written: names(done.written), Changed: names(done.changed) }));
+  } else say(`Written back: ${done.written.length}. Left alone: ${done.changed.length}.`);
+  return done.changed.length === 0 ? 0 : 1;
+}
+
+async function forget(context: CommandContext, items: readonly JsonView[]): Promise<number> {
+  const { client, flags } = context;
+  const fates: Fates = await previewWriteBack(context, newestOf(items));
+  const lost = [...fates.written, ...fates.changed];
+  const isForTools = flags.text('format') === 'json';
+  if (!isForTools) show(context, items);
+  const plan = [
+    `Items of the list that are forgotten for good: ${items.length}.`,
+    lost.length === 0
+      ? 'Each key holds the same value today.'
+      : `Keys that hold something else today, so that these values are lost: ${countAndKeys(lost)}. -write-back writes them again, -format=json saves them.`,
+  ];
+  if (!(await isConfirmed(context, plan))) return 2;
+  // Print the items as JSON before deleting them: this output will be their only copy.
+  if (isForTools) show(context, items);
+  const last = items.reduce((most, item) => Math.max(most, indexOf(item)), 0);
+  const query = { 'up-to': String(last) };
+  const call = { method: 'DELETE', path: SET_ASIDE_PATH, query } as const;
+  await attempt('Error forgetting what was set aside', client.json(call));
+  return 0;
+}
+
+function countAndKeys(keys: readonly string[]): string {
+  if (keys.length === 0) return '0';
+  const shown = keys.slice(0, KEYS_SHOWN_MAX).map(itemName);
+  const rest = keys.length > shown.length ? `, and ${keys.length - shown.length} more` : '';
+  return `${keys.length} (${shown.join(', ')}${rest})`;
+}

@@ -1,0 +1,173 @@
+import type { FlagSpec } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { LEADERLESS } from '../../../features/global/federation/messages.js';
+import { attempt, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CommandContext } from '../../command.js';
+import { confirmFlags } from '../../confirm.js';
+import type { ApiCall, ApiClient } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+
+const PATH = 'operator/federation';
+
+/** Flags of commands that change the primary or the members of a federation. */
+export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags];
+
+/**
+ * The state of a datacenter in its federation, as reported by its leader. Without a leader, the
+ * request fails. Use this before changes, which also need a leader.
+ */
+export async function standingOf(client: ApiClient, datacenter?: string): Promise<JsonView> {
+  const standing = await lastKnownStandingOf(client, datacenter);
+  if (standing.field('State').text() !== LEADERLESS) return standing;
+  // Ask again with a consistent read, which waits for a leader: an election may be running.
+  return await ask(client, datacenter, { consistent: true });
+}
+
+/**
+ * The state of a datacenter in its federation. Without a leader, the remaining servers report the
+ * last state that they know.
+ */
+export function lastKnownStandingOf(client: ApiClient, datacenter?: string): Promise<JsonView> {
+  return ask(client, datacenter);
+}
+
+async function ask(
+  client: ApiClient,
+  datacenter: string | undefined,
+  more: ApiCall['query'] = {},
+): Promise<JsonView> {
+  const query = datacenter === undefined ? more : { ...more, dc: datacenter };
+  const words = `Error asking ${datacenter ?? 'the datacenter'} how it stands`;
+  return new JsonView(await attempt(words, client.json({ path: PATH, query })));
+}
+
+/** The state to show for a datacenter whose request failed. */
+export function silentState({ detail }: AgentError): 'refused' | 'unready' | 'unreachable' {
+  if (detail.includes('Unexpected response code: 403')) return 'refused';
+  return UNREADY.test(detail) ? 'unready' : 'unreachable';
+}
+
+/** Errors of servers that run but cannot answer yet. */
+const UNREADY = /No cluster leader|has yet to set up access control/;
+
+/**
+ * Query parameters of a change to the federation. `dc` is the datacenter that executes the change;
+ * the default is the agent's datacenter.
+ */
+export type ChangeQuery = Readonly<Record<string, string | undefined>>;
+
+/** Changes the federation. @returns the new state of the datacenter that executed the change. */
+export async function change(
+  client: ApiClient,
+  action: string,
+  query: ChangeQuery = {},
+): Promise<JsonView> {
+  const call = { method: 'PUT', path: `${PATH}/${action}`, query: given(query) } as const;
+  return new JsonView(await attempt(`Error: ${action} was refused`, client.json(call)));
+}
+
+/** Removes undefined parameters: an undefined `dc` would override the flag `-datacenter`. */
+function given(query: ChangeQuery): ChangeQuery {
+  return Object.fromEntries(Object.entries(query).filter(([, text]) => text !== undefined));
+}
+
+/** Matches the errors of older releases, which cannot check a change in advance. */
+const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
+
+/**
+ * Asks the servers whether they would refuse a {@link change}. Changes nothing. If the servers run
+ * an older release without this check, it counts as passed.
+ *
+ * @param isAboutRights ignore every reason except missing rights.
+ * @throws AgentError with the reason.
+ */
+export async function checkChange(
+  client: ApiClient,
+  action: string,
+  query: ChangeQuery = {},
+  isAboutRights: boolean = false,
+): Promise<void> {
+  const words = `Error: ${action} would be refused`;
+  try {
+    const path = `${PATH}/check`;
+    const answer = await view(words, client, { path, query: { ...given(query), action } });
+    const refusal = answer.field('Refusal').text();
+    if (refusal !== '' && !isAboutRights)
+      throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
+  } catch (error) {
+    if (!(error instanceof AgentError) || !UNKNOWN_CHECK.test(error.detail)) throw error;
+  }
+}
+
+/**
+ * The state of the primary. `dc` is the datacenter to send further requests to, or undefined for
+ * the agent's own.
+ */
+export interface PrimaryStanding {
+  readonly dc: string | undefined;
+  readonly standing: JsonView;
+}
+
+/** Asks the primary for its state. Only the primary can hand over its role and remove members. */
+export async function askPrimary(client: ApiClient, own: JsonView): Promise<PrimaryStanding> {
+  const [datacenter, primary] = ['Datacenter', 'Primary'].map((name) => own.field(name).text());
+  if (primary === undefined || primary === '') {
+    throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);
+  }
+  if (primary === datacenter) return { dc: undefined, standing: own };
+  return { dc: primary, standing: await standingOf(client, primary) };
+}
+
+/** Prints the state of the datacenter after the change. */
+export function tell({ flags, say }: CommandContext, standing: JsonView): void {
+  const name = standing.field('Datacenter').text();
+  const role = standing.field('Role').text();
+  const epoch = standing.field('Epoch').text();
+  const state = standing.field('State').text();
+  say(
+    flags.text('format') === 'json'
+      ? JSON.stringify({ Datacenter: name, Role: role, Epoch: Number(epoch), State: state })
+      : `${name} is ${role === 'none' ? 'in no federation' : role}, epoch ${epoch}, ${state}.`,
+  );
+}
+
+/**
+ * Reports that the datacenter is already the primary. This is not an error, since users may repeat
+ * a request.
+ */
+export function tellAlready(context: CommandContext, standing: JsonView): void {
+  if (context.flags.text('format') !== 'json') {
+    context.say(`${standing.field('Primary').text()} is the primary already; nothing was changed.`);
+  }
+  tell(context, standing);
+}
+
+/** The members of the federation. */
+export function membersOf(standing: JsonView): readonly string[] {
+  return standing
+    .field('Members')
+    .items()
+    .map((member) => member.text());
+}
+
+/**
+ * Refuses the name of a datacenter that is no member of the federation. @param standing - the
+ * primary's state.
+ */
+export function requireMember(standing: JsonView, name: string): void {
+  const own = standing.field('Datacenter').text();
+  const others = membersOf(standing).filter((member) => member !== own);
+  if (others.includes(name)) return;
+  const detail = `${name} is no other member of the federation; these are: ${others.join(', ') || 'none'}`;
+  throw new AgentError('INVALID_USAGE', detail);
+}
+
+/** The single datacenter that a command's arguments must name, in lower case. */
+export function namedDatacenter(positionals: readonly string[], what: string): string {
+  const [name, ...more] = positionals;
+  if (name === undefined || more.length > 0) {
+    throw new AgentError('INVALID_USAGE', `Name one datacenter: ${what}`);
+  }
+  return name.toLowerCase();
+}

@@ -1,0 +1,80 @@
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../errors.js';
+import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
+import { refuseMore } from '../attempt.js';
+import { serverFlags } from '../client-flags.js';
+import type { CliCommand } from '../command.js';
+import { JsonView } from '../json-view.js';
+
+/**
+ * The timeout of the request. A running agent answers sooner than this, whatever else is broken.
+ */
+const TIMEOUT_MS = 8500;
+
+/** `explain`. */
+export const explain: CliCommand = {
+  usage: '[options] [DATACENTER | SERVICE | NODE]',
+  help: 'Finds out why a datacenter, a service or a node does not work, and says how to fix it. Without a name, the command examines the datacenter of the agent. It exits with 1 if it finds any fault, even one that does not stop the subject from working.',
+  flags: [...serverFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 1);
+    const [name = ''] = positionals;
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const found = await client
+      .json({ path: `internal/explain/${encodeURIComponent(name)}`, signal })
+      .catch((error: unknown) => withoutAgent(error, signal.aborted));
+    const view = new JsonView(found);
+    if (flags.text('format') === 'json') say(JSON.stringify(found, undefined, 2));
+    else for (const line of linesOf(view)) say(line);
+    return view.field('Causes').items().length === 0 ? 0 : 1;
+  },
+};
+
+/**
+ * Builds the explanation to print if the request to the agent has failed, so that the agent cannot
+ * supply one. Rethrows usage errors and unexpected errors.
+ */
+function withoutAgent(error: unknown, isLate: boolean): unknown {
+  if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
+  const { detail } = error;
+  const cause = causeOf(error, isLate);
+  const subject = cause === 'denied' ? 'the cause' : 'the agent';
+  const words = { Text: causeText({ cause, subject }), Cure: causeTable[cause].cure };
+  const shown = { Cause: cause, Subject: subject, ...words, Evidence: [detail] };
+  return { Name: 'agent', Kinds: ['agent'], Working: false, Causes: [shown] };
+}
+
+function causeOf({ code, detail }: AgentError, isLate: boolean): CauseName {
+  if (isLate) return 'agent-silent';
+  if (code === 'UNREACHABLE')
+    return /connection refused|ENOENT|no such file/.test(detail)
+      ? 'agent-down'
+      : 'agent-unreachable';
+  if (/^Unexpected response code: 40[13]\b/.test(detail)) return 'denied';
+  return /^Unexpected response code: 404\b/.test(detail) ? 'version' : 'agent-unreachable';
+}
+
+function stateOf(view: JsonView): string {
+  if (view.field('Working').isTrue()) return 'works';
+  const causes = view.field('Causes').items();
+  const isHidden = causes.some((one) => /-hidden$/.test(one.field('Cause').text()));
+  return isHidden ? 'cannot be judged with this token' : 'does not work';
+}
+
+function linesOf(view: JsonView): readonly string[] {
+  const causes = view.field('Causes').items();
+  const name = view.field('Name').text();
+  const faults = causes.length === 0 ? ', and no fault was found' : '';
+  return [
+    `${name} ${stateOf(view)}${faults}.`,
+    ...causes.flatMap((cause) => [
+      '',
+      `${cause.field('Text').text()} (${cause.field('Cause').text()}).`,
+      `  Cure: ${cause.field('Cure').text()}`,
+      ...cause
+        .field('Evidence')
+        .items()
+        .map((evidence) => `  Seen: ${evidence.text()}`),
+    ]),
+  ];
+}

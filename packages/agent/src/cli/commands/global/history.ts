@@ -1,0 +1,67 @@
+import { formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import type { JsonView } from '../../json-view.js';
+import {
+  entryArgument,
+  findRevision,
+  KEY_FORMS,
+  readHistory,
+  revisionFlag,
+  valueLine,
+  writerOf,
+} from './revisions.js';
+
+const COLUMNS = ['Revision', 'Written at', 'Accessor', 'From', 'Value'];
+const NOT_RECORDING =
+  'Changes are not recorded. The history needs a federation, and global_data.history = "on" on servers that were upgraded.';
+
+/** `global history`. */
+export const globalHistory: CliCommand = {
+  usage: '[options] KEY',
+  help: `Shows the last values of a global entry, newest first, each with its time and the accessor id of the token that wrote it. The secrets of ACL tokens are hidden; the values of keys are shown. ${KEY_FORMS}`,
+  flags: [
+    ...serverFlags,
+    ...valueFlags({
+      format: 'pretty, or json for tools.',
+      revision: 'Print only the whole value of this revision.',
+    }),
+  ],
+  async run(context) {
+    const { flags, say } = context;
+    const wanted = revisionFlag(context, 'revision');
+    const history = await readHistory(context, entryArgument(context));
+    if (wanted !== undefined) printValue(context, findRevision(history, wanted), wanted);
+    else if (flags.text('format') === 'json') say(JSON.stringify(history.raw(), undefined, 2));
+    else say(tableOf(history.items()));
+    return 0;
+  },
+};
+
+function tableOf(revisions: readonly JsonView[]): string {
+  const rows = revisions.map((revision, place) => [
+    revision.field('Revision').text() + (revision.field('Current').isTrue() ? ' (current)' : ''),
+    revision.field('WrittenAt').text() || '-',
+    writerOf(revision),
+    revision.field('Datacenter').text() || '-',
+    valueLine(revision, revisions[place + 1]),
+  ]);
+  const isCut = rows.some((row) => row.at(-1)?.endsWith('...'));
+  const notes = [
+    ...(isCut ? ['Long values are cut; -revision=N prints a whole one.'] : []),
+    ...(revisions[0]?.field('Recording').isTrue() ? [] : [NOT_RECORDING]),
+  ];
+  return [formatTable([COLUMNS, ...rows]), ...notes].join('\n\n');
+}
+
+function printValue(context: CommandContext, revision: JsonView | undefined, number: number): void {
+  if (revision?.field('State').text() !== 'present') {
+    throw new AgentError('UNEXPECTED_RESPONSE', `The history holds no value of revision ${number}`);
+  }
+  const entry = revision.field('Entry');
+  if (context.flags.text('format') === 'json')
+    context.say(JSON.stringify(revision.raw(), undefined, 2));
+  else if (entry.isPresent()) context.say(JSON.stringify(entry.raw(), undefined, 2));
+  else context.host.stdout(Buffer.from(revision.field('Value').text(), 'base64'));
+}

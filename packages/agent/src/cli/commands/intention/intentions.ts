@@ -1,0 +1,257 @@
+import {
+  booleanFlags,
+  type FlagValues,
+  formatTable,
+  listFlags,
+} from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt, refuseMore, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import type { ApiCall, ApiClient } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+import { readEntryFile } from '../config/entry-text.js';
+
+const EXACT = 'connect/intentions/exact';
+
+/**
+ * The API path and query for an intention. The arguments are either its source and destination, or
+ * its id if it has one.
+ */
+function placeOf(positionals: readonly string[]): Pick<ApiCall, 'path' | 'query'> {
+  const [first = '', destination, ...more] = positionals;
+  if (first === '' || more.length > 0) {
+    throw new AgentError('INVALID_USAGE', 'command requires exactly 1 or 2 arguments');
+  }
+  if (destination === undefined) return { path: `connect/intentions/${encodeURIComponent(first)}` };
+  return { path: EXACT, query: { source: first, destination } };
+}
+
+function endsOf(positionals: readonly string[]): {
+  readonly source: string;
+  readonly destination: string;
+} {
+  const [source, destination, ...more] = positionals;
+  if (source !== undefined && destination !== undefined && more.length === 0) {
+    return { source, destination };
+  }
+  throw new AgentError(
+    'INVALID_USAGE',
+    'command requires exactly two arguments: source and destination',
+  );
+}
+
+function lineOf(intention: JsonView): string {
+  const [source, destination] = ['SourceName', 'DestinationName'].map((name) =>
+    intention.field(name).text(),
+  );
+  return `${source} => ${destination} (${actionOf(intention)})`;
+}
+
+function actionOf(intention: JsonView): string {
+  return intention.field('Action').text() || 'permissions';
+}
+
+function metaOf(flags: FlagValues): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    flags.list('meta').map((pair) => {
+      const at = pair.indexOf('=');
+      if (at > 0) return [pair.slice(0, at), pair.slice(at + 1)];
+      throw new AgentError(
+        'INVALID_USAGE',
+        `-meta must be name=value, got ${JSON.stringify(pair)}`,
+      );
+    }),
+  );
+}
+
+/** `intention create`. Source: Consul's command of that name. */
+export const intentionCreate: CliCommand = {
+  usage: '[options] SRC DST | -file FILE...',
+  help: 'Creates an intention, which allows or denies connections from one service to another; "*" stands for all services.',
+  flags: [
+    ...serverFlags,
+    ...booleanFlags({
+      allow: 'Allow the connections. Default.',
+      deny: 'Deny the connections.',
+      file: 'Read the intentions from files in JSON or HCL, or from standard input for "-".',
+      replace: 'Replace the existing intention for these services.',
+    }),
+    ...listFlags({ meta: 'Metadata to store with the intention, as name=value.' }),
+  ],
+  async run(context) {
+    const { client, flags, say } = context;
+    for (const { name, ends, body } of await readWanted(context)) {
+      if (!flags.isOn('replace') && (await exists(client, ends))) {
+        throw new AgentError(
+          'INVALID_USAGE',
+          `Error creating intention "${name}": there is one already; -replace changes it`,
+        );
+      }
+      const call = { method: 'PUT', path: EXACT, query: ends, body: JSON.stringify(body) } as const;
+      await attempt(`Error creating intention "${name}"`, client.json(call));
+      say(`Created: ${name}`);
+    }
+    return 0;
+  },
+};
+
+/** An intention to create. */
+interface WantedIntention {
+  /** The intention's name in messages. */
+  readonly name: string;
+  readonly ends: ReturnType<typeof endsOf>;
+  readonly body: Readonly<Record<string, unknown>>;
+}
+
+async function readWanted({
+  flags,
+  host,
+  positionals,
+}: CommandContext): Promise<readonly WantedIntention[]> {
+  if (flags.isOn('allow') && flags.isOn('deny')) {
+    throw new AgentError('INVALID_USAGE', 'Only one of -allow or -deny may be specified.');
+  }
+  if (!flags.isOn('file')) {
+    const ends = endsOf(positionals);
+    return [wantedOf(ends, { Action: flags.isOn('deny') ? 'deny' : 'allow', Meta: metaOf(flags) })];
+  }
+  const other = ['allow', 'deny', 'meta'].find((name) => flags.text(name) !== undefined);
+  if (other !== undefined) {
+    throw new AgentError('INVALID_USAGE', `-${other} has no place beside -file: the files say it`);
+  }
+  if (positionals.length === 0) throw new AgentError('INVALID_USAGE', '-file needs a FILE');
+  const wanted: WantedIntention[] = [];
+  for (const path of positionals) {
+    const { SourceName, DestinationName, ...body } = await readEntryFile(path, host);
+    if (typeof SourceName !== 'string' || typeof DestinationName !== 'string') {
+      const detail = `${path}: must have SourceName and DestinationName`;
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    wanted.push(wantedOf({ source: SourceName, destination: DestinationName }, body));
+  }
+  return wanted;
+}
+
+function wantedOf(ends: WantedIntention['ends'], body: WantedIntention['body']): WantedIntention {
+  const action = actionOf(new JsonView(body));
+  return { name: `${ends.source} => ${ends.destination} (${action})`, ends, body };
+}
+
+async function exists(
+  client: ApiClient,
+  query: { readonly source: string; readonly destination: string },
+): Promise<boolean> {
+  const call = client.send({ path: EXACT, query, accepts: [404] });
+  return (await attempt('Error looking up the intention', call)).status === 200;
+}
+
+/** `intention delete`. Source: Consul's command of that name. */
+export const intentionDelete: CliCommand = {
+  usage: '[options] SRC DST | ID',
+  help: 'Deletes the intention for two services.',
+  flags: serverFlags,
+  async run({ client, positionals, say }) {
+    const call = client.json({ method: 'DELETE', ...placeOf(positionals) });
+    await attempt('Error deleting the intention', call);
+    say('Intention deleted.');
+    return 0;
+  },
+};
+
+/** `intention get`. Source: Consul's command of that name. */
+export const intentionGet: CliCommand = {
+  usage: '[options] SRC DST | ID',
+  help: 'Shows the intention for two services.',
+  flags: serverFlags,
+  async run({ client, positionals, say }) {
+    const found = await view('Error reading the intention', client, placeOf(positionals));
+    const rows = [
+      ['Source:', found.field('SourceName').text()],
+      ['Destination:', found.field('DestinationName').text()],
+      ['Action:', actionOf(found)],
+      ['ID:', found.field('ID').text()],
+      ['Description:', found.field('Description').text()],
+      ...found
+        .field('Meta')
+        .entries()
+        .map(([name, value]) => [`Meta[${name}]:`, value.text()]),
+    ];
+    say(formatTable(rows.filter(([, text]) => text !== '')));
+    return 0;
+  },
+};
+
+/** `intention list`. Source: Consul's command of that name. */
+export const intentionList: CliCommand = {
+  usage: '[options]',
+  help: 'Lists the intentions in their order of precedence.',
+  flags: serverFlags,
+  async run({ client, positionals, say }) {
+    refuseMore(positionals, 0);
+    const call = { path: 'connect/intentions' };
+    const all = (await view('Failed to retrieve the intentions list', client, call)).items();
+    if (all.length === 0) {
+      say('There are no intentions.');
+      return 0;
+    }
+    const rows = all.map((one) => [
+      one.field('ID').text(),
+      one.field('SourceName').text(),
+      actionOf(one),
+      one.field('DestinationName').text(),
+      one.field('Precedence').text(),
+    ]);
+    say(formatTable([['ID', 'Source', 'Action', 'Destination', 'Precedence'], ...rows]));
+    return 0;
+  },
+};
+
+/** `intention match`. Source: Consul's command of that name. */
+export const intentionMatch: CliCommand = {
+  usage: '[options] SRC|DST',
+  help: 'Shows the intentions with a service as destination, or as source.',
+  flags: [
+    ...serverFlags,
+    ...booleanFlags({
+      destination: 'Match the service as destination. Default.',
+      source: 'Match the service as source.',
+    }),
+  ],
+  async run({ client, flags, positionals, say }) {
+    const [name = ''] = positionals;
+    refuseMore(positionals, 1);
+    if (name === '') {
+      throw new AgentError('INVALID_USAGE', 'command requires exactly one argument: src or dst');
+    }
+    if (flags.isOn('source') && flags.isOn('destination')) {
+      throw new AgentError(
+        'INVALID_USAGE',
+        'Only one of -source or -destination may be specified.',
+      );
+    }
+    const by = flags.isOn('source') ? 'source' : 'destination';
+    const call = client.json({ path: 'connect/intentions/match', query: { by, name } });
+    const found = new JsonView(await attempt('Error matching the intention', call));
+    for (const [, intentions] of found.entries()) {
+      for (const one of intentions.items()) say(lineOf(one));
+    }
+    return 0;
+  },
+};
+
+/** `intention check`. Source: Consul's command of that name. */
+export const intentionCheck: CliCommand = {
+  usage: '[options] SRC DST',
+  help: 'Tells whether the intentions allow the service SRC to connect to the service DST. The exit code is 0 if they do, 1 if they do not, and 2 after an error.',
+  flags: serverFlags,
+  errorCode: 2,
+  async run({ client, positionals, say }) {
+    const call = { path: 'connect/intentions/check', query: endsOf(positionals) };
+    const isAllowed = (await view('Error checking the connection', client, call))
+      .field('Allowed')
+      .isTrue();
+    say(isAllowed ? 'Allowed' : 'Denied');
+    return isAllowed ? 0 : 1;
+  },
+};

@@ -1,0 +1,36 @@
+import { Buffer } from 'node:buffer';
+import { booleanFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../errors.js';
+import { clientFlags } from '../client-flags.js';
+import type { CliCommand } from '../command.js';
+import { addressesToJoin } from '../join-arguments.js';
+
+/** `join`. Source: Consul's command of that name. */
+export const join: CliCommand = {
+  usage: '[options] ADDRESS...',
+  help: 'Tells a running agent to join the cluster of any of the addresses. An address may be a query to a cloud, such as "provider=aws tag_key=role tag_value=konsul".',
+  flags: [...clientFlags, ...booleanFlags({ wan: 'Join the servers of another datacenter.' })],
+  async run(context) {
+    const { client, flags, say, complain } = context;
+    const addresses = await addressesToJoin(context);
+    let joinedCount = 0;
+    for (const address of addresses) {
+      try {
+        const query = { wan: flags.isOn('wan') ? '1' : undefined };
+        const path = `agent/join/${encodeURIComponent(address)}`;
+        const { body } = await client.send({ method: 'PUT', path, query });
+        if (body.length > 0) complain(`Joined '${address}', but ${Buffer.from(body).toString()}`);
+        joinedCount += 1;
+      } catch (error) {
+        if (!(error instanceof AgentError)) throw error;
+        complain(`Error joining address '${address}': ${error.detail}`);
+      }
+    }
+    if (joinedCount === 0) {
+      complain('Failed to join any nodes.');
+      return 1;
+    }
+    say(`Successfully joined cluster by contacting ${joinedCount} nodes.`);
+    return 0;
+  },
+};

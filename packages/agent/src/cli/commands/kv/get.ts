@@ -1,0 +1,118 @@
+import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CommandContext } from '../../command.js';
+import { type ApiClient, readJson, unexpected } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+import { type ApiKvPair, globalKey, kvPath, readKey, readPair, requireKey } from './pair.js';
+
+const WORDS = 'Error querying Konsul agent';
+const DETAIL_GAP_WIDTH = 6;
+
+/** `kv get`. Source: Consul's command of that name. */
+export const kvGet: CliCommand = {
+  usage: '[options] [KEY_OR_PREFIX]',
+  help: 'Prints the value of a key or, with -recurse, all keys below a prefix with their values. If a single KEY does not exist or may not be read, the command prints global/KEY instead, if that exists; -recurse and -keys have no such fallback.',
+  flags: [
+    ...serverFlags,
+    ...booleanFlags({
+      base64: 'Print the value in base64.',
+      detailed: 'Also print the flags, the indexes and the session of the key.',
+      keys: 'Print keys below the prefix without values.',
+      recurse: 'Print everything below the prefix.',
+    }),
+    ...valueFlags({
+      separator: 'With -keys: list keys only up to this separator, like directories. Default "/".',
+    }),
+  ],
+  async run(context) {
+    const { flags, positionals } = context;
+    const key = readKey(positionals);
+    if (flags.isOn('keys')) return listKeys(context, key);
+    if (flags.isOn('recurse')) return listPairs(context, key);
+    requireKey(key);
+    return getPair(context, key);
+  },
+};
+
+async function getPair(
+  { client, flags, host, say, complain }: CommandContext,
+  key: string,
+): Promise<number> {
+  // First look for a key of this datacenter: it wins over a global key with the same name.
+  const own = await lookUp(client, key);
+  const { entry } = own.entry === undefined ? await lookUp(client, globalKey(key)) : own;
+  if (entry === undefined) {
+    // If both reads are refused, report the refusal for the key that the user asked for. The
+    // refusal for the global key is expected if the token only covers the requested key.
+    if (own.refusal !== undefined) throw own.refusal;
+    complain(`Error! No key exists at: ${key}`);
+    return 1;
+  }
+  if (own.refusal !== undefined) {
+    complain(`Warning: ${key} of this datacenter may not be read; this is the global key`);
+  }
+  const pair = readPair(entry);
+  if (flags.isOn('detailed')) say(detailed(pair, flags.isOn('base64')));
+  else if (flags.isOn('base64')) say(pair.value.toString('base64'));
+  else {
+    // Write the bytes of the value unchanged, since the output may go to another program or a file.
+    host.stdout(pair.value);
+    say('');
+  }
+  return 0;
+}
+
+interface Found {
+  readonly entry?: JsonView | undefined;
+  readonly refusal?: AgentError;
+}
+
+async function lookUp(client: ApiClient, key: string): Promise<Found> {
+  const call = client.send({ path: kvPath(key), accepts: [403, 404] });
+  const response = await attempt(WORDS, call);
+  if (response.status === 404) return {};
+  if (response.status === 403) {
+    const { code, detail } = unexpected(response);
+    return { refusal: new AgentError(code, `${WORDS}: ${detail}`) };
+  }
+  return { entry: new JsonView(readJson(response)).items()[0] };
+}
+
+async function listKeys({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
+  const query = { keys: true as const, separator: flags.text('separator') ?? '/' };
+  const call = client.send({ path: kvPath(prefix), query, accepts: [404] });
+  const response = await attempt(WORDS, call);
+  if (response.status === 404) return 0;
+  for (const key of new JsonView(readJson(response)).items()) say(key.text());
+  return 0;
+}
+
+async function listPairs({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
+  const query = { recurse: true as const };
+  const call = client.send({ path: kvPath(prefix), query, accepts: [404] });
+  const response = await attempt(WORDS, call);
+  const pairs =
+    response.status === 404 ? [] : new JsonView(readJson(response)).items().map(readPair);
+  const isBase64 = flags.isOn('base64');
+  if (flags.isOn('detailed')) {
+    if (pairs.length > 0) say(pairs.map((pair) => detailed(pair, isBase64)).join('\n\n'));
+    return 0;
+  }
+  for (const { key, value } of pairs) say(`${key}:${value.toString(isBase64 ? 'base64' : 'utf8')}`);
+  return 0;
+}
+
+function detailed(pair: ApiKvPair, isBase64: boolean): string {
+  const rows = [
+    ['CreateIndex', pair.createIndex],
+    ['Flags', pair.flags],
+    ['Key', pair.key],
+    ['LockIndex', pair.lockIndex],
+    ['ModifyIndex', pair.modifyIndex],
+    ['Session', pair.session === '' ? '-' : pair.session],
+    ['Value', pair.value.toString(isBase64 ? 'base64' : 'utf8')],
+  ];
+  return formatTable(rows, DETAIL_GAP_WIDTH);
+}

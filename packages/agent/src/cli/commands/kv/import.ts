@@ -1,0 +1,135 @@
+import type { Buffer } from 'node:buffer';
+import { valueFlags } from '@konsul/runtime/command-line';
+import { parseJsonDocument } from '../../../config/json-document.js';
+import { AgentError, isAgentError } from '../../../errors.js';
+import { attempt, refuseMore } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand, CliHost } from '../../command.js';
+import { decodeBase64, readData, textOf } from '../../given-data.js';
+import { JsonView } from '../../json-view.js';
+import { type KeyWrite, KeyWriter } from './key-writer.js';
+import { letterCaseWarning } from './pair.js';
+
+/** `kv import`. Source: Consul's command of that name. */
+export const kvImport: CliCommand = {
+  usage: '[options] DATA',
+  help: 'Writes the keys in the JSON that `kv export` prints. DATA is the JSON itself, @FILE to read it from a file, or - to read it from standard input. The keys are written in their order, in transactions of up to 128 keys. If a key cannot be written, the import stops, and the keys written before it stay.',
+  flags: [...serverFlags, ...valueFlags({ prefix: 'Directory that the keys are put into.' })],
+  async run({ client, flags, host, positionals, say, complain }) {
+    refuseMore(positionals, 1);
+    const [data] = positionals;
+    if (data === undefined) throw new AgentError('INVALID_USAGE', 'Error! Missing DATA argument');
+    const text = textOf(await readData(data, host));
+    if (!/^\s*[[{]/.test(text) && (await isFile(data, host))) {
+      throw unusable(`it is the name of a file; to read the file, write @${data}`);
+    }
+    const prefix = (flags.text('prefix') ?? '').replace(/^\/|\/+$/g, '');
+    const writes = parseEntries(text).map((entry) => ({
+      ...entry,
+      key: prefix === '' ? entry.key : `${prefix}/${entry.key}`,
+    }));
+    const warning = letterCaseWarning(writes.map(({ key }) => key));
+    if (warning !== undefined) complain(warning);
+    await writeAll(writes, new KeyWriter(client), say);
+    return 0;
+  },
+};
+
+async function writeAll(
+  writes: readonly KeyWrite[],
+  writer: KeyWriter,
+  say: (line: string) => void,
+): Promise<void> {
+  const outcomes = writer.outcomes(writes);
+  for (const [doneCount, { key }] of writes.entries()) {
+    try {
+      await attempt(`Error! Failed writing data for key ${key}`, outcomes.next());
+    } catch (error) {
+      if (!isAgentError(error)) throw error;
+      const rest = standing({ doneCount, openCount: writer.openCount, count: writes.length });
+      throw new AgentError(error.code, [error.detail, ...rest].join('\n'), { cause: error });
+    }
+    say(`Imported: ${key}`);
+  }
+}
+
+/**
+ * Returns the lines that report how many keys were imported before a failure, or no lines if there
+ * is nothing to report.
+ */
+function standing(counts: {
+  readonly doneCount: number;
+  readonly openCount: number;
+  readonly count: number;
+}): readonly string[] {
+  const { doneCount, openCount, count } = counts;
+  const done = `Imported before it: ${doneCount} of ${count} keys.`;
+  const open = `Sent together with it: ${openCount - 1}. Either all of these are imported, or none.`;
+  return [...(doneCount > 0 ? [done] : []), ...(openCount > 0 ? [open] : [])];
+}
+
+async function isFile(name: string, host: CliHost): Promise<boolean> {
+  return await host.readFile(name).then(
+    () => true,
+    () => false,
+  );
+}
+
+interface Entry {
+  readonly key: string;
+  readonly flags: string;
+  readonly value: Buffer;
+}
+
+/**
+ * Reads all entries before the first is written, so that an invalid one does not leave a
+ * half-finished import.
+ */
+function parseEntries(text: string): Entry[] {
+  const list = parseJson(text);
+  if (Array.isArray(list)) return list.map((entry, index) => parseEntry(entry, `Entry ${index}`));
+  throw unusable('it must be a list of entries with key, flags and value, as export prints it');
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/"flags":(\s*)(\d{16,})/g, '"flags":$1"$2"'));
+  } catch (cause) {
+    throw unusable(`it is not JSON: ${jsonObjection(text)}`, cause);
+  }
+}
+
+/** Why a text is not valid JSON, with the line of the error. */
+function jsonObjection(text: string): string {
+  try {
+    parseJsonDocument(text);
+    return 'it cannot be read';
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
+function parseEntry(value: unknown, what: string): Entry {
+  const entry = new JsonView(value);
+  const key = fieldText(value, 'key');
+  const data = fieldText(value, 'value');
+  if (key === undefined || key === '') throw unusable(`${what} has no key`);
+  if (/\p{Surrogate}/u.test(key)) {
+    throw unusable(`${what} has a key with half a surrogate pair, which is no character`);
+  }
+  if (data === undefined) throw unusable(`${what} ("${key}") has no value`);
+  const flags = entry.field('flags').text() || '0';
+  if (!/^\d{1,20}$/.test(flags)) throw unusable(`${what} ("${key}") has flags that are no number`);
+  return { key, flags, value: decodeBase64(data, `The value of "${key}"`) };
+}
+
+/** Returns a field of an exported entry, or undefined if it is not a string. */
+function fieldText(value: unknown, field: string): string | undefined {
+  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return undefined;
+  const text = (value as Readonly<Record<string, unknown>>)[field];
+  return typeof text === 'string' ? text : undefined;
+}
+
+function unusable(reason: string, cause?: unknown): AgentError {
+  return new AgentError('INVALID_USAGE', `Cannot unmarshal data: ${reason}`, { cause });
+}

@@ -1,0 +1,97 @@
+import { isAgentError } from '../../../errors.js';
+import type { CliHost } from '../../command.js';
+import type { ApiCall, ApiClient } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+
+const TTL_MS = 15_000;
+/** If the renewal of the session got no answer, it is tried again after this time. */
+const RETRY_MS = 1000;
+const CALL_TIMEOUT_MS = 5000;
+/** Time limit for writes. Servers without a leader report that before this time is up. */
+export const WRITE_TIMEOUT_MS = 10_000;
+
+/** The dependencies of a lock command. `signal` aborts all requests when the command ends. */
+export interface LockWorld {
+  readonly client: ApiClient;
+  readonly host: CliHost;
+  readonly signal: AbortSignal;
+}
+
+/** A session that is renewed until the command ends. */
+export class LockSession {
+  readonly id: string;
+  readonly #world: LockWorld;
+  /**
+   * Resolves when the session is gone, or when renewals have failed for so long that it may have
+   * expired.
+   */
+  readonly ended: Promise<void>;
+
+  private constructor(id: string, world: LockWorld) {
+    this.id = id;
+    this.#world = world;
+    this.ended = this.#renew();
+  }
+
+  static async create(
+    world: LockWorld,
+    { name, isDeletingKeys }: { readonly name: string; readonly isDeletingKeys: boolean },
+  ): Promise<LockSession> {
+    const Behavior = isDeletingKeys ? 'delete' : 'release';
+    const body = JSON.stringify({ Name: name, TTL: `${TTL_MS / 1000}s`, Behavior });
+    const call: ApiCall = {
+      method: 'PUT',
+      path: 'session/create',
+      body,
+      timeoutMs: WRITE_TIMEOUT_MS,
+    };
+    const answer = new JsonView(await world.client.json(call));
+    return new LockSession(answer.field('ID').text(), world);
+  }
+
+  async destroy(): Promise<void> {
+    const path = `session/destroy/${this.id}`;
+    await this.#world.client.send({ method: 'PUT', path, timeoutMs: CALL_TIMEOUT_MS });
+  }
+
+  async #renew(): Promise<void> {
+    const { host, client, signal } = this.#world;
+    let renewedAtMs = host.nowMs();
+    let pauseMs = TTL_MS / 2;
+    while (!signal.aborted) {
+      await host.pause(pauseMs, signal);
+      if (signal.aborted) return;
+      const askedAtMs = host.nowMs();
+      try {
+        await client.send({
+          method: 'PUT',
+          path: `session/renew/${this.id}`,
+          timeoutMs: CALL_TIMEOUT_MS,
+          signal,
+        });
+        renewedAtMs = askedAtMs;
+        pauseMs = TTL_MS / 2;
+      } catch (error) {
+        if (isGone(error) || host.nowMs() >= renewedAtMs + TTL_MS - RETRY_MS) return;
+        pauseMs = RETRY_MS;
+      }
+    }
+  }
+}
+
+function isGone(error: unknown): boolean {
+  return isAgentError(error) && error.detail.startsWith('Unexpected response code: 404');
+}
+
+/** A lock, for one or several holders. */
+export interface Lock {
+  /** Waits until this command holds the lock. @throws AgentError if that can never happen. */
+  acquire(): Promise<void>;
+  /**
+   * Resolves once the lock is lost, or counts as lost because too many reads of it have failed in a
+   * row.
+   */
+  watch(): Promise<void>;
+  /** Releases the lock, and removes its keys if nobody else uses them. */
+  release(): Promise<void>;
+}

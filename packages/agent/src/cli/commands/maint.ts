@@ -1,0 +1,68 @@
+import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../errors.js';
+import { attempt, refuseMore, view } from '../attempt.js';
+import { clientFlags } from '../client-flags.js';
+import type { CliCommand, CommandContext } from '../command.js';
+
+/** Ids of the checks that put a node or service into maintenance. */
+const NODE_CHECK = '_node_maintenance';
+const SERVICE_CHECK = '_service_maintenance:';
+
+/** `maint`. Source: Consul's command of that name. */
+export const maint: CliCommand = {
+  usage: '[options]',
+  help: 'Turns maintenance mode of a node or of one of its services on or off. The mode adds a critical check, so that DNS and queries for healthy instances leave the node or service out. The mode survives a restart of the agent. Without -enable and -disable, the command lists what is in maintenance on this agent.',
+  flags: [
+    ...clientFlags,
+    ...booleanFlags({ enable: 'Begin maintenance.', disable: 'End maintenance.' }),
+    ...valueFlags({
+      reason: 'Human-readable reason; becomes the notes of the check.',
+      service: 'Id of a service instead of the whole node.',
+    }),
+  ],
+  async run(context) {
+    const { client, flags, positionals, say } = context;
+    refuseMore(positionals, 0);
+    const [isEnabled, isDisabled] = [flags.isOn('enable'), flags.isOn('disable')];
+    const [reason, service] = [flags.text('reason'), flags.text('service')];
+    if (isEnabled && isDisabled) throw misuse('Only one of -enable or -disable may be provided');
+    if (!isEnabled && reason !== undefined) {
+      throw misuse('Reason may only be provided with -enable');
+    }
+    if (!isEnabled && !isDisabled) {
+      if (service !== undefined) throw misuse('Service requires either -enable or -disable');
+      return await list(context);
+    }
+    const path =
+      service === undefined
+        ? 'agent/maintenance'
+        : `agent/service/maintenance/${encodeURIComponent(service)}`;
+    const subject = service === undefined ? 'node' : 'service';
+    const query = { enable: String(isEnabled), reason };
+    const words = `Error ${isEnabled ? 'enabling' : 'disabling'} ${subject} maintenance`;
+    await attempt(words, client.send({ method: 'PUT', path, query }));
+    const outcome = isEnabled ? 'enabled' : 'disabled';
+    say(
+      service === undefined
+        ? `Node maintenance is now ${outcome}`
+        : `Service maintenance is now ${outcome} for ${JSON.stringify(service)}`,
+    );
+    return 0;
+  },
+};
+
+async function list({ client, say }: CommandContext): Promise<number> {
+  const checks = await view('Error getting checks', client, { path: 'agent/checks' });
+  for (const [id, check] of checks.entries()) {
+    const isNode = id === NODE_CHECK;
+    if (!isNode && !id.startsWith(SERVICE_CHECK)) continue;
+    const name = check.field(isNode ? 'Node' : 'ServiceID').text();
+    say(isNode ? `Node:\n  Name:   ${name}` : `Service:\n  ID:     ${name}`);
+    say(`  Reason: ${check.field('Notes').text()}\n`);
+  }
+  return 0;
+}
+
+function misuse(detail: string): AgentError {
+  return new AgentError('INVALID_USAGE', detail);
+}

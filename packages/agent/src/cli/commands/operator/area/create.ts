@@ -1,0 +1,39 @@
+import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../../errors.js';
+import { refuseMore, view } from '../../../attempt.js';
+import { serverFlags } from '../../../client-flags.js';
+import type { CliCommand } from '../../../command.js';
+import { namesOf } from './names-of.js';
+
+/** `operator area create`. Source: Consul's command of that name. */
+export const areaCreate: CliCommand = {
+  usage: '[options]',
+  help: 'Creates a network area with another datacenter. Run the command in both datacenters.',
+  flags: [
+    ...serverFlags,
+    ...valueFlags({ 'peer-datacenter': 'The other datacenter.' }),
+    ...listFlags({
+      'retry-join': 'Address of a server of the other datacenter, retried until the join works.',
+      'relay-to':
+        'Datacenter that the other one may reach through this one; * for all. Default: none.',
+    }),
+    ...booleanFlags({ 'use-tls': 'Use TLS in this area. Default: on if the servers have TLS.' }),
+  ],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const peer = flags.text('peer-datacenter') ?? '';
+    if (peer === '') throw new AgentError('INVALID_USAGE', 'Must specify -peer-datacenter');
+    const answer = await view('Error creating area', client, {
+      method: 'POST',
+      path: 'operator/area',
+      body: JSON.stringify({
+        PeerDatacenter: peer,
+        RetryJoin: flags.list('retry-join'),
+        RelayTo: namesOf(flags.list('relay-to')),
+        UseTLS: flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls'),
+      }),
+    });
+    say(`Created area "${answer.field('ID').text()}" with peer datacenter "${peer}"!`);
+    return 0;
+  },
+};

@@ -1,0 +1,44 @@
+import { booleanFlags, listFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../../errors.js';
+import { attempt, refuseMore } from '../../../attempt.js';
+import { serverFlags } from '../../../client-flags.js';
+import type { CliCommand } from '../../../command.js';
+import { areaFlags, areaId, areaPath } from './area-id.js';
+import { namesOf } from './names-of.js';
+
+/** `operator area update`. Source: Consul's command of that name. */
+export const areaUpdate: CliCommand = {
+  usage: '[options]',
+  help: 'Changes a network area: whether it uses TLS, the addresses to join, or the datacenters to which this datacenter relays calls from the other one. Settings without a flag stay as they are.',
+  flags: [
+    ...serverFlags,
+    ...areaFlags,
+    ...booleanFlags({ 'use-tls': 'Use TLS in this area.' }),
+    ...listFlags({
+      'retry-join': 'Address of a server of the other datacenter; replaces the existing addresses.',
+      'relay-to':
+        'Datacenter that the other one may reach through this one; * for all, empty for none. Replaces the existing list.',
+    }),
+  ],
+  async run(context) {
+    refuseMore(context.positionals, 0);
+    const { client, flags, say } = context;
+    const useTls = flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls');
+    const addresses = flags.list('retry-join');
+    const relayTo = namesOf(flags.list('relay-to'));
+    if (useTls === undefined && addresses.length === 0 && relayTo === undefined) {
+      const text = 'Must specify -use-tls=true or -use-tls=false, -retry-join or -relay-to';
+      throw new AgentError('INVALID_USAGE', text);
+    }
+    const id = await areaId(context);
+    const body = JSON.stringify({
+      UseTLS: useTls,
+      RetryJoin: addresses.length === 0 ? undefined : addresses,
+      RelayTo: relayTo,
+    });
+    const call = client.send({ method: 'PUT', path: areaPath(id), body });
+    await attempt('Error updating area', call);
+    say(`Updated area "${id}"`);
+    return 0;
+  },
+};

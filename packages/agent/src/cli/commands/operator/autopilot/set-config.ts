@@ -1,0 +1,74 @@
+import { parseGoDurationMs } from '@konsul/runtime';
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../../errors.js';
+import { attempt, refuseMore, view } from '../../../attempt.js';
+import { serverFlags } from '../../../client-flags.js';
+import type { CliCommand } from '../../../command.js';
+
+/** The setting that each flag changes, and the conversion of its text to JSON. */
+const SETTINGS = {
+  'cleanup-dead-servers': ['CleanupDeadServers', readFlag],
+  'last-contact-threshold': ['LastContactThreshold', readDuration],
+  'max-trailing-logs': ['MaxTrailingLogs', readCount],
+  'min-quorum': ['MinQuorum', readCount],
+  'server-stabilization-time': ['ServerStabilizationTime', readDuration],
+} as const;
+
+function readFlag(text: string, name: string): boolean {
+  if (/^(true|t|1)$/i.test(text)) return true;
+  if (/^(false|f|0)$/i.test(text)) return false;
+  throw new AgentError('INVALID_USAGE', `-${name} must be true or false, not "${text}"`);
+}
+
+function readCount(text: string, name: string): number {
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw new AgentError('INVALID_USAGE', `-${name} must be a whole number, not "${text}"`);
+}
+
+function readDuration(text: string, name: string): string {
+  if (parseGoDurationMs(text) !== undefined) return text;
+  throw new AgentError('INVALID_USAGE', `-${name} must be a duration such as 10s, not "${text}"`);
+}
+
+/** `operator autopilot set-config`. Source: Consul's command of that name. */
+export const setConfig: CliCommand = {
+  usage: '[options]',
+  help: 'Changes the autopilot settings that are given as flags; the others stay.',
+  flags: [
+    ...serverFlags,
+    ...valueFlags({
+      'cleanup-dead-servers': 'Whether dead servers lose their vote: true or false.',
+      'last-contact-threshold':
+        'Longest time without contact to the leader before a server counts as unhealthy, such as 200ms.',
+      'max-trailing-logs': 'How many log entries a healthy server may be behind.',
+      'min-quorum':
+        'Minimum number of voters; dead servers are not removed below it. 0: bootstrap_expect.',
+      'server-stabilization-time':
+        'How long a new server must be healthy before it votes, such as 10s.',
+    }),
+  ],
+  async run({ client, flags, positionals, say }) {
+    refuseMore(positionals, 0);
+    const changes = Object.entries(SETTINGS).flatMap(([name, [field, read]]) => {
+      const text = flags.text(name);
+      return text === undefined ? [] : [[field, read(text, name)] as const];
+    });
+    if (changes.length === 0) {
+      throw new AgentError('INVALID_USAGE', 'Must name a setting, for example -min-quorum=3');
+    }
+    const path = 'operator/autopilot/configuration';
+    const words = 'Error querying Autopilot configuration';
+    const former = await view(words, client, { path });
+    const body = JSON.stringify({ ...former.fields(), ...Object.fromEntries(changes) });
+    // Write only if nobody has changed the settings since they were read, so that no change is
+    // lost.
+    const query = { cas: former.field('ModifyIndex').text() };
+    const call = client.json({ method: 'PUT', path, query, body });
+    if ((await attempt('Error setting Autopilot configuration', call)) !== true) {
+      say('Configuration could not be atomically updated, please try again');
+      return 1;
+    }
+    say('Configuration updated!');
+    return 0;
+  },
+};

@@ -1,0 +1,50 @@
+import { parseGoDuration } from '@konsul/runtime';
+import {
+  booleanFlags,
+  type FlagSpec,
+  type FlagValues,
+  listFlags,
+  valueFlags,
+} from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { refuseMore } from '../../attempt.js';
+
+/** The flags that describe waves. */
+export const scheduleFlags: readonly FlagSpec[] = [
+  ...listFlags({
+    wave: 'Datacenters of the next wave, separated by commas; * is a wildcard. Repeatable. All other datacenters form a last wave.',
+  }),
+  ...valueFlags({ hold: 'How long each wave must be healthy before the next opens. Default 1m.' }),
+  ...booleanFlags({
+    'allow-older':
+      'Proceed even if some datacenters run a release that does not support rollouts. They get the values after the last wave.',
+  }),
+];
+
+/** The flag that chooses the form of the output. */
+export const formatFlag: readonly FlagSpec[] = valueFlags({ format: 'pretty, or json for tools.' });
+
+/** The fields of a request that {@link scheduleFlags} set. */
+export function scheduleOf(flags: FlagValues): Readonly<Record<string, unknown>> {
+  const hold = flags.text('hold')?.trim();
+  if (hold !== undefined && parseGoDuration(hold) === undefined) {
+    const detail = `-hold must be a duration with a unit of ms, s, m or h, such as 30s or 24h, got ${JSON.stringify(hold)}`;
+    throw new AgentError('INVALID_USAGE', detail);
+  }
+  return { Waves: flags.list('wave'), Hold: hold, AllowOlder: flags.isOn('allow-older') };
+}
+
+/** Whether `-format` asks for JSON. Throws if it is neither `json` nor `pretty`. */
+export function wantsJson(flags: FlagValues): boolean {
+  const format = flags.text('format')?.toLowerCase() ?? 'pretty';
+  if (format === 'json' || format === 'pretty') return format === 'json';
+  throw new AgentError('INVALID_USAGE', `-format must be pretty or json, got ${format}`);
+}
+
+/** The API path of a rollout. Its id is the command's only argument. */
+export function rolloutPath(positionals: readonly string[]): string {
+  refuseMore(positionals, 1);
+  const id = positionals[0]?.trim() ?? '';
+  if (id !== '') return `rollout/${encodeURIComponent(id)}`;
+  throw new AgentError('INVALID_USAGE', 'Missing the ID of the rollout; see "rollout list"');
+}

@@ -1,0 +1,58 @@
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import type { CommandContext } from '../../command.js';
+import { type ApiAnswer, readJson } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+import { notesOf, progressOf } from './render.js';
+
+const RETRY_INTERVAL_MS = 1000;
+/** Failures in a row that are tolerated, for example during the election of a leader. */
+const FAILURES_MAX = 30;
+const ROLLED_BACK =
+  'The rollout is rolled back automatically. Do not run "konsul global undo": it would revert the change before this rollout.';
+
+/**
+ * Prints each step of a rollout until it ends.
+ *
+ * @returns the exit code: 0 if the rollout is done, 1 if it was rolled back.
+ */
+export async function follow(
+  context: CommandContext,
+  id: string,
+  tell: (line: string) => void,
+): Promise<number> {
+  context.host.progress?.describe('Waiting for the next step of the rollout');
+  let index: string | undefined;
+  let told = '';
+  for (;;) {
+    const answer = await attempt('Error following the rollout', nextList(context, index));
+    index = String(answer.headers['x-consul-index'] ?? '1');
+    const all = new JsonView(readJson(answer)).items();
+    const rollout = all.find((one) => one.field('ID').text() === id);
+    if (rollout === undefined) {
+      throw new AgentError('UNEXPECTED_RESPONSE', `There is no rollout ${id} in this datacenter`);
+    }
+    const state = rollout.field('State').text();
+    const line = [`Rollout ${id} is ${state} at wave ${progressOf(rollout)}`, ...notesOf(rollout)];
+    if (line.join('; ') !== told) tell(line.join('; '));
+    told = line.join('; ');
+    if (state === 'halted') tell(ROLLED_BACK);
+    if (state !== 'open' && state !== 'paused') return state === 'done' ? 0 : 1;
+  }
+}
+
+/**
+ * Returns the list of rollouts: at once without `index`, otherwise by a blocking query, which is
+ * retried if it fails. Unlike the answer for a single rollout, the list does not contain the
+ * changed values.
+ */
+async function nextList({ client, host }: CommandContext, index?: string): Promise<ApiAnswer> {
+  for (let failures = 1; ; failures += 1) {
+    try {
+      return await client.send({ path: 'rollouts', query: { index } });
+    } catch (error) {
+      if (index === undefined || failures >= FAILURES_MAX) throw error;
+      await host.pause(RETRY_INTERVAL_MS);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import { servicesOfFiles } from './service-files.js';
+
+/** `services deregister`. Source: Consul's command of that name. */
+export const servicesDeregister: CliCommand = {
+  usage: '[options] [FILE...]',
+  help: 'Removes services from the agent: those that the given files define, or the one that -id names. A service that is defined in the configuration files of the agent is registered again at the next reload or restart.',
+  flags: [...serverFlags, ...valueFlags({ id: 'Id of the service.' })],
+  async run({ client, flags, host, positionals, say }) {
+    const id = flags.text('id');
+    if ((id === undefined) === (positionals.length === 0)) {
+      const detail =
+        id === undefined
+          ? 'Service deregistration requires at least one argument or -id.'
+          : 'Service deregistration takes files or -id, not both.';
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    const ids =
+      id === undefined
+        ? (await servicesOfFiles(positionals, host)).map((service) => service.id ?? service.name)
+        : [id];
+    for (const service of ids) {
+      const path = `agent/service/deregister/${encodeURIComponent(service)}`;
+      const words = `Error deregistering service ${JSON.stringify(service)}`;
+      await attempt(words, client.send({ method: 'PUT', path }));
+      say(`Deregistered service: ${service}`);
+    }
+    return 0;
+  },
+};

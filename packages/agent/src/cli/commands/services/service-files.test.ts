@@ -1,0 +1,71 @@
+import { Buffer } from 'node:buffer';
+import { expect, it } from 'vitest';
+import { serviceRegistrationBody } from '../../../features/data/catalog/service-body.js';
+import { decodeJson } from '../../../kit/http/json-decode.js';
+import { FakeHost } from '../../testing/fake-host.js';
+import { registrationOf, servicesOfFiles } from './service-files.js';
+
+it('the API accepts every field that a service file may have', async () => {
+  const host = new FakeHost();
+  host.files['web.hcl'] = `
+    service {
+      id = "web-1"
+      name = "web"
+      tags = ["v1"]
+      port = 80
+      address = "10.0.0.7"
+      token = "t"
+      meta { a = "b" }
+      tagged_addresses { wan { address = "203.0.113.7" port = 81 } }
+      weights { passing = 3 warning = 2 }
+      enable_tag_override = true
+      check {
+        id = "c"
+        name = "answers"
+        http = "https://localhost/health"
+        header { Accept = ["text/plain"] }
+        tls_skip_verify = true
+        interval = "10s"
+        timeout = "500ms"
+        output_max_size = 100
+        failures_before_critical = 3
+        deregister_critical_service_after = "1h30m"
+      }
+      checks = [{ ttl = "30s" }]
+    }`;
+  const [service] = await servicesOfFiles(['web.hcl'], host);
+  if (service === undefined) throw new Error('the file defines a service');
+  const body = decodeJson(
+    Buffer.from(JSON.stringify(registrationOf(service))),
+    serviceRegistrationBody,
+  );
+  expect(body).toMatchObject({
+    token: 't',
+    service: {
+      id: 'web-1',
+      service: 'web',
+      tags: ['v1'],
+      port: 80,
+      address: '10.0.0.7',
+      meta: { a: 'b' },
+      taggedAddresses: { wan: { address: '203.0.113.7', port: 81 } },
+      weights: { passing: 3, warning: 2 },
+      enableTagOverride: true,
+    },
+  });
+  expect(body.checks).toEqual([
+    expect.objectContaining({
+      id: 'c',
+      name: 'answers',
+      http: 'https://localhost/health',
+      header: { Accept: ['text/plain'] },
+      tlsSkipVerify: true,
+      intervalMs: 10_000,
+      timeoutMs: 500,
+      outputBytesMax: 100,
+      failuresBeforeCritical: 3,
+      deregisterCriticalServiceAfterMs: 5_400_000,
+    }),
+    expect.objectContaining({ ttlMs: 30_000 }),
+  ]);
+});

@@ -1,0 +1,66 @@
+import { AgentError } from '../../../errors.js';
+import {
+  ArchiveError,
+  type Image,
+  type OpenArchive,
+  openArchive,
+  openConsulImage,
+  openImage,
+} from '../../../features/operations/snapshots/archive.js';
+import { stateSchema } from '../../../features/state-machine.js';
+import { type SnapshotFailure, SnapshotReader } from '../../../store/snapshot-reader.js';
+import type { State } from '../../../store/state.js';
+import type { CliHost } from '../../command.js';
+
+/**
+ * Reads a snapshot of Konsul. Also returns the bytes of its file. @throws AgentError that names the
+ * error in the file.
+ */
+export async function readImage(
+  host: CliHost,
+  path: string,
+): Promise<{ readonly bytes: Uint8Array; readonly image: Image }> {
+  const bytes = await readBytes(host, path);
+  return { bytes, image: await opened(path, openImage(bytes)) };
+}
+
+/** Reads the state of an image to its end mark, as a restore does. */
+export function readState({ state }: Pick<Image, 'state'>): State | SnapshotFailure {
+  const reader = new SnapshotReader(stateSchema);
+  reader.push(state);
+  return reader.finish();
+}
+
+/** Like {@link readState}. @throws AgentError if the state cannot be restored. */
+export function restorableState(image: Image, path: string): State {
+  const read = readState(image);
+  if (!('message' in read)) return read;
+  const advice = read.code === 'INCOMPLETE' ? '. It is cut off: save a new one' : '';
+  throw new AgentError('INVALID_USAGE', `${path} cannot be restored: ${read.message}${advice}`);
+}
+
+/** Reads a snapshot of Consul. @throws AgentError that names the error in the file. */
+export async function readConsulImage(host: CliHost, path: string): Promise<OpenArchive> {
+  return await opened(path, openConsulImage(await readBytes(host, path)));
+}
+
+/** Reads a snapshot of either program. @throws AgentError that names the error in the file. */
+export async function readArchive(host: CliHost, path: string): Promise<OpenArchive> {
+  return await opened(path, openArchive(await readBytes(host, path)));
+}
+
+async function readBytes(host: CliHost, path: string): Promise<Uint8Array> {
+  return await host.readFile(path).catch((error: unknown) => {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new AgentError('INVALID_USAGE', `${path} cannot be read: ${reason}`);
+  });
+}
+
+async function opened<Opened>(path: string, opening: Promise<Opened>): Promise<Opened> {
+  try {
+    return await opening;
+  } catch (error) {
+    if (!(error instanceof ArchiveError)) throw error;
+    throw new AgentError('INVALID_USAGE', `${path}: ${error.message}`, { cause: error });
+  }
+}

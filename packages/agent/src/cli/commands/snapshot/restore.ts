@@ -1,0 +1,50 @@
+import { booleanFlags } from '@konsul/runtime/command-line';
+import { AgentError, isAgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
+import { clientFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import type { ApiClient } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+import { readImage } from './read-image.js';
+
+/** `snapshot restore`. Source: Consul's command of that name. */
+export const snapshotRestore: CliCommand = {
+  usage: '[options] FILE',
+  help: 'Replaces the replicated state of one datacenter by the state saved in a file. Writes since the file was saved are lost, except that in a federation the global data is merged with that of the other datacenters. A restore never changes which datacenter is the primary.',
+  flags: [
+    ...clientFlags,
+    ...booleanFlags({
+      yes: 'Has no effect: this command never asks for confirmation. Accepted for scripts that always pass it.',
+    }),
+  ],
+  async run({ client, host, flags, positionals, say, complain }) {
+    const [path, ...more] = positionals;
+    if (path === undefined || more.length > 0) {
+      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
+    }
+    const { bytes, image } = await readImage(host, path);
+    const own = flags.text('datacenter') ?? (await datacenterOf(client));
+    const { datacenter } = image.origin;
+    if (own.toLowerCase() !== datacenter && own !== '') {
+      complain(`Warning: ${path} is of datacenter "${datacenter}", and this one is "${own}".`);
+    }
+    const call = { method: 'PUT', path: 'snapshot', body: bytes } as const;
+    await attempt('Error restoring snapshot', client.send(call));
+    say('Restored snapshot');
+    return 0;
+  },
+};
+
+/**
+ * Returns the agent's datacenter. Returns an empty text if the request fails, because that must not
+ * prevent a restore.
+ */
+async function datacenterOf(client: ApiClient): Promise<string> {
+  try {
+    const self = new JsonView(await client.json({ path: 'agent/self' }));
+    return self.field('Config').field('Datacenter').text();
+  } catch (error) {
+    if (isAgentError(error)) return '';
+    throw error;
+  }
+}

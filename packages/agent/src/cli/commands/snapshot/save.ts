@@ -1,0 +1,117 @@
+import { join, parse } from 'node:path';
+import { valueFlags } from '@konsul/runtime/command-line';
+import { AgentError } from '../../../errors.js';
+import { type ArchiveError, openImage } from '../../../features/operations/snapshots/archive.js';
+import { attempt, view } from '../../attempt.js';
+import { serverFlags } from '../../client-flags.js';
+import type { CliCommand } from '../../command.js';
+import type { ApiClient } from '../../http-client.js';
+import { readState } from './read-image.js';
+
+/** `snapshot save`. Source: Consul's command of that name. */
+export const snapshotSave: CliCommand = {
+  usage: '[options] FILE',
+  help: 'Saves the whole replicated state of one datacenter to a file, after reading it to its end as a restore does. Only the owner can read the file, because it contains secrets such as tokens.',
+  flags: [
+    ...serverFlags,
+    ...valueFlags({
+      'append-filename':
+        'Adds facts to the name of the file, before its extension: version, dc, node or status, separated by commas.',
+    }),
+  ],
+  async run({ client, flags, host, positionals, say }) {
+    const [given, ...more] = positionals;
+    if (given === undefined || more.length > 0) {
+      throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
+    }
+    const additions = readAdditions(flags.text('append-filename'));
+    const { body } = await attempt('Error saving snapshot', client.send({ path: 'snapshot' }));
+    const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
+      throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
+    });
+    const read = readState({ state });
+    const failure = 'message' in read ? read : undefined;
+    // The state of a later release is saved, although this program cannot read all of it.
+    if (failure !== undefined && failure.code !== 'FORMAT') {
+      throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${failure.message}`);
+    }
+    // Use the datacenter of the snapshot, which may differ from the agent's.
+    const path =
+      additions.length === 0
+        ? given
+        : await withAdditions(given, additions, { client, datacenter: origin.datacenter });
+    // Only the owner may read the file: it contains every token and the private key of the
+    // certificate authority.
+    await host.writeSecret(path, body, { hasFolder: true }).catch((error: unknown) => {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new AgentError('INVALID_USAGE', `${path} cannot be written: ${reason}`);
+    });
+    say(
+      failure === undefined
+        ? `Saved and verified snapshot to index ${origin.index}`
+        : `Saved snapshot to index ${origin.index}, but could not verify it: ${failure.message}`,
+    );
+    return 0;
+  },
+};
+
+/**
+ * The details that `-append-filename` can add to the file's name, in the order in which they appear
+ * there.
+ */
+const ADDITIONS = ['version', 'dc', 'node', 'status'] as const;
+type Addition = (typeof ADDITIONS)[number];
+
+function readAdditions(text: string | undefined): readonly Addition[] {
+  const wanted = text === undefined ? [] : text.split(',').map((word) => word.trim());
+  const unknown = wanted.find((word) => !ADDITIONS.some((addition) => addition === word));
+  if (unknown === undefined) return ADDITIONS.filter((addition) => wanted.includes(addition));
+  const detail = `-append-filename takes ${ADDITIONS.join(', ')}, not ${JSON.stringify(unknown)}`;
+  throw new AgentError('INVALID_USAGE', detail);
+}
+
+async function withAdditions(
+  path: string,
+  additions: readonly Addition[],
+  { client, datacenter }: { readonly client: ApiClient; readonly datacenter: string },
+): Promise<string> {
+  const isServerNamed = additions.some((addition) => addition !== 'dc');
+  const server = isServerNamed ? await serverOf(client, datacenter) : undefined;
+  const texts: Readonly<Record<Addition, string>> = {
+    version: server?.version ?? '',
+    dc: datacenter,
+    node: server?.node ?? '',
+    status: server?.isLeader === true ? 'leader' : 'follower',
+  };
+  const { dir, name, ext } = parse(path);
+  return join(dir, [name, ...additions.map((addition) => texts[addition])].join('-') + ext);
+}
+
+/** The server whose details the file's name contains. */
+interface SavedServer {
+  readonly node: string;
+  readonly version: string;
+  readonly isLeader: boolean;
+}
+
+/**
+ * Describes the server for the file's name. This is the agent that received the request, unless the
+ * snapshot is from another datacenter. In that case it is that datacenter's leader, which made the
+ * snapshot.
+ */
+async function serverOf(client: ApiClient, datacenter: string): Promise<SavedServer> {
+  const words = 'Error asking what to add to the name of the file';
+  const self = await view(words, client, { path: 'agent/self' });
+  const config = self.field('Config');
+  if (config.field('Datacenter').text() === datacenter) {
+    return {
+      node: config.field('NodeName').text(),
+      version: config.field('KonsulVersion').text() || config.field('Version').text(),
+      isLeader: self.field('Stats').field('consul').field('leader').text() === 'true',
+    };
+  }
+  const there = await view(words, client, { path: 'operator/autopilot/state' });
+  const leader = there.field('Servers').field(there.field('Leader').text());
+  const [node, version] = [leader.field('Name').text(), leader.field('Version').text()];
+  return { node, version, isLeader: true };
+}

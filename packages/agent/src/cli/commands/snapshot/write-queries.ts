@@ -1,0 +1,59 @@
+import { Buffer } from 'node:buffer';
+import type { TakenQuery } from '../../../features/operations/snapshots/consul/takeover.js';
+import { type ApiClient, unexpected } from '../../http-client.js';
+import { JsonView } from '../../json-view.js';
+
+/** The result of importing prepared queries. */
+export interface WrittenQueries {
+  /** The number of imported queries. */
+  readonly count: number;
+  /**
+   * The number of queries that were not sent, because the agent does not support prepared queries.
+   */
+  readonly untriedCount: number;
+  /** Queries that cannot run in this cluster, each with the reason. */
+  readonly problems: readonly string[];
+}
+
+/** The beginning of a server's error text about a query that it cannot use. */
+const INVALID = 'Invalid prepared query: ';
+
+/** Writes the prepared queries of a snapshot. Existing queries with the same names are replaced. */
+export async function writeQueries(
+  client: ApiClient,
+  queries: readonly TakenQuery[],
+): Promise<WrittenQueries> {
+  if (queries.length === 0) return { count: 0, untriedCount: 0, problems: [] };
+  const answer = await client.send({ path: 'query', accepts: [404] });
+  if (answer.status === 404) return { count: 0, untriedCount: queries.length, problems: [] };
+  const known = new JsonView(JSON.parse(Buffer.from(answer.body).toString('utf8'))).items();
+  const problems: string[] = [];
+  for (const { name, body } of queries) {
+    const former = known.find((query) => query.field('Name').text() === name);
+    const reason = await writeOne(client, former?.field('ID').text() ?? '', body);
+    if (reason === undefined) continue;
+    problems.push(`Left out prepared query ${JSON.stringify(name)}: ${reason}`);
+  }
+  return { count: queries.length - problems.length, untriedCount: 0, problems };
+}
+
+/**
+ * Writes one query: creates it if `id` is empty, and otherwise replaces the query with that id.
+ * @returns undefined on success, or the reason if the query can never be imported. Other errors are
+ * thrown, so that the import can be retried.
+ */
+async function writeOne(
+  client: ApiClient,
+  id: string,
+  body: TakenQuery['body'],
+): Promise<string | undefined> {
+  const call = { path: id === '' ? 'query' : `query/${id}`, body: JSON.stringify(body) };
+  const method = id === '' ? 'POST' : 'PUT';
+  const answer = await client.send({ method, ...call, accepts: [400, 500] });
+  if (answer.status === 200) return undefined;
+  const text = Buffer.from(answer.body).toString('utf8').trim();
+  if (answer.status === 400) return text;
+  const at = text.indexOf(INVALID);
+  if (at < 0) throw unexpected(answer);
+  return text.slice(at + INVALID.length);
+}

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { AgentError } from '../errors.js';
+import { FakeHost } from './testing/fake-host.js';
+
+const ROUTE = 'GET /v1/internal/explain/dc2';
+
+test('explain shows each cause with its cure, and exits with 1 if there is one', async () => {
+  const cause = { Cause: 'refused', Text: 's1.dc2 refuses connections', Cure: 'Start it.' };
+  const answer = { Name: 'dc2', Working: false, Causes: [{ ...cause, Evidence: ['port 8300'] }] };
+  const { code, stdout } = await new FakeHost({ [ROUTE]: answer }).run('explain', 'dc2');
+  expect(code).toBe(1);
+  expect(stdout).toBe(`dc2 does not work.
+
+s1.dc2 refuses connections (refused).
+  Cure: Start it.
+  Seen: port 8300
+`);
+  const good = { [ROUTE]: { Name: 'dc2', Working: true, Causes: [] } };
+  expect(await new FakeHost(good).run('explain', 'dc2')).toMatchObject({
+    code: 0,
+    stdout: 'dc2 works, and no fault was found.\n',
+  });
+});
+
+test.each([
+  ['denied', { status: 403, text: "Permission denied: token lacks permission 'operator:read'" }],
+  ['version', { status: 404, text: '' }],
+])('explain names the cause %s if the agent refuses', async (cause, answer) => {
+  const { code, stdout } = await new FakeHost({ [ROUTE]: answer }).run(
+    ...['explain', '-format=json', 'dc2'],
+  );
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout).Causes).toMatchObject([{ Cause: cause, Cure: expect.any(String) }]);
+});
+
+test('explain names the cause if no agent runs', async () => {
+  const host = new FakeHost();
+  const detail =
+    'Get "http://127.0.0.1:8500": dial tcp 127.0.0.1:8500: connect: connection refused';
+  host.http = () => Promise.reject(new AgentError('UNREACHABLE', detail));
+  const { stdout } = await host.run('explain');
+  expect(stdout).toMatch(/^agent does not work\.\n\nthe agent does not run: .*\(agent-down\)/);
+});

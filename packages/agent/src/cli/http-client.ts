@@ -1,0 +1,244 @@
+import { Buffer } from 'node:buffer';
+import type { FlagValues } from '@konsul/runtime/command-line';
+import { AgentError } from '../errors.js';
+import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
+import type { HttpRequest, HttpResponse, HttpTls, HttpTransport } from './http-transport.js';
+import { bareToken, PASTED_ALONG, readToken } from './token-text.js';
+
+/** A call of the HTTP API. */
+export interface ApiCall {
+  readonly method?: HttpRequest['method'];
+  /** The path after `/v1/`. The caller must percent-encode any text that comes from a user. */
+  readonly path: string;
+  /** Query parameters. Undefined ones are left out; `true` gives a name without a value. */
+  readonly query?: Readonly<Record<string, string | true | readonly string[] | undefined>>;
+  readonly body?: Uint8Array | string;
+  /** Send no token, even if flags or environment variables contain one. */
+  readonly isAnonymous?: boolean;
+  /** Statuses besides 200 that do not count as errors. */
+  readonly accepts?: readonly number[];
+  /** The call fails if no data arrives for this long. Default: no limit. */
+  readonly timeoutMs?: number;
+  /**
+   * Receives the body of an answer with status 200 in pieces. The body in the result is then empty.
+   */
+  readonly onData?: (bytes: Uint8Array) => void;
+  /** Aborts the call, which then rejects. */
+  readonly signal?: AbortSignal;
+}
+
+/** An answer with a status that the command accepts. */
+export interface ApiAnswer extends HttpResponse {
+  readonly hidden: HiddenParts;
+}
+
+/** Environment variables, and access to token files. */
+export interface ClientEnvironment {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly readFile: (path: string) => Promise<Uint8Array>;
+  readonly http: HttpTransport;
+  /** Prints warnings. */
+  readonly stderr?: (text: string) => void;
+}
+
+/** Finds `.` and `..` between slashes. The class URL would remove them from a path. */
+const DOTS = /(?:^|\/)\.{1,2}(?:\/|$)/;
+
+/** The error for an answer with a status that the command does not accept. */
+export function unexpected({ status, body }: HttpResponse): AgentError {
+  const text = Buffer.from(body).toString().trim();
+  return new AgentError('UNEXPECTED_RESPONSE', `Unexpected response code: ${status} (${text})`);
+}
+
+/** Sends calls to the agent that flags or environment variables name. */
+export class ApiClient {
+  readonly #flags: FlagValues;
+  readonly #environment: ClientEnvironment;
+  #isEmptinessTold = false;
+  #areHiddenPartsTold = false;
+
+  constructor(flags: FlagValues, environment: ClientEnvironment) {
+    this.#flags = flags;
+    this.#environment = environment;
+  }
+
+  /**
+   * Sends a call.
+   *
+   * @throws AgentError `UNREACHABLE` if there is no answer, or `UNEXPECTED_RESPONSE` if its status
+   * is neither 200 nor in `call.accepts`.
+   */
+  async send(call: ApiCall): Promise<ApiAnswer> {
+    const token = call.isAnonymous === true ? undefined : await this.#token();
+    const auth = this.#setting('http-auth', 'HTTP_AUTH');
+    const url = this.#url(call);
+    const response = await this.#environment.http({
+      method: call.method ?? 'GET',
+      url,
+      socketPath: this.#socketPath(),
+      ...(DOTS.test(call.path) ? { target: this.#target(call.path) + url.search } : {}),
+      headers: {
+        ...(token === undefined ? {} : { 'X-Consul-Token': token }),
+        ...(auth === undefined ? {} : { Authorization: `Basic ${base64(auth)}` }),
+      },
+      body: call.body,
+      tls: this.#tls(),
+      ...(call.timeoutMs === undefined ? {} : { timeoutMs: call.timeoutMs }),
+      ...(call.onData === undefined ? {} : { onData: call.onData }),
+      ...(call.signal === undefined ? {} : { signal: call.signal }),
+    });
+    if (response.status === 200 || call.accepts?.includes(response.status) === true) {
+      const hidden = hiddenParts(response, token);
+      this.#tellOfHiddenParts(call, hidden);
+      return { ...response, hidden };
+    }
+    const error = unexpected(response);
+    if (response.status !== 403 || token === undefined || !PASTED_ALONG.test(token)) throw error;
+    throw new AgentError(error.code, `${error.detail}; the token has quotes or spaces in it`);
+  }
+
+  /**
+   * Reads the token without sending a call, so that an unreadable token file is not mistaken for
+   * an agent that does not answer. @throws AgentError `INVALID_USAGE`.
+   */
+  async checkToken(): Promise<void> {
+    await this.#token().catch((cause: Error) => {
+      if (cause instanceof AgentError) throw cause;
+      const detail = `The token file ${this.#tokenFile()} cannot be read: ${cause.message}`;
+      throw new AgentError('INVALID_USAGE', detail, { cause });
+    });
+  }
+
+  /** Sends a call and reads its JSON answer. @throws the same errors as {@link send}. */
+  async json(call: ApiCall): Promise<unknown> {
+    return readJson(await this.send(call));
+  }
+
+  /**
+   * Warns that access control has, or may have, hidden parts of an answer. The warning is printed
+   * only once, since a command may request many lists, or the same one repeatedly.
+   */
+  #tellOfHiddenParts({ path, query }: ApiCall, hidden: HiddenParts): void {
+    if (this.#areHiddenPartsTold || (hidden === 'unknown' && !asksForList(path, query))) return;
+    const warning = hiddenPartsWarning(hidden);
+    if (warning === undefined) return;
+    this.#areHiddenPartsTold = true;
+    this.#environment.stderr?.(`${warning}\n`);
+  }
+
+  #url(call: ApiCall): URL {
+    const url = new URL(`${this.#base()}/v1/${call.path}`);
+    const common = {
+      dc: this.#flags.text('datacenter'),
+      ns: this.#flags.text('namespace'),
+      partition: this.#flags.text('partition'),
+      stale: this.#flags.isOn('stale') ? (true as const) : undefined,
+    };
+    for (const [name, value] of Object.entries({ ...common, ...call.query })) {
+      if (value === undefined) continue;
+      const texts = value === true ? [''] : typeof value === 'string' ? [value] : value;
+      for (const text of texts) url.searchParams.append(name, text);
+    }
+    return url;
+  }
+
+  /**
+   * Builds the request path as plain text. Used for keys with `.` or `..` between slashes, which
+   * the class URL would remove.
+   */
+  #target(path: string): string {
+    return `${this.#base().replace(/^\w+:\/\/[^/]*/, '')}/v1/${path}`;
+  }
+
+  #address(): string {
+    return this.#setting('http-addr', 'HTTP_ADDR') ?? '127.0.0.1:8500';
+  }
+
+  /** The path of the agent's Unix socket; undefined: the agent is reached over the network. */
+  #socketPath(): string | undefined {
+    return /^unix:(?:\/\/)?(.+)$/i.exec(this.#address())?.[1];
+  }
+
+  #base(): string {
+    if (this.#socketPath() !== undefined) return 'http://localhost';
+    const address = this.#address();
+    const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(address)?.[1]?.toLowerCase() ?? 'http';
+    if (scheme !== 'http' && scheme !== 'https') {
+      const detail = `-http-addr must begin with http://, https:// or unix://, got ${address}`;
+      throw new AgentError('INVALID_USAGE', detail);
+    }
+    const isTls = /^(1|t|true)$/i.test(this.#setting('', 'HTTP_SSL') ?? '');
+    const full = /^https?:\/\//i.test(address)
+      ? address
+      : `${isTls ? 'https' : 'http'}://${address}`;
+    if (!URL.canParse(full)) {
+      throw new AgentError('INVALID_USAGE', `-http-addr must be an address, got ${address}`);
+    }
+    return full.replace(/\/+$/, '');
+  }
+
+  #tls(): HttpTls {
+    return {
+      caFile: this.#setting('ca-file', 'CACERT'),
+      caPath: this.#setting('ca-path', 'CAPATH'),
+      certFile: this.#setting('client-cert', 'CLIENT_CERT'),
+      keyFile: this.#setting('client-key', 'CLIENT_KEY'),
+      serverName: this.#setting('tls-server-name', 'TLS_SERVER_NAME'),
+      isVerified: !/^(0|f|false)$/i.test(this.#setting('', 'HTTP_SSL_VERIFY') ?? ''),
+    };
+  }
+
+  #tokenFile(): string | undefined {
+    return this.#flags.text('token-file') ?? this.#variable('HTTP_TOKEN_FILE');
+  }
+
+  async #token(): Promise<string | undefined> {
+    const file = this.#tokenFile();
+    const flag = this.#flags.text('token');
+    if (flag === undefined && file !== undefined) {
+      const token = readToken(await this.#environment.readFile(file), file);
+      if (token === '' && !this.#isEmptinessTold) {
+        this.#isEmptinessTold = true;
+        this.#environment.stderr?.(`Warning: no token in ${file}; asking without one\n`);
+      }
+      return token;
+    }
+    const given = flag ?? this.#variable('HTTP_TOKEN');
+    return given === undefined ? undefined : bareToken(given, 'the token');
+  }
+
+  #setting(flag: string, variable: string): string | undefined {
+    return this.#flags.text(flag) ?? this.#variable(variable);
+  }
+
+  /**
+   * Reads an environment variable. If it is set under both Konsul's and Consul's name, Konsul's
+   * name wins.
+   */
+  #variable(name: string): string | undefined {
+    const { env } = this.#environment;
+    return env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
+  }
+}
+
+/**
+ * Reads a JSON answer. Large numbers in fields named `Flags` become texts, because JavaScript's
+ * numbers would round them.
+ */
+export function readJson(response: HttpResponse): unknown {
+  const text = Buffer.from(response.body).toString();
+  // This pattern can only match a field name, never the content of a string, because JSON escapes
+  // the quotes inside strings.
+  const exact = text.replace(/"Flags":(\s*)(\d{16,})/g, '"Flags":$1"$2"');
+  try {
+    return text.trim() === '' ? null : JSON.parse(exact);
+  } catch (cause) {
+    throw new AgentError('UNEXPECTED_RESPONSE', 'the agent answered with malformed JSON', {
+      cause,
+    });
+  }
+}
+
+function base64(text: string): string {
+  return Buffer.from(text).toString('base64');
+}

@@ -1,0 +1,71 @@
+import { systemClock } from '@konsul/runtime';
+import type { Agent } from '../agent/agent-options.js';
+import { startAgent } from '../agent/start-agent.js';
+import type { AgentConfig } from '../config/agent-config.js';
+import { guardProcess, type LastGuard } from '../control/last-guard.js';
+import { createServiceManager, ReloadAnswers } from '../control/service-manager.js';
+import { createAgentLogger } from '../telemetry/agent-logger.js';
+import { openLogFile } from '../telemetry/log-file.js';
+import type { RunningAgent } from './command.js';
+
+/** Starts the agent of this process. It logs to standard output and to the configured places. */
+export async function startProcessAgent(
+  config: AgentConfig,
+  loadConfig: () => Promise<AgentConfig>,
+): Promise<RunningAgent> {
+  const logFile = await openLogFile(config, {
+    clock: systemClock,
+    onFailure: (text) => void process.stderr.write(`${text}\n`),
+  });
+  const logger = createAgentLogger({
+    clock: systemClock,
+    level: config.logLevel,
+    isJson: config.logJson,
+    write: (line) => {
+      process.stdout.write(line);
+      logFile?.write(line);
+    },
+  });
+  for (const warning of config.warnings) logger.warn(warning);
+  const tellPhase = createServiceManager({ env: process.env, logger });
+  const answers = new ReloadAnswers(tellPhase ?? (() => undefined));
+  const { onPhase } = answers;
+  // Install the handler for unexpected errors before the agent starts: health checks saved before a
+  // restart already run during the startup.
+  const guard = guardProcess({ source: process, logger, clock: systemClock });
+  try {
+    return guarded(await startAgent(config, { logger, loadConfig, onPhase }), guard, answers);
+  } catch (error) {
+    guard.release();
+    throw error;
+  }
+}
+
+/** The time that the process may continue after its agent has stopped. */
+const AFTERLIFE_MS = 3000;
+
+/** Ends the process soon, even if an open socket or a child process would keep it alive. */
+function endProcessSoon(): void {
+  setTimeout(() => process.exit(), AFTERLIFE_MS).unref();
+}
+
+function guarded(agent: Agent, guard: LastGuard, answers: ReloadAnswers): RunningAgent {
+  const endBroken = async (): Promise<number> => {
+    await guard.broken;
+    await agent.stop();
+    return 1;
+  };
+  const end = (): void => {
+    guard.release();
+    endProcessSoon();
+  };
+  void agent.stopped.then(endProcessSoon);
+  return {
+    nodeId: agent.nodeId,
+    isGossipEncrypted: agent.isGossipEncrypted,
+    stopped: Promise.race([agent.stopped, endBroken()]),
+    leave: () => agent.leave().finally(end),
+    stop: () => agent.stop().finally(end),
+    reload: (load) => answers.answer(async () => await agent.reload(await load())),
+  };
+}

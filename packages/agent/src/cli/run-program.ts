@@ -1,0 +1,64 @@
+import { spawn } from 'node:child_process';
+import { constants } from 'node:os';
+import { startReason } from '@konsul/runtime';
+import type { ProcessSignal } from '@konsul/runtime/command-line';
+import { hasProcessGroups, signalGroup } from '../outgoing/process-group.js';
+
+/** A program to start. Its output appears with that of the command. */
+export interface ProgramCall {
+  /** The program and its arguments. */
+  readonly command: readonly string[];
+  /** Environment variables in addition to those of the command. */
+  readonly env: Readonly<Record<string, string>>;
+  /**
+   * The text to write to the program's standard input. If absent, the program inherits the
+   * command's input.
+   */
+  readonly input?: string;
+  /**
+   * Run the program in a process group of its own. Then the command can send signals to all its
+   * child processes, and Ctrl-C does not reach them directly. Windows has no process groups: there
+   * every signal kills the program alone.
+   */
+  readonly isGroup?: boolean;
+}
+
+/** A running program. */
+export interface RunningProgram {
+  /**
+   * The program's exit code, or 128 plus the signal's number. Rejects if the program could not be
+   * started.
+   */
+  readonly ended: Promise<number>;
+  kill(signal: ProcessSignal | 'SIGKILL'): void;
+}
+
+/** Starts a program on this machine. */
+export function runProgram({ command, env, input, isGroup = false }: ProgramCall): RunningProgram {
+  const [program = '', ...parameters] = command;
+  const child = spawn(program, parameters, {
+    detached: isGroup && hasProcessGroups(),
+    env: { ...process.env, ...env },
+    stdio: [input === undefined ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+  });
+  // Ignore this error: a program need not read its input.
+  child.stdin?.on('error', () => undefined);
+  child.stdin?.end(input);
+  return {
+    ended: new Promise((resolve, reject) => {
+      child.once('error', (error) =>
+        reject(new Error(startReason(program, error), { cause: error })),
+      );
+      child.once('close', (exitCode, signal) => resolve(exitCode ?? signalCode(signal)));
+    }),
+    kill(signal) {
+      if (isGroup) signalGroup(child, signal);
+      else child.kill(signal);
+    },
+  };
+}
+
+function signalCode(signal: NodeJS.Signals | null): number {
+  const number = signal === null ? 0 : constants.signals[signal];
+  return 128 + number;
+}

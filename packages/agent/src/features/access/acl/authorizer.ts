@@ -1,0 +1,165 @@
+import { levelOf } from '@konsul/replicator/core';
+import type { AclDemand, AclResource, AclVerdict } from '../../../request/access-rule.js';
+import type { Authorizer } from '../../../request/authorizer.js';
+import { RequestError } from '../../../request/request-error.js';
+import { type State, treeOf } from '../../../store/state.js';
+import { otherPrimary, roleOf } from '../../global/federation/table.js';
+import { bearerOf, verdictFrom } from './bearer-verdict.js';
+import { anonymousToken } from './built-in.js';
+import { hasAllLinks, rulesOfToken, watchRulesOf } from './caller-rules.js';
+import { tokensOf } from './lookup.js';
+import { type AclToken, isExpired } from './model.js';
+import { bootstrapTable, policyTable } from './table.js';
+
+/** Options of {@link aclAuthorizer}. */
+export interface AclAuthorizerOptions {
+  readonly datacenter: string;
+  /**
+   * The decision about a request that no rule matches. Rights over access control itself always
+   * need a rule.
+   */
+  readonly defaultPolicy: 'allow' | 'deny';
+  /** Whether callers need a `list` rule to list keys. Default false. */
+  readonly isListingGuarded?: boolean;
+  /** The current replicated state. */
+  state(): State;
+  /** The time in milliseconds since 1970, to judge whether tokens have expired. */
+  wallMs(): number;
+  /**
+   * Returns the reason why global tokens cannot reach this datacenter yet, for use in an error
+   * message, or undefined if no reason is known.
+   */
+  hindrance?(): string | undefined;
+  /**
+   * Whether a secret is that of the token which may set up a secondary datacenter until the primary's
+   * tokens have arrived. They come over a link, and creating that link needs a token.
+   */
+  isSetupSecret?(secretId: string): boolean;
+}
+
+/** Token values that had a built-in meaning in early Consul versions; they are refused. */
+const ROOT_WORDS: ReadonlySet<string> = new Set(['allow', 'deny', 'manage']);
+
+/** Decides what a token may do, from the tokens, policies and roles in the replicated state. */
+export function aclAuthorizer(options: AclAuthorizerOptions): Authorizer {
+  const { isListingGuarded = false } = options;
+  return {
+    tokenAbroad(secretId) {
+      const token = tokensOf(options.state()).bySecret(secretId);
+      return token?.isLocal === true ? '' : secretId;
+    },
+    watchRights(secretId, watch) {
+      const state = options.state();
+      const token = tokensOf(state, watch).bySecret(secretId || anonymousToken.secretId);
+      // The rights of the setup token end without a change to that token.
+      if (isSetupToken(options, secretId)) return 0;
+      if (token === undefined) return Infinity;
+      watchRulesOf(state, token, watch);
+      return token.expirationTimeMs || Infinity;
+    },
+    verdictOf(secretId) {
+      if (isSetupToken(options, secretId)) return setupVerdict(notReady(options));
+      const state = options.state();
+      const token = findToken(options, secretId);
+      const { datacenter, defaultPolicy } = options;
+      const bearer = bearerOf(token);
+      const verdictIn = (place: string, shown: AclToken): AclVerdict =>
+        verdictFrom({ rules: rulesOfToken(state, shown, place), defaultPolicy, bearer });
+      const may = Object.assign(verdictIn(datacenter, token), { isListingGuarded });
+      const primary = otherPrimary(state, datacenter);
+      if (primary === undefined) return may;
+      const globally = (): AclVerdict => {
+        // The primary datacenter does not know local tokens, so it treats their callers as
+        // anonymous.
+        const shown = token.isLocal ? findToken(options, '') : token;
+        const reason = token.isLocal
+          ? `This token is local to "${datacenter}"; global data needs a global one`
+          : `For global data only those rights count that the token has in "${primary}", the primary datacenter`;
+        const reasonAgainst = (demand: AclDemand): string | undefined =>
+          may(demand) ? reason : undefined;
+        return Object.assign(verdictIn(primary, shown), { isListingGuarded, reasonAgainst });
+      };
+      return Object.assign(may, { globally });
+    },
+  };
+}
+
+/**
+ * A stand-in for the anonymous token. It is used until the first leader has created the real one.
+ */
+export const nobody: AclToken = { ...anonymousToken, createIndex: 0, modifyIndex: 0 };
+
+function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
+  const state = options.state();
+  if (ROOT_WORDS.has(secretId)) {
+    throw new RequestError('DENIED', 'Permission denied: Cannot resolve root ACL');
+  }
+  const secret = secretId === '' ? anonymousToken.secretId : secretId;
+  const token = wholeToken(options, secret);
+  if (token !== undefined && !isExpired(token, options.wallMs())) return token;
+  // Callers without a token keep the rules that exist, since `nobody` would drop denials, too.
+  if (secret === anonymousToken.secretId) return tokensOf(state).bySecret(secret) ?? nobody;
+  if (token === undefined && isAwaitingTokens(state, options.datacenter)) throw notReady(options);
+  const isBegun = treeOf(state, bootstrapTable).size > 0;
+  const before =
+    'ACL system must be bootstrapped before making any requests that require authorization: ';
+  throw new RequestError('DENIED', `${isBegun ? '' : before}ACL not found`);
+}
+
+/**
+ * Whether a datacenter may still lack tokens that are valid: its leader has not created the first
+ * ones, or it has not finished its first copy of the primary's global data.
+ */
+export function isAwaitingTokens(state: State, datacenter: string): boolean {
+  if (treeOf(state, policyTable).size === 0) return true;
+  return otherPrimary(state, datacenter) !== undefined && levelOf(roleOf(state).line) === undefined;
+}
+
+/**
+ * Finds a token by its secret. During the first copy, a token counts only once its roles and policies
+ * have arrived, too: without them it would lack rights, or a denial.
+ */
+function wholeToken(options: AclAuthorizerOptions, secretId: string): AclToken | undefined {
+  const state = options.state();
+  const token = tokensOf(state).bySecret(secretId);
+  if (token === undefined || !isAwaitingTokens(state, options.datacenter)) return token;
+  return hasAllLinks(state, token) ? token : undefined;
+}
+
+function notReady({ hindrance }: AclAuthorizerOptions): RequestError {
+  const reason = hindrance?.();
+  const text = 'the leader has yet to set up access control';
+  return new RequestError('NOT_READY', reason === undefined ? text : `${text}: ${reason}`);
+}
+
+function isSetupToken(options: AclAuthorizerOptions, secretId: string): boolean {
+  return (
+    isAwaitingTokens(options.state(), options.datacenter) &&
+    wholeToken(options, secretId) === undefined &&
+    options.isSetupSecret?.(secretId) === true
+  );
+}
+
+/** The most that the setup token may do. `acl:write` is the right to restore a backup. */
+const SETUP_ACCESS: Readonly<Partial<Record<AclResource, 'read' | 'write'>>> = {
+  acl: 'write',
+  agent: 'write',
+  keyring: 'write',
+  operator: 'write',
+  node: 'read',
+  service: 'read',
+};
+
+/**
+ * The rights of the setup token. All other requests fail with `error`, so that they are repeated
+ * later: a read would miss the global data, and a write of global data would keep the datacenter
+ * from joining its federation.
+ */
+function setupVerdict(error: RequestError): AclVerdict {
+  const requireTokens = (): never => {
+    throw error;
+  };
+  const may = ({ resource, access }: AclDemand): boolean =>
+    [access, 'write'].includes(SETUP_ACCESS[resource] ?? '') || requireTokens();
+  return Object.assign(may, { bearer: { accessorId: '', isAnonymous: false }, requireTokens });
+}

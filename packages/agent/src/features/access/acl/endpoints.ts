@@ -1,0 +1,226 @@
+import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { openRule } from '../../../request/access-rule.js';
+import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
+import type { Codec } from '../../../store/codec.js';
+import {
+  count,
+  flag,
+  listCodec,
+  maybeDecimal,
+  messageCodec,
+  text,
+} from '../../../store/message.js';
+import { listValues } from '../../../store/read-table.js';
+import { type Sifted, sift } from '../../../store/sifted.js';
+import { type State, tablesIndex } from '../../../store/state.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import type { FederationReport } from '../../global/federation/messages.js';
+import { anybody, reader, tokenReader } from './access-rules.js';
+import { type BootstrapResult, bootstrapResultCodec } from './bootstrap-commands.js';
+import { hiddenTarget, type LinkKind } from './hidden-links.js';
+import { policiesOf, rolesOf, tokensOf } from './lookup.js';
+import type { AclLink, AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
+import { policyTable, roleTable, tokenDefinitionCodec, tokenTable } from './table.js';
+import type { AccessorInput } from './token-commands.js';
+
+/** The request for a policy or role by its id, or by its name if the id is empty. */
+export interface AclQuery {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** Codec of {@link AclQuery}. */
+export const queryCodec: Codec<AclQuery> = messageCodec({ id: text(1), name: text(2) });
+const policiesCodec = listCodec(policyTable.record);
+const rolesCodec = listCodec(roleTable.record);
+const tokensCodec = listCodec(tokenTable.record);
+
+/** One policy, as a list of one or none. */
+export const policyGet: ReadEndpoint<AclQuery, readonly AclPolicy[]> = {
+  name: 'ACL.PolicyRead',
+  kind: 'read',
+  rule: reader,
+  request: queryCodec,
+  response: policiesCodec,
+  read(state, { id, name }, watch) {
+    const policies = policiesOf(state, watch);
+    const found = id === '' ? policies.byName(name) : policies.byId(id);
+    return { index: tablesIndex(state, policyTable), value: found === undefined ? [] : [found] };
+  },
+};
+
+/** Lists all policies, sorted by id. The request's fields are ignored. */
+export const policyList: ReadEndpoint<AclQuery, readonly AclPolicy[], Sifted<AclPolicy>> = {
+  name: 'ACL.PolicyList',
+  kind: 'read',
+  rule: reader,
+  request: queryCodec,
+  response: policiesCodec,
+  read: (state, _request, watch) => listValues(state, policyTable, watch),
+};
+
+/** One role, as a list of one or none. */
+export const roleGet: ReadEndpoint<AclQuery, readonly AclRole[]> = {
+  name: 'ACL.RoleRead',
+  kind: 'read',
+  rule: reader,
+  request: queryCodec,
+  response: rolesCodec,
+  read(state, { id, name }, watch) {
+    const roles = rolesOf(state, watch);
+    const found = id === '' ? roles.byName(name) : roles.byId(id);
+    const naming = namesOf(state, watch);
+    return {
+      index: tablesIndex(state, roleTable, policyTable),
+      value: found === undefined ? [] : [naming.role(found)],
+    };
+  },
+};
+
+/** Lists all roles, sorted by id. The request's fields are ignored. */
+export const roleList: ReadEndpoint<AclQuery, readonly AclRole[], Sifted<AclRole>> = {
+  name: 'ACL.RoleList',
+  kind: 'read',
+  rule: reader,
+  request: queryCodec,
+  response: rolesCodec,
+  read(state, _request, watch) {
+    const roles = listValues(state, roleTable, watch).value;
+    const value = sift(roles, namesOf(state, watch).role);
+    return { index: tablesIndex(state, roleTable, policyTable), value };
+  },
+};
+
+/** One token by its accessor, as a list of one or none. */
+export const tokenGet: ReadEndpoint<AccessorInput, readonly AclToken[]> = {
+  name: 'ACL.TokenRead',
+  kind: 'read',
+  rule: tokenReader,
+  request: messageCodec<AccessorInput>({ accessorId: text(1) }),
+  response: tokensCodec,
+  read(state, { accessorId }, watch) {
+    return oneToken(state, tokensOf(state, watch).byAccessor(accessorId), watch);
+  },
+};
+
+/** The request for the caller's own token. */
+export interface SecretInput {
+  readonly secretId: string;
+}
+
+/**
+ * Finds a token by its secret, as a list of one or none. Any caller who knows the secret may read
+ * its token.
+ */
+export const tokenSelf: ReadEndpoint<SecretInput, readonly AclToken[]> = {
+  name: 'ACL.TokenSelf',
+  kind: 'read',
+  rule: anybody,
+  request: messageCodec<SecretInput>({ secretId: text(1) }),
+  response: tokensCodec,
+  read(state, { secretId }, watch) {
+    return oneToken(state, tokensOf(state, watch).bySecret(secretId), watch);
+  },
+};
+
+/** Lists all local and global tokens. The request's fields are ignored. */
+export const tokenList: ReadEndpoint<AclQuery, readonly AclToken[], Sifted<AclToken>> = {
+  name: 'ACL.TokenList',
+  kind: 'read',
+  rule: tokenReader,
+  request: queryCodec,
+  response: tokensCodec,
+  read(state, _request, watch) {
+    const tokens = listValues(state, tokenTable, watch).value;
+    const value = sift(tokens, namesOf(state, watch).token);
+    return { index: tablesIndex(state, tokenTable, roleTable, policyTable), value };
+  },
+};
+
+function oneToken(
+  state: State,
+  found: AclToken | undefined,
+  watch: WatchSet,
+): { readonly index: number; readonly value: readonly AclToken[] } {
+  const naming = namesOf(state, watch);
+  const index = tablesIndex(state, tokenTable, roleTable, policyTable);
+  return { index, value: found === undefined ? [] : [naming.token(found)] };
+}
+
+/**
+ * Fills in the current names of linked policies and roles, and drops links to deleted ones. A link
+ * stays while a rollout of the deletion is under way, so that a client which writes back what it has
+ * read does not remove it.
+ */
+export function namesOf(
+  state: State,
+  watch: WatchSet,
+): { role(role: AclRole): AclRole; token(token: AclToken): AclToken } {
+  // Watch all policies and all roles, since any of them may be renamed. They change rarely, so this
+  // wakes few queries.
+  listValues(state, policyTable, watch);
+  listValues(state, roleTable, watch);
+  const name = (links: readonly AclLink[], kind: LinkKind): readonly AclLink[] =>
+    links.flatMap(({ id }) => {
+      const things = kind === 'policy' ? policiesOf(state) : rolesOf(state);
+      const found = things.byId(id) ?? hiddenTarget(state, kind, id);
+      return found === undefined ? [] : [{ id, name: found.name }];
+    });
+  const policies = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'policy');
+  const roles = (links: readonly AclLink[]): readonly AclLink[] => name(links, 'role');
+  return {
+    role: (role) => ({ ...role, policies: policies(role.policies) }),
+    token: (token) => ({
+      ...token,
+      policies: policies(token.policies),
+      roles: roles(token.roles),
+    }),
+  };
+}
+
+/** Makes the first management token. Only the leader can read the reset file that allows another. */
+export const aclBootstrap: ServerEndpoint<TokenDefinition, BootstrapResult> = {
+  name: 'ACL.BootstrapTokens',
+  kind: 'server',
+  rule: anybody,
+  request: tokenDefinitionCodec,
+  response: bootstrapResultCodec,
+  isLeaderOnly: true,
+  isRepeatable: false,
+};
+
+/** How much of the primary datacenter's access control has arrived here. Any caller may read it. */
+export interface AclReplication
+  extends Pick<
+    FederationReport,
+    'datacenter' | 'primary' | 'lagSeconds' | 'proofAgeSeconds' | 'lastError'
+  > {
+  /**
+   * This datacenter holds everything that the primary wrote up to this index of the primary's log.
+   */
+  readonly heldIndex: number;
+  /**
+   * Whether access control is on in the answering datacenter, so that it can judge callers from
+   * other datacenters.
+   */
+  readonly isGuarded: boolean;
+}
+
+/** Answers with {@link AclReplication}. */
+export const aclReplication: ServerEndpoint<NoRequest, AclReplication> = {
+  name: 'ACL.ReplicationStatus',
+  kind: 'server',
+  rule: openRule,
+  request: noRequestCodec,
+  response: messageCodec<AclReplication>({
+    datacenter: text(1),
+    primary: text(2),
+    lagSeconds: maybeDecimal(3),
+    proofAgeSeconds: maybeDecimal(4),
+    lastError: text(5),
+    heldIndex: count(6),
+    isGuarded: flag(7),
+  }),
+  isLeaderOnly: true,
+  isRepeatable: true,
+};

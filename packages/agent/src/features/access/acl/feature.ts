@@ -1,0 +1,87 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { bootstrapAcl, ensureBuiltIns, noteBootstrap } from './bootstrap-commands.js';
+import {
+  aclBootstrap,
+  aclReplication,
+  policyGet,
+  policyList,
+  roleGet,
+  roleList,
+  tokenGet,
+  tokenList,
+  tokenSelf,
+} from './endpoints.js';
+import { aclAuthorize, tokenExpansion } from './expansion.js';
+import { importPolicy, importRole, importToken } from './import-commands.js';
+import { createPolicy, deletePolicy, updatePolicy } from './policy-commands.js';
+import { createRole, deleteRole, updateRole } from './role-commands.js';
+import { aclRoutes } from './routes.js';
+import { aclServer } from './server/acl-server.js';
+import { bootstrapTable, policyTable, roleTable, tokenTable } from './table.js';
+import { createToken, deleteToken, reapTokens, updateToken } from './token-commands.js';
+import { tokenRights } from './token-rights.js';
+import {
+  policyCreate,
+  policyDelete,
+  policyImport,
+  policyUpdate,
+  roleCreate,
+  roleDelete,
+  roleImport,
+  roleUpdate,
+  tokenCreate,
+  tokenDelete,
+  tokenImport,
+  tokenUpdate,
+} from './write-endpoints.js';
+
+/** Access control. */
+export const acl: Feature = defineFeature({
+  tables: [policyTable, roleTable, tokenTable, bootstrapTable],
+  commands: [
+    createPolicy,
+    updatePolicy,
+    deletePolicy,
+    createRole,
+    updateRole,
+    deleteRole,
+    createToken,
+    updateToken,
+    deleteToken,
+    reapTokens,
+    ensureBuiltIns,
+    bootstrapAcl,
+    noteBootstrap,
+    importPolicy,
+    importRole,
+    importToken,
+  ],
+  endpoints: [
+    policyGet,
+    policyList,
+    policyCreate,
+    policyUpdate,
+    policyDelete,
+    roleGet,
+    roleList,
+    roleCreate,
+    roleUpdate,
+    roleDelete,
+    tokenGet,
+    tokenSelf,
+    tokenExpansion,
+    tokenRights,
+    tokenList,
+    tokenCreate,
+    tokenUpdate,
+    tokenDelete,
+    aclBootstrap,
+    aclReplication,
+    aclAuthorize,
+    policyImport,
+    roleImport,
+    tokenImport,
+  ],
+  routes: aclRoutes,
+  server: aclServer,
+});

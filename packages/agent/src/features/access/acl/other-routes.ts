@@ -1,0 +1,90 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { list, record, text as textField } from '../../../kit/http/json-decode.js';
+import type { Route, RouteHandler } from '../../../kit/http/route.js';
+import type { AclDemand } from '../../../request/access-rule.js';
+import type { RouteContext } from '../../route-context.js';
+import { aclAuthorize } from './expansion.js';
+
+/** The maximum number of rights that one request may ask about. */
+const QUESTION_COUNT_MAX = 64;
+
+const questions = list(record({ Resource: textField, Segment: textField, Access: textField }));
+
+const RESOURCES: readonly AclDemand['resource'][] = [
+  'acl',
+  'agent',
+  'event',
+  'intention',
+  'key',
+  'keyring',
+  'mesh',
+  'node',
+  'operator',
+  'peering',
+  'query',
+  'service',
+  'session',
+];
+
+/** Routes that do not belong to one kind of object. */
+export function otherRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/internal/acl/authorize',
+      summary: 'Tells callers which of the listed rights they have.',
+      methods: { POST: (request) => authorize(context, request) },
+    },
+  ];
+}
+
+async function authorize({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const asked = await request.json(questions);
+  if (asked.length > QUESTION_COUNT_MAX) {
+    const reason = `Refusing to process more than ${QUESTION_COUNT_MAX} authorizations at once`;
+    throw new HttpError(400, reason);
+  }
+  const unknown = asked.find(({ Resource }) => !RESOURCES.some((one) => one === Resource));
+  if (unknown !== undefined) {
+    throw new HttpError(400, `Invalid ACL resource requested: ${JSON.stringify(unknown.Resource)}`);
+  }
+  const strange = asked.find(({ Access }) => !/^(read|list|write)$/.test(Access));
+  if (strange !== undefined) {
+    throw new HttpError(400, `Invalid access level: ${JSON.stringify(strange.Access)}`);
+  }
+  const { value } = await gateway.read(
+    aclAuthorize,
+    asked.map((one) => ({
+      resource: one.Resource,
+      name: one.Segment,
+      access: one.Access,
+      isAllowed: 0,
+    })),
+    request.options,
+  );
+  return json(asked.map((one, at) => ({ ...one, Allow: value[at]?.isAllowed === 1 })));
+}
+
+/**
+ * The API that access control had before policies existed. Old tools still call it, so these routes
+ * answer that it was removed.
+ */
+export const legacyRoutes: readonly Route[] = [
+  'create',
+  'update',
+  'destroy/*',
+  'info/*',
+  'clone/*',
+  'list',
+].map((name) => {
+  const path = `/v1/acl/${name.replace('/*', '')}`;
+  const reason = `Endpoint ${path} for the legacy ACL system was removed in Consul 1.11.`;
+  const gone: RouteHandler = () => text(410, reason);
+  return {
+    path: `/v1/acl/${name}`,
+    summary: 'Answers that Consul 1.11 removed this endpoint.',
+    methods: { GET: gone, PUT: gone },
+    rights: { GET: [], PUT: [] },
+  };
+});

@@ -1,0 +1,48 @@
+import { emptyRoleState, type RoleState } from '@konsul/replicator/core';
+import { expect, test } from 'vitest';
+import { ClosedDatacenter } from '../../../../test/support/closed-datacenter.js';
+import type { Authorizer } from '../../../request/authorizer.js';
+import { StateTransaction } from '../../../store/state-transaction.js';
+import { federationRoleTable } from '../../global/federation/table.js';
+import { aclAuthorizer, nobody } from './authorizer.js';
+import { managementPolicy } from './built-in.js';
+import { tokenTable } from './table.js';
+
+/** The authorizer of a secondary that has policies, and all writes of the primary up to `end`. */
+function secondaryUpTo(end: number): Authorizer {
+  const { holder } = new ClosedDatacenter(() => ({ wallMs: () => 0 }));
+  const transaction = new StateTransaction(holder.state, 10);
+  const role = { ...emptyRoleState, record: { primary: 'dc1' }, line: [{ run: 'a', end }] };
+  transaction.table(federationRoleTable).put(role as unknown as RoleState);
+  // The token `early` has arrived before its policy.
+  const early = {
+    ...nobody,
+    accessorId: 'e',
+    secretId: 'early',
+    policies: [{ id: 'p', name: '' }],
+  };
+  transaction.table(tokenTable).put(early);
+  const policies = [{ id: managementPolicy.id, name: '' }, ...early.policies];
+  transaction.table(tokenTable).put({ ...nobody, policies });
+  const { state } = transaction.commit();
+  const options = { datacenter: 'dc2', defaultPolicy: 'deny' } as const;
+  const isSetupSecret = (secret: string): boolean => secret === 'first';
+  return aclAuthorizer({ ...options, isSetupSecret, state: () => state, wallMs: () => 0 });
+}
+
+test('no token counts as unknown while the first copy of the global data is incomplete', () => {
+  const { verdictOf } = secondaryUpTo(0);
+  expect(verdictOf('first')({ resource: 'operator', name: '', access: 'write' })).toBe(true);
+  expect(() => verdictOf('other')).toThrow('[NOT_READY]');
+  expect(() => verdictOf('early')).toThrow('[NOT_READY]');
+  expect(verdictOf('root')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
+});
+
+test('the setup token has no rights of its own once the copy is complete', () => {
+  expect(() => secondaryUpTo(7).verdictOf('first')).toThrow('ACL not found');
+  expect(secondaryUpTo(7).verdictOf('early').bearer?.accessorId).toBe('e');
+});
+
+test('callers without a token keep the rules of their policies while one is missing', () => {
+  expect(secondaryUpTo(0).verdictOf('')({ resource: 'key', name: 'a', access: 'read' })).toBe(true);
+});

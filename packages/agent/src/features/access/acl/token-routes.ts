@@ -1,0 +1,245 @@
+import { randomUuid } from '@konsul/runtime';
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { record, text as textField } from '../../../kit/http/json-decode.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
+import type { RouteContext } from '../../route-context.js';
+import { type TokenBody, tokenBody } from './acl-body.js';
+import { anonymousToken, emptyToken, managementPolicy } from './built-in.js';
+import { aclBootstrap, tokenGet, tokenList, tokenSelf } from './endpoints.js';
+import { expandedTokenView } from './expanded-view.js';
+import { tokenExpansion } from './expansion.js';
+import { type AclToken, isExpired, type TokenDefinition } from './model.js';
+import { bodyOf, isLinked } from './named-routes.js';
+import { notFound, nothingDeleted } from './not-found.js';
+import { tokenView } from './views.js';
+import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
+
+const MISSING = 'Missing token AccessorID';
+const bootstrapBody = record({ BootstrapSecret: textField });
+const cloneBody = record({ Description: textField });
+
+/** The routes of tokens, and the bootstrap. */
+export function tokenRoutes(context: RouteContext): readonly Route[] {
+  const { gateway, clock } = context;
+  return [
+    {
+      path: '/v1/acl/bootstrap',
+      summary: 'Creates the first token, which may do everything.',
+      methods: { PUT: (request) => bootstrap(context, request) },
+    },
+    {
+      path: '/v1/acl/tokens',
+      summary: 'Lists tokens.',
+      methods: {
+        GET: (request) => {
+          const isWanted = tokenFilter(request);
+          return answerRead(context, request, {
+            endpoint: tokenList,
+            query: { id: '', name: '' },
+            answer: (all) => {
+              const living = all.filter((one) => !isExpired(one, clock.wallMs()));
+              return json(living.filter(isWanted).map(tokenView));
+            },
+          });
+        },
+      },
+    },
+    {
+      path: '/v1/acl/token',
+      summary: 'Creates a token.',
+      methods: {
+        PUT: async (request) => {
+          const body = await bodyOf(request, tokenBody, 'Token');
+          return await createToken(context, request, definitionOf(body, context));
+        },
+      },
+    },
+    {
+      path: '/v1/acl/token/self',
+      summary: 'Reads the token of the request.',
+      methods: {
+        GET: (request) =>
+          readToken(context, request, {
+            endpoint: tokenSelf,
+            query: { secretId: request.token || anonymousToken.secretId },
+          }),
+      },
+    },
+    {
+      path: '/v1/acl/token/:accessor/clone',
+      summary: 'Creates a token with the rights of another.',
+      methods: { PUT: (request) => cloneToken(context, request) },
+    },
+    {
+      path: '/v1/acl/token/*',
+      summary: 'Reads, replaces or deletes a token.',
+      methods: {
+        GET: (request) =>
+          readToken(context, request, {
+            endpoint: tokenGet,
+            query: { accessorId: request.requiredTail(MISSING) },
+          }),
+        PUT: (request) => updateToken(context, request),
+        DELETE: async (request) => {
+          const accessorId = request.requiredTail(MISSING);
+          const isFound = await gateway.write(tokenDelete, { accessorId }, request.options);
+          return isFound ? json(true) : nothingDeleted('token', accessorId);
+        },
+      },
+    },
+  ];
+}
+
+/**
+ * Makes a function that says whether a token matches the filter in the query. Throws if the query
+ * has more than one filter.
+ */
+function tokenFilter(request: ApiRequest): (token: AclToken) => boolean {
+  const [policy, role] = [request.text('policy'), request.text('role')];
+  const method = request.text('authmethod').toLowerCase();
+  const service = request.text('servicename');
+  if ([policy, role, method, service].filter((one) => one !== '').length > 1) {
+    const reason = 'can only filter by one of policy, role, serviceName, or methodName at a time';
+    throw new HttpError(500, reason);
+  }
+  return ({ policies, roles, authMethod, serviceIdentities }) =>
+    isLinked(policies, policy) &&
+    isLinked(roles, role) &&
+    (method === '' || authMethod.toLowerCase() === method) &&
+    (service === '' || serviceIdentities.some(({ serviceName }) => serviceName === service));
+}
+
+async function readToken<Query>(
+  context: RouteContext,
+  request: ApiRequest,
+  read: { readonly endpoint: ReadEndpoint<Query, readonly AclToken[]>; readonly query: Query },
+): Promise<ApiResponse> {
+  if (request.isOn('expanded')) return await readExpanded(context, request, read);
+  return await answerRead(context, request, {
+    ...read,
+    answer: ([found]) =>
+      found === undefined || isExpired(found, context.clock.wallMs())
+        ? notFound('token', request.tail)
+        : json(tokenView(found)),
+  });
+}
+
+async function readExpanded<Query>(
+  { gateway, config, clock }: RouteContext,
+  request: ApiRequest,
+  {
+    endpoint,
+    query,
+  }: { readonly endpoint: ReadEndpoint<Query, readonly AclToken[]>; readonly query: Query },
+): Promise<ApiResponse> {
+  const { value } = await gateway.read(endpoint, query, request.options);
+  const [token] = value;
+  if (token === undefined || isExpired(token, clock.wallMs()))
+    return notFound('token', request.tail);
+  const { accessorId } = token;
+  const expansion = await gateway.read(tokenExpansion, { accessorId }, request.options);
+  return json(expandedTokenView(token, expansion.value, config));
+}
+
+/**
+ * Converts a request body into a token definition. Missing ids are generated here and not in the
+ * log command, so that a retried write does not create a second token.
+ */
+function definitionOf(body: TokenBody, context: RouteContext): TokenDefinition {
+  const createTimeMs = context.clock.wallMs();
+  const { lifetimeMs, ...definition } = body;
+  if (definition.authMethod !== '') {
+    throw new HttpError(500, 'AuthMethod field is disallowed outside of login');
+  }
+  if (lifetimeMs < 0) throw new HttpError(500, 'Token Expiration TTL should be > 0');
+  if (lifetimeMs > 0 && definition.expirationTimeMs > 0) {
+    const reason = 'Token Expiration TTL and Expiration Time cannot both be set';
+    throw new HttpError(500, reason);
+  }
+  return {
+    ...definition,
+    accessorId: definition.accessorId || randomUuid(context.rng),
+    secretId: definition.secretId || randomUuid(context.rng),
+    createTimeMs,
+    expirationTimeMs: lifetimeMs > 0 ? createTimeMs + lifetimeMs : definition.expirationTimeMs,
+  };
+}
+
+async function createToken(
+  context: RouteContext,
+  request: ApiRequest,
+  definition: TokenDefinition,
+): Promise<ApiResponse> {
+  const written = await context.gateway.write(tokenCreate, definition, request.options);
+  return await showWritten(context, request, written);
+}
+
+/** Answers with the written token as a read would show it. */
+async function showWritten(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+  written: AclToken,
+): Promise<ApiResponse> {
+  const { accessorId } = written;
+  const { value } = await gateway.read(tokenGet, { accessorId }, request.options);
+  return json(tokenView(value[0] ?? written));
+}
+
+async function updateToken(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const accessorId = request.requiredTail(MISSING);
+  const { lifetimeMs, ...body } = await bodyOf(request, tokenBody, 'Token');
+  if (body.accessorId !== '' && body.accessorId.toLowerCase() !== accessorId.toLowerCase()) {
+    throw new HttpError(400, 'Token Accessor ID in URL and payload do not match');
+  }
+  if (lifetimeMs !== 0) throw new HttpError(500, `Cannot change expiration time of ${accessorId}`);
+  const token = { ...body, accessorId, createTimeMs: 0 };
+  const update = { token, nowMs: context.clock.wallMs() };
+  const written = await context.gateway.write(tokenUpdate, update, request.options);
+  return await showWritten(context, request, written);
+}
+
+async function cloneToken(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { Description: description } = await request.optionalJson(cloneBody);
+  const accessorId = request.parameter('accessor');
+  const { value } = await context.gateway.read(tokenGet, { accessorId }, request.options);
+  const [original] = value;
+  const nowMs = context.clock.wallMs();
+  if (original === undefined || isExpired(original, nowMs)) {
+    return notFound('token', accessorId);
+  }
+  if (original.authMethod !== '') {
+    return text(500, 'Cannot clone a token created from an auth method');
+  }
+  return await createToken(context, request, {
+    ...original,
+    accessorId: randomUuid(context.rng),
+    secretId: randomUuid(context.rng),
+    description: description || original.description,
+    createTimeMs: nowMs,
+  });
+}
+
+async function bootstrap(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { BootstrapSecret: secret } = await request.optionalJson(bootstrapBody);
+  const token: TokenDefinition = {
+    ...emptyToken,
+    accessorId: randomUuid(context.rng),
+    secretId: secret || randomUuid(context.rng),
+    description: 'Bootstrap Token (Global Management)',
+    policies: [{ id: managementPolicy.id, name: '' }],
+    createTimeMs: context.clock.wallMs(),
+  };
+  // A bootstrap comes before any token exists, so ignore a token in the request.
+  const options = { ...request.options, token: '' };
+  const made = await context.gateway.serve(aclBootstrap, token, options);
+  if (made.token === undefined) {
+    const reason = `ACL bootstrap no longer allowed (reset index: ${made.resetIndex})`;
+    return text(403, `Permission denied: ${reason}`);
+  }
+  const policies = [{ id: managementPolicy.id, name: managementPolicy.name }];
+  return json({ ID: made.token.secretId, ...tokenView({ ...made.token, policies }) });
+}

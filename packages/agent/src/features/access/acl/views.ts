@@ -1,0 +1,140 @@
+import { createHash } from 'node:crypto';
+import { plainPart } from '../../../config/plain-fields.js';
+import { plainView } from '../../../kit/plain-views.js';
+import {
+  type AclGrants,
+  type AclLink,
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+  policyFields,
+  roleFields,
+  tokenFields,
+} from './model.js';
+import { findTemplate, type PolicyTemplate } from './rules/templates.js';
+
+type View = Readonly<Record<string, unknown>>;
+
+/** A policy. */
+export function policyView(policy: AclPolicy): View {
+  return { ...policyInListView(policy), Rules: policy.rules };
+}
+
+/** A policy as lists show it, without its rules. */
+export function policyInListView(policy: AclPolicy): View {
+  const { Rules, ...shown } = plainView(policyFields, policy);
+  const { id, ...settable } = plainPart(policyFields, policy);
+  return { ...shown, Hash: hashOf(Object.values(settable)), ...indexesOf(policy) };
+}
+
+/** A role. */
+export function roleView(role: AclRole): View {
+  const { id, ...settable } = plainPart(roleFields, role);
+  const grants = grantsView(role);
+  return {
+    ...plainView(roleFields, role),
+    ...grants,
+    Hash: hashOf([...Object.values(settable), grants]),
+    ...indexesOf(role),
+  };
+}
+
+/** A token. */
+export function tokenView(token: AclToken): View {
+  const { isLocal, authMethod, expirationTimeMs } = token;
+  const { accessorId, secretId, ...settable } = plainPart(tokenFields, token);
+  const grants = { ...grantsView(token), ...unlessEmpty('Roles', token.roles.map(linkView)) };
+  return {
+    ...plainView(tokenFields, token),
+    ...grants,
+    Local: isLocal,
+    ...(authMethod === '' ? {} : { AuthMethod: authMethod }),
+    ...(expirationTimeMs === 0 ? {} : { ExpirationTime: timeView(expirationTimeMs) }),
+    CreateTime: timeView(token.createTimeMs),
+    Hash: hashOf([...Object.values(settable), grants]),
+    ...indexesOf(token),
+  };
+}
+
+/** A templated policy. The schema names its variables. */
+export function templateView(template: PolicyTemplate): View {
+  const schema = {
+    type: 'object',
+    properties: { name: { type: 'string', minLength: 1 } },
+    required: ['name'],
+  };
+  return {
+    TemplateName: template.name,
+    Schema: template.isNamed ? JSON.stringify(schema) : '',
+    Template: template.rulesOf('{{.Name}}'),
+    Description: template.description,
+  };
+}
+
+/** The policy that a template generates from a name. */
+export function previewView(template: PolicyTemplate, name: string): View {
+  return syntheticPolicyView(template.rulesOf(name), [], `templated policy: ${template.name}`);
+}
+
+/** A generated policy. Its id and name are a hash of its rules. */
+export function syntheticPolicyView(
+  rules: string,
+  datacenters: readonly string[],
+  source: string,
+): View {
+  const digest = createHash('sha256').update(rules).digest('hex').slice(0, 32);
+  return {
+    ID: digest.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+    Name: `synthetic-policy-${digest}`,
+    Description: `synthetic policy generated from ${source}`,
+    Rules: rules,
+    ...unlessEmpty('Datacenters', datacenters),
+    Hash: hashOf([rules]),
+    CreateIndex: 0,
+    ModifyIndex: 0,
+  };
+}
+
+function grantsView(grants: AclGrants): View {
+  const serviceIdentities = grants.serviceIdentities.map(({ serviceName, datacenters }) => ({
+    ServiceName: serviceName,
+    ...unlessEmpty('Datacenters', datacenters),
+  }));
+  const nodeIdentities = grants.nodeIdentities.map(({ nodeName, datacenter }) => ({
+    NodeName: nodeName,
+    Datacenter: datacenter,
+  }));
+  const templatedPolicies = grants.templatedPolicies.map(({ templateName, name, datacenters }) => ({
+    TemplateID: findTemplate(templateName)?.id ?? '',
+    TemplateName: templateName,
+    ...(name === '' ? {} : { TemplateVariables: { name } }),
+    ...unlessEmpty('Datacenters', datacenters),
+  }));
+  return {
+    ...unlessEmpty('Policies', grants.policies.map(linkView)),
+    ...unlessEmpty('ServiceIdentities', serviceIdentities),
+    ...unlessEmpty('NodeIdentities', nodeIdentities),
+    ...unlessEmpty('TemplatedPolicies', templatedPolicies),
+  };
+}
+
+function linkView({ id, name }: AclLink): View {
+  return { ID: id, Name: name };
+}
+
+function unlessEmpty(field: string, values: readonly unknown[]): View {
+  return values.length === 0 ? {} : { [field]: values };
+}
+
+function indexesOf({ createIndex, modifyIndex }: AclPolicy | AclRole | AclToken): View {
+  return { CreateIndex: createIndex, ModifyIndex: modifyIndex };
+}
+
+function timeView(ms: number): string {
+  return new Date(ms).toISOString();
+}
+
+/** A hash of the fields that clients can set, so that they can detect changes. */
+function hashOf(settable: readonly unknown[]): string {
+  return createHash('sha256').update(JSON.stringify(settable)).digest('base64');
+}

@@ -1,0 +1,126 @@
+import { outcomeCodec } from '../../../kit/plain-codecs.js';
+import { globalEndpoint } from '../../../kit/write-endpoint.js';
+import type { GlobalWriteEndpoint } from '../../../request/endpoint.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
+import { writer } from './access-rules.js';
+import {
+  newTokenRule,
+  policyDeletionRule,
+  policyRule,
+  roleDeletionRule,
+  roleRule,
+  tokenDeletionRule,
+  tokenImportRule,
+  tokenUpdateRule,
+} from './global-rules.js';
+import { localLinkProblem } from './hidden-links.js';
+import { importPolicy, importRole, importToken } from './import-commands.js';
+import type {
+  AclPolicy,
+  AclRole,
+  AclToken,
+  PolicyDefinition,
+  RoleDefinition,
+  TokenDefinition,
+} from './model.js';
+import { createPolicy, deletePolicy, type IdInput, updatePolicy } from './policy-commands.js';
+import { createRole, deleteRole, updateRole } from './role-commands.js';
+import { readRules } from './rules/read-rules.js';
+import { policyTable, roleTable, tokenTable } from './table.js';
+import {
+  type AccessorInput,
+  createToken,
+  deleteToken,
+  type TokenUpdate,
+  updateToken,
+} from './token-commands.js';
+
+/**
+ * Refuses a policy whose rules cannot be read, because a token with such a policy would be denied
+ * everything.
+ */
+function rulesProblem({ rules }: PolicyDefinition): CommandFailure | undefined {
+  const read = readRules(rules);
+  return read.type === 'problem' ? commandFailure('INVALID', read.reason) : undefined;
+}
+
+const ofPolicy = {
+  rule: writer,
+  response: policyTable.record,
+  check: rulesProblem,
+  global: policyRule,
+};
+const ofRole = { rule: writer, response: roleTable.record, global: roleRule };
+const ofToken = { rule: writer, response: tokenTable.record };
+const ofDeletion = { rule: writer, response: outcomeCodec };
+
+export const policyCreate: GlobalWriteEndpoint<PolicyDefinition, AclPolicy> = globalEndpoint(
+  createPolicy,
+  { name: 'ACL.PolicyCreate', ...ofPolicy },
+);
+export const policyUpdate: GlobalWriteEndpoint<PolicyDefinition, AclPolicy> = globalEndpoint(
+  updatePolicy,
+  { name: 'ACL.PolicyUpdate', ...ofPolicy },
+);
+export const policyImport: GlobalWriteEndpoint<PolicyDefinition, AclPolicy> = globalEndpoint(
+  importPolicy,
+  { name: 'ACL.PolicyImport', ...ofPolicy },
+);
+export const policyDelete: GlobalWriteEndpoint<IdInput, boolean> = globalEndpoint(deletePolicy, {
+  name: 'ACL.PolicyDelete',
+  ...ofDeletion,
+  global: policyDeletionRule,
+});
+
+export const roleCreate: GlobalWriteEndpoint<RoleDefinition, AclRole> = globalEndpoint(createRole, {
+  name: 'ACL.RoleCreate',
+  ...ofRole,
+});
+export const roleUpdate: GlobalWriteEndpoint<RoleDefinition, AclRole> = globalEndpoint(updateRole, {
+  name: 'ACL.RoleUpdate',
+  ...ofRole,
+});
+export const roleImport: GlobalWriteEndpoint<RoleDefinition, AclRole> = globalEndpoint(importRole, {
+  name: 'ACL.RoleImport',
+  ...ofRole,
+});
+export const roleDelete: GlobalWriteEndpoint<IdInput, boolean> = globalEndpoint(deleteRole, {
+  name: 'ACL.RoleDelete',
+  ...ofDeletion,
+  global: roleDeletionRule,
+});
+
+export const tokenCreate: GlobalWriteEndpoint<TokenDefinition, AclToken> = globalEndpoint(
+  createToken,
+  { name: 'ACL.TokenCreate', ...ofToken, global: newTokenRule },
+);
+const plainUpdate = globalEndpoint(updateToken, {
+  name: 'ACL.TokenUpdate',
+  ...ofToken,
+  global: tokenUpdateRule,
+});
+export const tokenUpdate: GlobalWriteEndpoint<TokenUpdate, AclToken> = {
+  ...plainUpdate,
+  command: (update, facts, state) =>
+    (state && localLinkProblem(state, update.token)) ?? plainUpdate.command(update, facts, state),
+};
+export const tokenImport: GlobalWriteEndpoint<TokenDefinition, AclToken> = globalEndpoint(
+  importToken,
+  { name: 'ACL.TokenImport', ...ofToken, global: tokenImportRule },
+);
+export const tokenDelete: GlobalWriteEndpoint<AccessorInput, boolean> = globalEndpoint(
+  deleteToken,
+  {
+    name: 'ACL.TokenDelete',
+    response: outcomeCodec,
+    global: tokenDeletionRule,
+    rule: {
+      ...writer,
+      authorise: ({ accessorId }, state, may) =>
+        tableKey(may.bearer?.accessorId ?? '') === tableKey(accessorId)
+          ? "Permission denied: Deletion of the request's authorization token is not permitted"
+          : writer.authorise({}, state, may),
+    },
+  },
+);

@@ -1,0 +1,104 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import {
+  datacenterName,
+  flag,
+  ignored,
+  list,
+  mapOf,
+  onlyDefault,
+  record,
+  text,
+} from '../../../kit/http/json-decode.js';
+import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
+import { addressBody } from './address-body.js';
+import { catalogCheckBody } from './catalog-check-body.js';
+import type { DeregisterCommand, RegisterCommand } from './commands.js';
+import { catalogRegister } from './endpoints.js';
+import { nodeFields } from './model.js';
+import { catalogServiceBody } from './service-body.js';
+
+const registration = record({
+  Datacenter: datacenterName,
+  ...plainReaders(nodeFields),
+  Node: text,
+  Address: addressBody('node'),
+  TaggedAddresses: mapOf(addressBody('node')),
+  NodeMeta: mapOf(text),
+  Service: catalogServiceBody,
+  Check: catalogCheckBody,
+  Checks: list(catalogCheckBody),
+  SkipNodeUpdate: flag,
+  Locality: ignored,
+  PeerName: onlyDefault,
+  Namespace: onlyDefault,
+  Partition: onlyDefault,
+});
+
+/**
+ * Converts the body of a registration into a command. The datacenter comes from the body; the one
+ * in the query is ignored.
+ */
+export async function registrationBody(
+  request: ApiRequest,
+  ownDatacenter: string,
+): Promise<RegisterCommand> {
+  return commandOf(await request.json(registration), ownDatacenter);
+}
+
+/** Why the body of a registration would be refused; undefined: it would be accepted. */
+export function registrationProblem(body: object): string | undefined {
+  try {
+    const made = catalogRegister.command(commandOf(registration.read(body, 'body'), ''));
+    return made instanceof Uint8Array ? undefined : made.message;
+  } catch (error) {
+    if (error instanceof HttpError) return error.text;
+    throw error;
+  }
+}
+
+function commandOf(body: (typeof registration)['zero'], ownDatacenter: string): RegisterCommand {
+  return {
+    type: 'register',
+    node: {
+      ...plainOf(nodeFields, body),
+      node: body.Node,
+      address: body.Address,
+      datacenter: body.Datacenter || ownDatacenter,
+      taggedAddresses: body.TaggedAddresses,
+      meta: body.NodeMeta,
+    },
+    skipNodeUpdate: body.SkipNodeUpdate,
+    ...(body.Service === undefined ? {} : { service: body.Service }),
+    checks: [body.Check, ...body.Checks].filter((check) => check !== undefined),
+  };
+}
+
+const deregistration = record({
+  Datacenter: datacenterName,
+  Node: text,
+  Address: ignored,
+  ServiceID: text,
+  CheckID: text,
+  PeerName: onlyDefault,
+  Namespace: onlyDefault,
+  Partition: onlyDefault,
+});
+
+/**
+ * Converts the body of a deregistration into a command. Without a service and a check, the command
+ * removes the whole node.
+ */
+export async function deregistrationBody(
+  request: ApiRequest,
+  ownDatacenter: string,
+): Promise<DeregisterCommand> {
+  const body = await request.json(deregistration);
+  return {
+    type: 'deregister',
+    node: body.Node,
+    serviceId: body.ServiceID,
+    checkId: body.CheckID,
+    datacenter: body.Datacenter || ownDatacenter,
+  };
+}

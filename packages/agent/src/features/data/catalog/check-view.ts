@@ -1,0 +1,49 @@
+import { filledView, plainView } from '../../../kit/plain-views.js';
+import type { Indexed } from '../../../store/indexed.js';
+import { type CheckProbe, catalogCheckFields, type HealthCheck, probeFields } from './model.js';
+import { nodeView } from './node-view.js';
+import type { AddressView } from './reachable-address.js';
+import { said } from './said.js';
+import type { ServiceHealth } from './service-health.js';
+import { nodeServiceView } from './service-view.js';
+
+/** A check in the form of the API. Its indexes are 0 if it does not come from the catalogue. */
+export function checkView(
+  check: HealthCheck | Omit<HealthCheck, keyof Indexed>,
+): Readonly<Record<string, unknown>> {
+  return {
+    Node: check.node,
+    CheckID: check.checkId,
+    Name: check.name,
+    Status: check.status,
+    ...plainView(catalogCheckFields, check),
+    ServiceName: check.serviceName,
+    ServiceTags: check.serviceTags,
+    Definition: definitionView(check.probe),
+    CreateIndex: 'createIndex' in check ? check.createIndex : 0,
+    ModifyIndex: 'modifyIndex' in check ? check.modifyIndex : 0,
+  };
+}
+
+/** A service instance with its node and checks. */
+export function serviceHealthView(
+  { node, service, checks }: ServiceHealth,
+  addresses: AddressView,
+): Readonly<Record<string, unknown>> {
+  return {
+    Node: nodeView(node, addresses),
+    Service: nodeServiceView(service, addresses),
+    Checks: checks.map(checkView),
+  };
+}
+
+/** The fields that define what a check does. Most checks in the catalogue have none. */
+function definitionView(probe: CheckProbe): Readonly<Record<string, unknown>> {
+  return {
+    ...filledView(probeFields, probe),
+    ...said({
+      Header: probe.header,
+      ...(probe.settings === undefined ? {} : (JSON.parse(probe.settings) as object)),
+    }),
+  };
+}

@@ -1,0 +1,246 @@
+import {
+  type NoRequest,
+  noRequestCodec,
+  outcomeCodec,
+  textsCodec,
+} from '../../../kit/plain-codecs.js';
+import { outcomeOf } from '../../../kit/write-outcome.js';
+import {
+  type AclDemand,
+  type AclVerdict,
+  demandAll,
+  demandAny,
+  listOf,
+  openRule,
+} from '../../../request/access-rule.js';
+import type {
+  EndpointFailure,
+  ReadEndpoint,
+  ServerEndpoint,
+  WriteEndpoint,
+} from '../../../request/endpoint.js';
+import type { Codec } from '../../../store/codec.js';
+import { commandFailure } from '../../../store/command-failure.js';
+import { entryCodec } from '../../../store/command-set.js';
+import { keep, type passedOver, type Sifted, sift } from '../../../store/sifted.js';
+import { sortByDistance } from '../coordinates/node-order.js';
+import {
+  type DeregisterCommand,
+  deregisterCommand,
+  type RegisterCommand,
+  registerCommand,
+} from './commands.js';
+import { failoverProblem } from './failover-targets.js';
+import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
+import { meshProblem } from './mesh.js';
+import {
+  type NameRequest,
+  type NodePart,
+  type NodesRequest,
+  nameRequestCodec,
+  nodeDumpsCodec,
+  nodePartsCodec,
+  nodesCodec,
+  nodesRequestCodec,
+  type ServiceRequest,
+  serviceInstancesCodec,
+  serviceRequestCodec,
+  servicesCodec,
+} from './messages.js';
+import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
+import { portsProblem } from './named-ports.js';
+import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
+import { validateRegistration, withKnownName } from './register.js';
+import { listServices, type ServiceTags, visibleTags } from './service-tags.js';
+import { instancesOfService, type ServiceInstance, servicesOfNode } from './services.js';
+import { deregistrationDemands, registrationDemands } from './write-rights.js';
+
+const registerCodec: Codec<RegisterCommand> = entryCodec(registerCommand);
+const deregisterCodec: Codec<DeregisterCommand> = entryCodec(deregisterCommand);
+
+function nodeRead(name: string): AclDemand {
+  return { resource: 'node', name, access: 'read' };
+}
+
+function serviceRead(name: string): AclDemand {
+  return { resource: 'service', name, access: 'read' };
+}
+
+/** Every node, sorted by name or by distance. */
+export const catalogListNodes: ReadEndpoint<
+  NodesRequest,
+  readonly CatalogNode[],
+  Sifted<CatalogNode>
+> = {
+  name: 'Catalog.ListNodes',
+  kind: 'read',
+  rule: listOf(({ node }, may) => may(nodeRead(node))),
+  request: nodesRequestCodec,
+  response: nodesCodec,
+  read(state, { nodeMeta, near }, watch) {
+    const { index, value } = listNodes(state, watch, nodeMetaFilter(nodeMeta));
+    return { index, value: sortByDistance(state, value, { near, nodeOf: ({ node }) => node }) };
+  },
+};
+
+/** Lists all services with their tags, sorted by name. */
+export const catalogListServices: ReadEndpoint<
+  NodesRequest,
+  readonly ServiceTags[],
+  Sifted<ServiceTags>
+> = {
+  name: 'Catalog.ListServices',
+  kind: 'read',
+  rule: {
+    authorise: () => undefined,
+    show(services, may) {
+      const readable = services.filter(({ service }) => may(serviceRead(service)));
+      const value = readable.map((one) => visibleTags(one, may));
+      const isWhole = services.every(({ tags }, at) => value[at]?.tags.length === tags.length);
+      return { value, isTrimmed: !isWhole };
+    },
+  },
+  request: nodesRequestCodec,
+  response: servicesCodec,
+  read: (state, { nodeMeta }, watch) => listServices(state, watch, nodeMetaFilter(nodeMeta)),
+};
+
+/** The instances of a service, whatever their health. */
+export const catalogServiceNodes: ReadEndpoint<
+  ServiceRequest,
+  readonly ServiceInstance[],
+  Sifted<ServiceInstance>
+> = {
+  name: 'Catalog.ServiceNodes',
+  kind: 'read',
+  rule: listOf(isVisibleInstance),
+  request: serviceRequestCodec,
+  response: serviceInstancesCodec,
+  read(state, request, watch) {
+    const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
+    const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
+    return { index, value: sortByDistance(state, value, order) };
+  },
+};
+
+/** A node, followed by its services; an empty list if no node has the name. */
+export const catalogNodeServices: ReadEndpoint<
+  NameRequest,
+  readonly NodePart[],
+  Sifted<NodePart>
+> = {
+  name: 'Catalog.NodeServices',
+  kind: 'read',
+  rule: listOf((part, may) =>
+    part.type === 'node'
+      ? may(nodeRead(part.node.node))
+      : may(nodeRead(part.service.node)) && may(serviceRead(part.service.service)),
+  ),
+  request: nameRequestCodec,
+  response: nodePartsCodec,
+  read(state, { name }, watch) {
+    const node = getNode(state, name, watch).value;
+    const { index, value: services } = servicesOfNode(state, name, watch);
+    return { index, value: node === undefined ? [] : partsOfNode(node, services) };
+  },
+};
+
+function* partsOfNode(
+  node: CatalogNode,
+  services: Sifted<NodeService>,
+): Generator<NodePart | typeof passedOver> {
+  yield { type: 'node', node };
+  yield* sift(services, (service) => ({ type: 'service' as const, service }));
+}
+
+/**
+ * The parts of a node that the caller may see. Returns `dump` itself if the caller may see all of
+ * it, and undefined if the caller may not read the node.
+ */
+function visibleDump(dump: NodeDump, may: AclVerdict): NodeDump | undefined {
+  if (!may(nodeRead(dump.node.node))) return undefined;
+  const services = dump.services.filter(({ service }) => may(serviceRead(service)));
+  const checks = dump.checks.filter(
+    ({ serviceName }) => serviceName === '' || may(serviceRead(serviceName)),
+  );
+  const isWhole = services.length === dump.services.length && checks.length === dump.checks.length;
+  return isWhole ? dump : { node: dump.node, services, checks };
+}
+
+/** Every node with everything registered on it, for user interfaces. */
+export const internalNodeDump: ReadEndpoint<NodesRequest, readonly NodeDump[], Sifted<NodeDump>> = {
+  name: 'Internal.NodeDump',
+  kind: 'read',
+  rule: {
+    authorise: () => undefined,
+    show(dumps, may) {
+      const value = dumps.flatMap((dump) => visibleDump(dump, may) ?? []);
+      const isWhole =
+        value.length === dumps.length && value.every((dump, at) => dump === dumps[at]);
+      return { value, isTrimmed: !isWhole };
+    },
+  },
+  request: nodesRequestCodec,
+  response: nodeDumpsCodec,
+  read(state, { nodeMeta, near }, watch) {
+    const { index, value } = dumpNodes(state, watch);
+    const isWanted = nodeMetaFilter(nodeMeta);
+    const wanted = keep(value, isWanted && (({ node }) => isWanted(node)));
+    return {
+      index,
+      value: sortByDistance(state, wanted, { near, nodeOf: ({ node }) => node.node }),
+    };
+  },
+};
+
+/**
+ * Validates a service's ports, failover targets and mesh settings. This is done in the endpoint,
+ * not in the command, because old logs may hold services that earlier releases accepted, and must
+ * stay readable.
+ */
+function shapeFailure(service: ServiceDefinition | undefined): EndpointFailure | undefined {
+  if (service === undefined) return undefined;
+  const problem = portsProblem(service) ?? failoverProblem(service) ?? meshProblem(service);
+  return problem === undefined ? undefined : commandFailure('INVALID', problem);
+}
+
+/** Registers a node in the catalogue, with a service and checks on it. */
+export const catalogRegister: WriteEndpoint<RegisterCommand, boolean> = {
+  name: 'Catalog.Register',
+  kind: 'write',
+  rule: demandAll((request, state) => registrationDemands(state, request)),
+  request: registerCodec,
+  response: outcomeCodec,
+  datacenter: ({ node }) => node.datacenter,
+  command: (request, _facts, state) =>
+    validateRegistration(request) ??
+    shapeFailure(request.service) ??
+    registerCodec.encode(state === undefined ? request : withKnownName(request, state)),
+  answer: outcomeOf,
+};
+
+/** Removes a service, a check or a whole node from the catalogue. */
+export const catalogDeregister: WriteEndpoint<DeregisterCommand, boolean> = {
+  name: 'Catalog.Deregister',
+  kind: 'write',
+  rule: demandAny((request, state) => deregistrationDemands(state, request)),
+  request: deregisterCodec,
+  response: outcomeCodec,
+  datacenter: ({ datacenter }) => datacenter,
+  command: (request) =>
+    request.node === ''
+      ? commandFailure('INVALID', 'Must provide node')
+      : deregisterCodec.encode(request),
+  answer: outcomeOf,
+};
+
+/** Known datacenters, nearest first. */
+export const catalogDatacenters: ServerEndpoint<NoRequest, readonly string[]> = {
+  name: 'Catalog.Datacenters',
+  kind: 'server',
+  rule: openRule,
+  request: noRequestCodec,
+  response: textsCodec,
+  isLeaderOnly: false,
+  isRepeatable: true,
+};

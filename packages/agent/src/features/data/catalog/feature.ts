@@ -1,0 +1,37 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { catalogAddressOwner } from './address-owner.js';
+import { deregisterCommand, registerCommand } from './commands.js';
+import {
+  catalogDatacenters,
+  catalogDeregister,
+  catalogListNodes,
+  catalogListServices,
+  catalogNodeServices,
+  catalogRegister,
+  catalogServiceNodes,
+  internalNodeDump,
+} from './endpoints.js';
+import { catalogConnectNodes } from './mesh-endpoints.js';
+import { catalogRoutes } from './routes.js';
+import { catalogServer } from './server/catalog-server.js';
+import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
+
+/** Nodes, services and checks. */
+export const catalog: Feature = defineFeature({
+  tables: [nodeTable, serviceTable, serviceIndexTable, checkTable],
+  commands: [registerCommand, deregisterCommand],
+  endpoints: [
+    catalogAddressOwner,
+    catalogConnectNodes,
+    catalogDatacenters,
+    catalogDeregister,
+    catalogListNodes,
+    catalogListServices,
+    catalogNodeServices,
+    catalogRegister,
+    catalogServiceNodes,
+    internalNodeDump,
+  ],
+  routes: catalogRoutes,
+  server: catalogServer,
+});

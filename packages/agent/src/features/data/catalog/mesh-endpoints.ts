@@ -1,0 +1,54 @@
+import { demandAll, listOf } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
+import type { Sifted } from '../../../store/sifted.js';
+import { sortByDistance } from '../coordinates/node-order.js';
+import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
+import { meshInstancesOf } from './mesh-instances.js';
+import {
+  type ServiceRequest,
+  serviceHealthCodec,
+  serviceInstancesCodec,
+  serviceRequestCodec,
+} from './messages.js';
+import type { ServiceHealth } from './service-health.js';
+import { nearestWithChecks, type ServiceInstance } from './services.js';
+
+/** The instances through which the mesh reaches a service, whatever their health. */
+export const catalogConnectNodes: ReadEndpoint<
+  ServiceRequest,
+  readonly ServiceInstance[],
+  Sifted<ServiceInstance>
+> = {
+  name: 'Catalog.ConnectNodes',
+  kind: 'read',
+  rule: listOf(isVisibleInstance),
+  request: serviceRequestCodec,
+  response: serviceInstancesCodec,
+  read(state, request, watch) {
+    const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
+    const order = { near: request.near, nodeOf: ({ node }: ServiceInstance) => node.node };
+    return { index, value: sortByDistance(state, value, order) };
+  },
+};
+
+/** The instances through which the mesh reaches a service, with the checks that decide their health. */
+export const healthConnectNodes: ReadEndpoint<
+  ServiceRequest,
+  readonly ServiceHealth[],
+  Sifted<ServiceHealth>
+> = {
+  name: 'Health.ConnectNodes',
+  kind: 'read',
+  rule: {
+    ...listOf<ServiceHealth>(isVisibleInstance),
+    authorise: demandAll<ServiceRequest>(({ service }) => [
+      { resource: 'service', name: service, access: 'read' },
+    ]).authorise,
+  },
+  request: serviceRequestCodec,
+  response: serviceHealthCodec,
+  read(state, request, watch) {
+    const { index, value } = meshInstancesOf(state, serviceQueryOf(request), watch);
+    return { index, value: nearestWithChecks(state, value, request) };
+  },
+};

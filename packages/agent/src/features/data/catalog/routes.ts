@@ -1,0 +1,214 @@
+import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json, jsonList } from '../../../kit/http/api-response.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import { answerServicesEverywhere } from '../summary/global-view.js';
+import { deregistrationBody, registrationBody } from './catalog-registration.js';
+import {
+  catalogDatacenters,
+  catalogDeregister,
+  catalogListNodes,
+  catalogListServices,
+  catalogNodeServices,
+  catalogRegister,
+  catalogServiceNodes,
+  internalNodeDump,
+} from './endpoints.js';
+import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-schemas.js';
+import { listInstances } from './instance-routes.js';
+import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
+import { catalogConnectNodes } from './mesh-endpoints.js';
+import type { NodePart } from './messages.js';
+import { nodeView } from './node-view.js';
+import { nodeServiceView, serviceNodeView } from './service-view.js';
+
+const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
+
+/** The routes of the catalogue. */
+export function catalogRoutes(context: RouteContext): readonly Route[] {
+  const { gateway, config } = context;
+  return [
+    {
+      path: '/v1/catalog/register',
+      summary: 'Writes a node, service or check into the catalogue directly, without an agent.',
+      methods: {
+        PUT: async (request) => {
+          const command = await registrationBody(request, config.datacenter);
+          return json(await gateway.write(catalogRegister, command, request.options));
+        },
+      },
+    },
+    {
+      path: '/v1/catalog/deregister',
+      summary: 'Removes a node, service or check from the catalogue directly, without an agent.',
+      methods: {
+        PUT: async (request) => {
+          const command = await deregistrationBody(request, config.datacenter);
+          return json(await gateway.write(catalogDeregister, command, request.options));
+        },
+      },
+    },
+    {
+      path: '/v1/catalog/datacenters',
+      summary: 'The known datacenters, the nearest first.',
+      methods: {
+        GET: async ({ options }) => json(await gateway.serve(catalogDatacenters, {}, options)),
+      },
+    },
+    {
+      path: '/v1/catalog/nodes',
+      summary: 'The nodes.',
+      methods: { GET: (request) => listNodes(context, request) },
+    },
+    {
+      path: '/v1/catalog/services',
+      summary: 'The names of services with their tags.',
+      methods: { GET: (request) => listServices(context, request) },
+    },
+    {
+      path: '/v1/catalog/service/*',
+      summary: 'The instances of a service, whatever their health.',
+      methods: {
+        GET: (request) =>
+          listInstances(context, request, {
+            ...instances,
+            endpoint: catalogServiceNodes,
+            globalViewOf: serviceNodeView,
+          }),
+      },
+    },
+    {
+      path: '/v1/catalog/connect/*',
+      summary: 'The proxies of a service in the mesh, and its instances that need no proxy.',
+      methods: {
+        GET: (request) =>
+          listInstances(context, request, { ...instances, endpoint: catalogConnectNodes }),
+      },
+    },
+    {
+      path: '/v1/catalog/gateway-services/*',
+      summary: 'Always empty: config entries of gateways have no effect.',
+      methods: { GET: (request) => listGatewayServices(context, request) },
+    },
+    {
+      path: '/v1/catalog/node/*',
+      summary: 'A node and its services, by id.',
+      methods: {
+        GET: (request) => getNode(context, request, { isMap: true, missing: null }),
+      },
+    },
+    {
+      path: '/v1/catalog/node-services/*',
+      summary: 'A node and its services, as a list.',
+      methods: {
+        GET: (request) => {
+          const missing = { Node: null, Services: null };
+          return getNode(context, request, { isMap: false, missing });
+        },
+      },
+    },
+  ];
+}
+
+function listNodes(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const filter = filterOf(request, nodeSchema);
+  const addresses = { isTranslated: isTranslated(request, context.config) };
+  return answerRead(context, request, {
+    endpoint: catalogListNodes,
+    query: nodesRequestOf(request, context.config),
+    answer: (nodes) => json(filter.list(nodes.map((node) => nodeView(node, addresses)))),
+    ofPeer: [],
+    isDiscovery: true,
+  });
+}
+
+/**
+ * Lists the services. A filter applies to their instances; the answer then has only the names and
+ * tags of matching instances.
+ */
+function listServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  if (request.datacenter === '*') return answerServicesEverywhere(context, request);
+  const filter = filterOf(request, serviceNodeSchema);
+  const query = nodesRequestOf(request, context.config);
+  const shared = { query, ofPeer: {}, isDiscovery: true };
+  if (!filter.isActive) {
+    return answerRead(context, request, {
+      ...shared,
+      endpoint: catalogListServices,
+      answer: (services) => ({
+        ...json(services.map(({ service, tags }) => [service, tags])),
+        frame: { isMap: true },
+      }),
+    });
+  }
+  const addresses = { isTranslated: isTranslated(request, context.config) };
+  const tagsOf = new Map<string, Set<string>>();
+  return answerGathered(context, request, {
+    ...shared,
+    endpoint: internalNodeDump,
+    gather(dumps) {
+      for (const { node, services } of dumps) {
+        for (const service of services) {
+          if (!filter.matches(serviceNodeView({ node, service }, addresses))) continue;
+          const tags = tagsOf.get(service.service) ?? new Set();
+          tagsOf.set(service.service, tags);
+          for (const tag of service.tags) tags.add(tag);
+        }
+      }
+    },
+    answer() {
+      const names = [...tagsOf.keys()].sort();
+      const view = (name: string): unknown => [name, [...(tagsOf.get(name) ?? [])].sort()];
+      return jsonList(names, view, { frame: { isMap: true } });
+    },
+  });
+}
+
+/**
+ * Answers with an empty list: Consul derives this list from the config entries of gateways, which
+ * have no effect in Konsul.
+ */
+function listGatewayServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const service = request.requiredTail('Missing service name');
+  filterOf(request, serviceNodeSchema);
+  return answerRead(context, request, {
+    endpoint: catalogServiceNodes,
+    query: { nodeMeta: {}, near: '', service, tags: [], passingOnly: false },
+    answer: () => json([]),
+    isDiscovery: true,
+  });
+}
+
+/**
+ * Answers with a node and its services, by id or as a list. `missing` is the answer for a node that
+ * does not exist.
+ */
+function getNode(
+  context: RouteContext,
+  request: ApiRequest,
+  { isMap, missing }: { readonly isMap: boolean; readonly missing: unknown },
+): Promise<ApiResponse> {
+  const name = request.requiredTail('Missing node name');
+  const filter = filterOf(request, serviceSchema);
+  const addresses = { isTranslated: isTranslated(request, context.config) };
+  const viewsOf = (part: NodePart): readonly unknown[] => {
+    if (part.type === 'node') return [];
+    const view = nodeServiceView(part.service, addresses);
+    if (!filter.matches(view)) return [];
+    return [isMap ? [part.service.id, view] : view];
+  };
+  return answerRead(context, request, {
+    endpoint: catalogNodeServices,
+    query: { name },
+    answer(parts) {
+      const [first] = parts;
+      if (first === undefined) return json(missing);
+      const before = first.type === 'node' ? { Node: nodeView(first.node, addresses) } : {};
+      const frame = { within: { name: 'Services', before }, ...(isMap ? { isMap } : {}) };
+      return { ...json(parts.flatMap(viewsOf)), frame };
+    },
+    ofPeer: missing,
+    isDiscovery: true,
+  });
+}

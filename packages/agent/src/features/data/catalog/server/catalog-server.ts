@@ -1,0 +1,33 @@
+import { allDone } from '../../../../cluster/all-done.js';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { catalogDatacenters } from '../endpoints.js';
+import { RESTORED_EVENT } from '../reserved-names.js';
+import { CatalogKeeper } from './catalog-keeper.js';
+
+/**
+ * The part of the catalogue that runs only on servers: registers and removes nodes as gossip
+ * reports them.
+ */
+export function catalogServer(server: ServerParts): ServerHalf {
+  const { datacenters, mayLearn } = server.use(reachServer);
+  const keeper = new CatalogKeeper({
+    ...server,
+    backupCount: () => server.group.replicated.backupCount,
+    async announceRestore() {
+      const pools = [server.lan, ...server.segments.values()];
+      await allDone(pools.map((pool) => pool.userEvent(RESTORED_EVENT, new Uint8Array(0))));
+    },
+  });
+  return {
+    answers: [
+      bind(catalogDatacenters, (_, { neighbour }) =>
+        datacenters().filter((datacenter) => mayLearn(neighbour, datacenter)),
+      ),
+    ],
+    begin: () => keeper.begin(),
+    end: () => keeper.end(),
+    membersChanged: () => keeper.membersChanged(),
+    stop: () => keeper.stop(),
+  };
+}

@@ -1,0 +1,103 @@
+import { tableKey } from '../../../store/byte-string.js';
+import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
+import { many, messageCodec } from '../../../store/message.js';
+import { listValues } from '../../../store/read-table.js';
+import { keep, type Sifted } from '../../../store/sifted.js';
+import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { StateTransaction } from '../../../store/state-transaction.js';
+import { isSame } from '../../../store/structural-equality.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import { nodeTable } from '../catalog/table.js';
+import type { Coordinate, NetworkPosition } from './coordinate.js';
+import { coordinateCodec, coordinateTable } from './table.js';
+
+/** A batch of coordinates that a server has gathered. */
+export interface CoordinateBatch {
+  readonly coordinates: readonly Coordinate[];
+}
+
+/** Stores a batch of coordinates. */
+export const updateCoordinatesCommand: Command<'coordinates', CoordinateBatch> = defineCommand({
+  type: 'coordinates',
+  number: 14,
+  format: () => 1,
+  body: messageCodec<CoordinateBatch>({ coordinates: many(1, coordinateCodec) }),
+  reduce: (transaction, { coordinates }) => updateCoordinates(transaction, coordinates),
+});
+
+/** A batch of coordinates with the name of its command, as an endpoint receives it. */
+export type CoordinateCommand = Tagged<typeof updateCoordinatesCommand>;
+
+/** The number of dimensions of a position. Source: Vivaldi as Serf configures it. */
+export const positionDimensions = 8;
+
+/**
+ * Stores a batch of coordinates. Skips coordinates of unknown nodes and invalid ones, because
+ * coordinates are only estimates, and one bad coordinate must not prevent the others.
+ */
+export function updateCoordinates(
+  transaction: StateTransaction,
+  batch: readonly Coordinate[],
+): undefined {
+  const coordinates = transaction.table(coordinateTable);
+  const nodes = transaction.table(nodeTable);
+  for (const coordinate of batch) {
+    if (!isPosition(coordinate.position)) continue;
+    if (nodes.get(tableKey(coordinate.node)) === undefined) continue;
+    const key = tableKey(coordinate.node, coordinate.segment);
+    if (!isSame(coordinate, coordinates.get(key))) coordinates.put(coordinate);
+  }
+}
+
+/** Removes the coordinates of a node. */
+export function deleteCoordinates(transaction: StateTransaction, node: string): void {
+  transaction.table(coordinateTable).deletePrefix(tableKey(node));
+}
+
+function isPosition({ vector, error, adjustment, height }: NetworkPosition): boolean {
+  return (
+    vector.length === positionDimensions &&
+    vector.every(Number.isFinite) &&
+    [error, adjustment, height].every(Number.isFinite)
+  );
+}
+
+/** The coordinates of the nodes in a segment, by node. Without a segment, those of all segments. */
+export function listCoordinates(
+  state: State,
+  watch: WatchSet,
+  segment?: string,
+): QueryAnswer<Sifted<Coordinate>> {
+  const { index, value } = listValues(state, coordinateTable, watch);
+  const isWanted = (coordinate: Coordinate): boolean => coordinate.segment === segment;
+  return { index, value: keep(value, segment === undefined ? undefined : isWanted) };
+}
+
+/** The coordinates of a node, one for each segment. */
+export function coordinatesOfNode(
+  state: State,
+  node: string,
+  watch: WatchSet,
+): QueryAnswer<readonly Coordinate[]> {
+  const entries = treeOf(state, coordinateTable).entriesWatched(tableKey(node), watch);
+  return {
+    index: tablesIndex(state, coordinateTable),
+    value: Array.from(entries, ({ value }) => value),
+  };
+}
+
+/**
+ * The estimated round-trip time between two positions in seconds.
+ *
+ * Source: Dabek et al., "Vivaldi" (2004), section 5.4 (height vectors), with the adjustment term of
+ * Ledlie et al., "Network Coordinates in the Wild" (2007).
+ */
+export function estimateRttSeconds(left: NetworkPosition, right: NetworkPosition): number {
+  let sum = 0;
+  for (let at = 0; at < left.vector.length; at += 1) {
+    sum += ((left.vector[at] ?? 0) - (right.vector[at] ?? 0)) ** 2;
+  }
+  const raw = Math.sqrt(sum) + left.height + right.height;
+  const adjusted = raw + left.adjustment + right.adjustment;
+  return adjusted > 0 ? adjusted : raw;
+}

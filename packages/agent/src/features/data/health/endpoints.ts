@@ -1,0 +1,130 @@
+import { type AccessRule, type AclVerdict, listOf } from '../../../request/access-rule.js';
+import type { ReadEndpoint } from '../../../request/endpoint.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { keep, type Sifted } from '../../../store/sifted.js';
+import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import { checksInStatus, checksOfNode, checksOfService } from '../catalog/checks.js';
+import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from '../catalog/instance-query.js';
+import {
+  type ChecksRequest,
+  checksCodec,
+  checksRequestCodec,
+  type NameRequest,
+  nameRequestCodec,
+  type ServiceRequest,
+  serviceHealthCodec,
+  serviceRequestCodec,
+} from '../catalog/messages.js';
+import type { CheckStatus, HealthCheck } from '../catalog/model.js';
+import type { ServiceHealth } from '../catalog/service-health.js';
+import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
+import { checkTable, nodeTable } from '../catalog/table.js';
+import { sortByDistance } from '../coordinates/node-order.js';
+
+function maySeeCheck(check: HealthCheck, may: AclVerdict): boolean {
+  return (
+    may({ resource: 'node', name: check.node, access: 'read' }) &&
+    (check.serviceName === '' ||
+      may({ resource: 'service', name: check.serviceName, access: 'read' }))
+  );
+}
+
+const checksRule: AccessRule<unknown, readonly HealthCheck[]> = listOf(maySeeCheck);
+
+/** The instances of a service, with the checks that decide their health. */
+export const healthServiceNodes: ReadEndpoint<
+  ServiceRequest,
+  readonly ServiceHealth[],
+  Sifted<ServiceHealth>
+> = {
+  name: 'Health.ServiceNodes',
+  kind: 'read',
+  rule: listOf<ServiceHealth>(isVisibleInstance),
+  request: serviceRequestCodec,
+  response: serviceHealthCodec,
+  read(state, request, watch) {
+    const { index, value } = instancesOfService(state, serviceQueryOf(request), watch);
+    return { index, value: nearestWithChecks(state, value, request) };
+  },
+};
+
+/** The checks of a node. */
+export const healthNodeChecks: ReadEndpoint<
+  NameRequest,
+  readonly HealthCheck[],
+  Sifted<HealthCheck>
+> = {
+  name: 'Health.NodeChecks',
+  kind: 'read',
+  rule: checksRule,
+  request: nameRequestCodec,
+  response: checksCodec,
+  read: (state, { name }, watch) => checksOfNode(state, name, watch),
+};
+
+/** The checks of the instances of a service. */
+export const healthServiceChecks: ReadEndpoint<
+  ChecksRequest,
+  readonly HealthCheck[],
+  Sifted<HealthCheck>
+> = {
+  name: 'Health.ServiceChecks',
+  kind: 'read',
+  rule: checksRule,
+  request: checksRequestCodec,
+  response: checksCodec,
+  read: (state, request, watch) =>
+    arrange(state, { request, watch, found: checksOfService(state, request.name, watch) }),
+};
+
+/**
+ * The checks with a given status, or all for the status `any`; none for a status that does not
+ * exist.
+ */
+export const healthChecksInState: ReadEndpoint<
+  ChecksRequest,
+  readonly HealthCheck[],
+  Sifted<HealthCheck>
+> = {
+  name: 'Health.ChecksInState',
+  kind: 'read',
+  rule: checksRule,
+  request: checksRequestCodec,
+  response: checksCodec,
+  read(state, request, watch) {
+    if (!isStatus(request.name)) return { index: tablesIndex(state, checkTable), value: [] };
+    const found = checksInStatus(state, request.name, watch);
+    return arrange(state, { request, watch, found });
+  },
+};
+
+function isStatus(name: string): name is CheckStatus | 'any' {
+  return ['any', 'passing', 'warning', 'critical'].includes(name);
+}
+
+/** Drops the checks of nodes that do not match the request, and sorts the rest by distance. */
+function arrange(
+  state: State,
+  query: {
+    readonly request: ChecksRequest;
+    readonly watch: WatchSet;
+    readonly found: QueryAnswer<Sifted<HealthCheck>>;
+  },
+): QueryAnswer<Sifted<HealthCheck>> {
+  const { request, watch, found } = query;
+  const isWanted = nodeMetaFilter(request.nodeMeta);
+  const order = { near: request.near, nodeOf: ({ node }: HealthCheck) => node };
+  if (isWanted === undefined) {
+    return { index: found.index, value: sortByDistance(state, found.value, order) };
+  }
+  watch.addPrefix(nodeTable.name, '');
+  const wanted = keep(found.value, (check) => {
+    const node = treeOf(state, nodeTable).get(tableKey(check.node));
+    return node !== undefined && isWanted(node);
+  });
+  return {
+    index: Math.max(found.index, tablesIndex(state, nodeTable)),
+    value: sortByDistance(state, wanted, order),
+  };
+}

@@ -1,0 +1,143 @@
+import { outcomeCodec } from '../../../kit/plain-codecs.js';
+import { outcomeOf } from '../../../kit/write-outcome.js';
+import {
+  type AccessRule,
+  type AclDemand,
+  demandAll,
+  listOf,
+} from '../../../request/access-rule.js';
+import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import type { ByteString } from '../../../store/byte-string.js';
+import type { Codec } from '../../../store/codec.js';
+import { entryCodec } from '../../../store/command-set.js';
+import { byteString, listCodec, maybeCodec, messageCodec } from '../../../store/message.js';
+import type { Sifted } from '../../../store/sifted.js';
+import {
+  casKvCommand,
+  deleteKvCasCommand,
+  deleteKvCommand,
+  deleteKvTreeCommand,
+  type KvCommand,
+  setKvCommand,
+} from './commands.js';
+import { globalKvRule, lockedWriteOf } from './global-write.js';
+import { acquireKvCommand, type LockCommand, releaseKvCommand } from './locks.js';
+import { getKv, listKv, listKvKeys } from './pairs.js';
+import { type KvPair, keyCodec, kvPairCodec } from './table.js';
+
+/** The request for one pair. Keys in all messages of this file are byte strings. */
+export interface KeyRequest {
+  readonly key: string;
+}
+
+/** The request for the pairs or keys under a prefix. */
+export interface KeysRequest {
+  readonly prefix: string;
+  /**
+   * For lists of keys: each key is cut off after the first separator that follows the prefix. If
+   * empty, keys are returned whole.
+   */
+  readonly separator: string;
+}
+
+/** Codec of {@link KeyRequest}. */
+export const keyRequestCodec: Codec<KeyRequest> = messageCodec<KeyRequest>({ key: byteString(1) });
+
+/** Codec of {@link KeysRequest}. */
+export const keysRequestCodec: Codec<KeysRequest> = messageCodec<KeysRequest>({
+  prefix: byteString(1),
+  separator: byteString(2),
+});
+
+/** Codec of a pair that may be absent. */
+export const foundKvPairCodec: Codec<KvPair | undefined> = maybeCodec(kvPairCodec);
+
+/** Codec of pairs. */
+export const kvPairsCodec: Codec<readonly KvPair[]> = listCodec(kvPairCodec);
+
+/** Codec of keys. */
+export const keysCodec: Codec<readonly string[]> = listCodec(keyCodec);
+
+const kvCommandCodec: Codec<KvCommand | LockCommand> = entryCodec(
+  acquireKvCommand,
+  releaseKvCommand,
+  setKvCommand,
+  casKvCommand,
+  deleteKvCommand,
+  deleteKvCasCommand,
+  deleteKvTreeCommand,
+);
+
+function keyRead(name: ByteString): AclDemand {
+  return { resource: 'key', name, access: 'read' };
+}
+
+/** Reads one pair; undefined if there is none. */
+export const kvGet: ReadEndpoint<KeyRequest, KvPair | undefined> = {
+  name: 'KVS.Get',
+  kind: 'read',
+  rule: demandAll(({ key }) => [keyRead(key)]),
+  request: keyRequestCodec,
+  response: foundKvPairCodec,
+  read: (state, { key }, watch) => getKv(state, key, watch),
+};
+
+/**
+ * The access rule for listings: it removes the keys that the caller may not read. If
+ * `isListingGuarded` is set, the caller also needs the `list` right on the prefix.
+ */
+function listedKeys<Item>(
+  keyOf: (item: Item) => ByteString,
+): AccessRule<KeysRequest, readonly Item[]> {
+  return {
+    ...listOf<Item>((item, may) => may(keyRead(keyOf(item)))),
+    authorise: demandAll<KeysRequest>(({ prefix }, _state, may) =>
+      may.isListingGuarded === true ? [{ resource: 'key', name: prefix, access: 'list' }] : [],
+    ).authorise,
+  };
+}
+
+/** The pairs under a prefix, in byte order. */
+export const kvList: ReadEndpoint<KeysRequest, readonly KvPair[], Sifted<KvPair>> = {
+  name: 'KVS.List',
+  kind: 'read',
+  rule: listedKeys(({ key }) => key),
+  request: keysRequestCodec,
+  response: kvPairsCodec,
+  read: (state, { prefix }, watch) => listKv(state, prefix, watch),
+};
+
+/**
+ * The keys under a prefix. With a separator, each key is cut off after the first separator that
+ * follows the prefix.
+ */
+export const kvKeys: ReadEndpoint<KeysRequest, readonly ByteString[], Sifted<ByteString>> = {
+  name: 'KVS.ListKeys',
+  kind: 'read',
+  rule: listedKeys((key) => key),
+  request: keysRequestCodec,
+  response: keysCodec,
+  read: (state, request, watch) => listKvKeys(state, request, watch),
+};
+
+/** Changes one key or a tree of keys. Answers false if the condition of the change was not met. */
+export const kvApply: GlobalWriteEndpoint<KvCommand | LockCommand, boolean> = {
+  name: 'KVS.Apply',
+  kind: 'write',
+  rule: demandAll((request) => [
+    request.type === 'kv-delete-tree'
+      ? { resource: 'key', name: request.prefix, access: 'write', isPrefix: true }
+      : { resource: 'key', name: request.key, access: 'write' },
+  ]),
+  request: kvCommandCodec,
+  response: outcomeCodec,
+  global: globalKvRule,
+  lockedGlobal: (command) => (command.type === 'kv-acquire' ? lockedWriteOf(command) : []),
+  command: (command, facts) =>
+    kvCommandCodec.encode(
+      command.type === 'kv-acquire' || command.type === 'kv-release'
+        ? { ...command, datacenter: facts?.datacenter ?? '' }
+        : command,
+    ),
+  answer: outcomeOf,
+};

@@ -1,0 +1,74 @@
+import type { Cancel } from '@konsul/runtime';
+import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js';
+import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
+import { entryOf } from '../../../../store/command-set.js';
+import { federationServer } from '../../../global/federation/server/federation-server.js';
+import { reapTombstonesCommand } from '../commands.js';
+import { unlockedKeysServer } from './unlocked-keys-server.js';
+
+/**
+ * The server part of the KV store: deletes tombstones once they are too old to matter to any
+ * blocking query, and global keys that ended sessions have left behind.
+ */
+export function kvServer(server: ServerParts): ServerHalf {
+  const onExpired = (upToIndex: number): void =>
+    server.use(federationServer).federation.forget(upToIndex);
+  const reaper = new TombstoneReaper({ ...server, onExpired });
+  const unlockedKeys = unlockedKeysServer(server);
+  return { ...unlockedKeys, begin: () => reaper.begin(), end: () => reaper.end() };
+}
+
+/** The dependencies of {@link TombstoneReaper}. */
+export interface TombstoneReaperParts {
+  readonly context: Pick<ServerParts['context'], 'clock' | 'logger'> & {
+    readonly config: Pick<ServerParts['context']['config'], 'tombstoneTtlMs'>;
+  };
+  readonly consensus: Pick<ServerParts['consensus'], 'propose'>;
+  readonly holder: Pick<ServerParts['holder'], 'appliedIndex'>;
+  /**
+   * Called with a log index when all changes up to it are too old to matter to any blocking query.
+   */
+  readonly onExpired: (upToIndex: number) => void;
+}
+
+/** Deletes old tombstones of keys, while this server leads. */
+export class TombstoneReaper {
+  readonly #parts: TombstoneReaperParts;
+  #tombstones: TombstoneClock;
+  #cancel: Cancel = () => undefined;
+
+  constructor(parts: TombstoneReaperParts) {
+    this.#parts = parts;
+    this.#tombstones = new TombstoneClock(parts.context.config.tombstoneTtlMs);
+  }
+
+  begin(): void {
+    this.#tombstones = new TombstoneClock(this.#parts.context.config.tombstoneTtlMs);
+    this.#arm();
+  }
+
+  end(): void {
+    this.#cancel();
+  }
+
+  #arm(): void {
+    const { clock } = this.#parts.context;
+    this.#cancel();
+    this.#cancel = clock.schedule(clock.nowMs() + this.#tombstones.granularityMs, () => {
+      this.#arm();
+      this.#reap();
+    });
+  }
+
+  #reap(): void {
+    const { context, holder, consensus, onExpired } = this.#parts;
+    const nowMs = context.clock.nowMs();
+    const upToIndex = this.#tombstones.expire(nowMs);
+    this.#tombstones.mark(holder.appliedIndex, nowMs);
+    if (upToIndex === undefined) return;
+    onExpired(upToIndex);
+    consensus.propose(entryOf(reapTombstonesCommand, { upToIndex })).catch((error: unknown) => {
+      context.logger.warn('failed to reap tombstones', { upToIndex, error });
+    });
+  }
+}

@@ -1,0 +1,27 @@
+import { fromByteString } from '../../../store/byte-string.js';
+import type { KvPair } from './table.js';
+
+/**
+ * A pair in the form of the API. An empty value becomes null. The session only appears if there is
+ * one.
+ */
+export function kvPairView(pair: KvPair): Readonly<Record<string, unknown>> {
+  return {
+    LockIndex: pair.lockIndex,
+    Key: fromByteString(pair.key),
+    Flags: flagsView(pair.flags),
+    Value: pair.value.length === 0 ? null : base64(pair.value),
+    ...(pair.session === '' ? {} : { Session: pair.session }),
+    CreateIndex: pair.createIndex,
+    ModifyIndex: pair.modifyIndex,
+  };
+}
+
+function base64(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
+}
+
+/** Writes flags as JSON. Flags above 2^53 keep all their digits. */
+export function flagsView(flags: bigint): number | bigint {
+  return flags <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(flags) : flags;
+}

@@ -1,0 +1,22 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { deleteQueryCommand, setQueryCommand } from './commands.js';
+import {
+  queryApply,
+  queryExecute,
+  queryExplain,
+  queryGet,
+  queryInstances,
+  queryList,
+} from './endpoints.js';
+import { queryRoutes } from './routes.js';
+import { queryServer } from './server/query-server.js';
+import { queryTable } from './table.js';
+
+/** Prepared queries: stored queries for instances of services, which clients run by name. */
+export const queries: Feature = defineFeature({
+  tables: [queryTable],
+  commands: [setQueryCommand, deleteQueryCommand],
+  endpoints: [queryApply, queryExecute, queryExplain, queryGet, queryInstances, queryList],
+  routes: queryRoutes,
+  server: queryServer,
+});

@@ -1,0 +1,28 @@
+import { itemKinds } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../global/federation/global-kind.js';
+import { recordKind } from '../../global/federation/record-kind.js';
+import { definitionView } from './definition-view.js';
+import {
+  GLOBAL_QUERIES,
+  isNameless,
+  type PreparedQuery,
+  queryDefinitionCodec,
+  queryTable,
+} from './table.js';
+
+/** Prepared queries that exist in all datacenters. */
+export const globalQueries: GlobalKind<PreparedQuery> = recordKind({
+  number: itemKinds.preparedQuery,
+  format: 2,
+  prefix: GLOBAL_QUERIES,
+  table: queryTable,
+  content: queryDefinitionCodec,
+  // Validate only what every release validates, so that datacenters on different releases store the
+  // same items. Other errors are reported when the query runs.
+  objectionTo: ({ session }) =>
+    session === '' ? undefined : 'a session belongs to one datacenter',
+  // A query without a name needs no right: knowing its id is enough to write it.
+  demands: (query) =>
+    isNameless(query) ? [] : [{ resource: 'query', name: query.name, access: 'write' }],
+  view: definitionView,
+});

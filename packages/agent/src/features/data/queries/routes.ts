@@ -1,0 +1,152 @@
+import { randomUuid } from '@konsul/runtime';
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json, text, withHeaders } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { consistencyOf } from '../../../kit/http/read-options.js';
+import type { Route } from '../../../kit/http/route.js';
+import { uuidObjection } from '../../../kit/http/uuid.js';
+import type { RouteContext } from '../../route-context.js';
+import { queryOfBody } from './body.js';
+import { queryApply, queryExecute, queryExplain, queryGet, queryList } from './endpoints.js';
+import { executionView, queryView } from './views.js';
+
+const MISSING = text(404, 'Query not found');
+
+/** Routes for prepared queries. */
+export function queryRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/query',
+      summary: 'Lists prepared queries; POST creates one.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: queryList,
+            query: { nodeMeta: {}, near: '' },
+            answer: (queries) => json(queries.map(queryView)),
+          }),
+        POST: (request) => createQuery(context, request),
+      },
+    },
+    {
+      path: '/v1/query/:id',
+      summary: 'Reads, replaces or deletes a prepared query.',
+      methods: {
+        GET: (request) => getQuery(context, request),
+        PUT: (request) => replaceQuery(context, request),
+        DELETE: (request) => deleteQuery(context, request),
+      },
+    },
+    {
+      path: '/v1/query/:id/execute',
+      summary: 'Runs the prepared query with this id or name.',
+      methods: { GET: (request) => executeQuery(context, request) },
+    },
+    {
+      path: '/v1/query/:id/explain',
+      summary: 'The prepared query that would be run for a name, its template filled in.',
+      methods: { GET: (request) => explainQuery(context, request) },
+    },
+  ];
+}
+
+async function createQuery(
+  { gateway, rng }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { query: given } = await queryOfBody(request);
+  if (given.id !== '') {
+    throw new HttpError(400, 'ID must be empty when creating a new prepared query');
+  }
+  const query = { ...given, id: randomUuid(rng) };
+  const command = { type: 'query-set', query, isNew: true, isCalledLocal: false } as const;
+  await gateway.write(queryApply, command, request.options);
+  return json({ ID: query.id });
+}
+
+function getQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.parameter('id');
+  const objection = uuidObjection(id);
+  if (objection !== undefined) {
+    throw new HttpError(500, `failed prepared query lookup: index error: ${objection}`);
+  }
+  return answerRead(context, request, {
+    endpoint: queryGet,
+    query: { name: id },
+    answer: (queries) => (queries.length === 0 ? MISSING : json(queries.map(queryView))),
+  });
+}
+
+async function replaceQuery({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.parameter('id');
+  const { query: given, isCalledLocal } = await queryOfBody(request);
+  if (given.id !== '' && given.id.toLowerCase() !== id.toLowerCase()) {
+    throw new HttpError(400, `the body names another ID than the path: "${given.id}"`);
+  }
+  const command = {
+    type: 'query-set',
+    query: { ...given, id },
+    isNew: false,
+    isCalledLocal,
+  } as const;
+  await gateway.write(queryApply, command, request.options);
+  return done();
+}
+
+async function deleteQuery({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.parameter('id');
+  await gateway.write(queryApply, { type: 'query-delete', id }, request.options);
+  return done();
+}
+
+async function executeQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { gateway, config } = context;
+  const pieces = await gateway.serve(
+    queryExecute,
+    {
+      idOrName: request.parameter('id'),
+      segment: config.segment,
+      near: request.text('near'),
+      limit: limitOf(request),
+      isOfMesh: request.isOn('connect'),
+      node: config.nodeName,
+      datacenter: config.datacenter,
+      clientAddress: request.clientAddress,
+      ...consistencyOf(request, { maxStaleMs: config.discoveryMaxStaleMs }),
+    },
+    request.options,
+  );
+  const view = executionView(pieces, (datacenter) => ({
+    isTranslated: config.translateWanAddresses && datacenter !== config.datacenter,
+  }));
+  const outcome = pieces[0]?.outcome;
+  return withHeaders(json(view), {
+    'X-Consul-Index': '1',
+    'X-Consul-Knownleader': String(outcome?.isLeaderKnown ?? false),
+    'X-Consul-Lastcontact': String(outcome?.lastContactMs ?? 0),
+    'X-Consul-Effective-Consistency': outcome?.consistency ?? 'leader',
+    // Always report a cache miss. Results are not cached, because failover and the random order can
+    // make every run different.
+    ...(request.isOn('cached') ? { 'X-Cache': 'MISS' } : {}),
+  });
+}
+
+function limitOf(request: ApiRequest): number {
+  const limit = request.text('limit') || '0';
+  if (!/^-?\d{1,9}$/.test(limit)) {
+    throw new HttpError(400, `limit must be a number, got ${JSON.stringify(limit)}`);
+  }
+  return Math.max(0, Number(limit));
+}
+
+function explainQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  return answerRead(context, request, {
+    endpoint: queryExplain,
+    query: { idOrName: request.parameter('id'), segment: context.config.segment },
+    answer({ query, objection }) {
+      if (objection !== '') throw new HttpError(500, objection);
+      return query === undefined ? MISSING : json({ Query: queryView(query) });
+    },
+  });
+}

@@ -1,0 +1,179 @@
+import { type Clock, type Logger, type Rng, shuffle } from '@konsul/runtime';
+import { answerWithin } from '../../../../cluster/answer-within.js';
+import type { Consistency, ReadOptions, RequestGateway } from '../../../../request/gateway.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { State } from '../../../../store/state.js';
+import { catalogDatacenters } from '../../catalog/endpoints.js';
+import type { ServiceHealth } from '../../catalog/service-health.js';
+import type { GradualReturn } from '../../summary/gradual-return.js';
+import { queryInstances } from '../endpoints.js';
+import { failoverOrder } from '../failover-order.js';
+import type { InstancesRequest } from '../instances.js';
+import type { ExecuteRequest, QueryPiece } from '../messages.js';
+import { resolveQuery } from '../resolve.js';
+import type { PreparedQuery, QueryService } from '../table.js';
+
+/** The time limit for the answer of another datacenter. DNS clients do not wait much longer. */
+const DATACENTER_TIMEOUT_MS = 1500;
+
+export interface QueryRunnerOptions {
+  /** The server's own datacenter. */
+  readonly datacenter: string;
+  readonly state: () => State;
+  /** Whether a caller from the datacenter `neighbour` may learn about `datacenter`. */
+  readonly mayLearn: (neighbour: string, datacenter: string) => boolean;
+  /** Shifts traffic back to this datacenter in steps once its instances have recovered. */
+  readonly returns: GradualReturn;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+}
+
+/**
+ * Runs prepared queries on a server: first in this datacenter, then in others, one after the other.
+ */
+export class QueryRunner {
+  readonly #options: QueryRunnerOptions;
+  #gateway: RequestGateway | undefined;
+
+  constructor(options: QueryRunnerOptions) {
+    this.#options = options;
+  }
+
+  /** Sets the gateway through which the runner sends requests to leaders and other datacenters. */
+  connect(gateway: RequestGateway): void {
+    this.#gateway = gateway;
+  }
+
+  /**
+   * Runs a query. Rejects with RequestError NOT_FOUND if it does not exist. If the caller is in
+   * another datacenter, `neighbour` names that datacenter. The query then fails over only to
+   * datacenters that `neighbour` can reach itself.
+   */
+  async run(
+    request: ExecuteRequest,
+    { token, neighbour }: { readonly token: string; readonly neighbour?: string | undefined },
+  ): Promise<readonly QueryPiece[]> {
+    const { datacenter, rng } = this.#options;
+    let isTrimmed = false;
+    const onTrimmed = (): void => {
+      isTrimmed = true;
+    };
+    const asked = { ...readOptionsOf(request), token };
+    const { query, objection } = resolveQuery(this.#options.state(), request);
+    if (objection !== '') throw new RequestError('INTERNAL', objection);
+    if (query === undefined) throw new RequestError('NOT_FOUND', 'Query not found');
+    const options = { ...asked, token: query.token || token, onTrimmed };
+    const wanted = instancesRequestOf(request, query, { datacenter, seed: rng.uint32() });
+    const own = await this.#reach().read(queryInstances, wanted, options);
+    const home = { datacenter, instances: own.value, failoverCount: 0 };
+    const isHome = own.value.length > 0;
+    const away =
+      hasFailover(query) && !this.#isReady([wanted.service, options.token], isHome)
+        ? await this.#failOver(query, wanted, { options, neighbour })
+        : home;
+    const found = isHome && away.instances.length === 0 ? home : away;
+    const instances = request.limit > 0 ? found.instances.slice(0, request.limit) : found.instances;
+    const outcome = {
+      service: query.service.service,
+      dnsTtl: query.dnsTtl,
+      datacenter: found.datacenter,
+      failoverCount: found.failoverCount,
+      lastContactMs: Math.round(own.lastContactMs),
+      isLeaderKnown: own.isLeaderKnown,
+      consistency: own.consistency,
+      isTrimmed,
+    };
+    return [
+      { outcome, instances: [] },
+      ...instances.map((instance) => ({ outcome: undefined, instances: [instance] })),
+    ];
+  }
+
+  /**
+   * Decides whether this datacenter serves the request. After its instances have recovered, it
+   * serves only a random, growing share of the requests. This ramp-up is tracked separately for
+   * each pair of query and token (`asked`). Otherwise one query or token that finds no instances
+   * would divert other callers too.
+   */
+  #isReady(asked: readonly [service: QueryService, token: string], isUsable: boolean): boolean {
+    const { returns, rng, clock } = this.#options;
+    const place = JSON.stringify(asked);
+    return rng.uint32() / 2 ** 32 < returns.step({ place, isUsable }, clock.nowMs());
+  }
+
+  /**
+   * Runs the query in other datacenters, one after the other, until one returns instances. Those
+   * datacenters do no failover of their own, so the query cannot loop.
+   */
+  async #failOver(
+    query: PreparedQuery,
+    wanted: InstancesRequest,
+    asker: { readonly options: ReadOptions; readonly neighbour: string | undefined },
+  ): Promise<{
+    readonly datacenter: string;
+    readonly instances: readonly ServiceHealth[];
+    readonly failoverCount: number;
+  }> {
+    const { datacenter: own, rng, clock, logger, mayLearn } = this.#options;
+    const { options, neighbour } = asker;
+    const { failover } = query.service;
+    const nowhere = { datacenter: own, instances: [] };
+    const known = await this.#reach().serve(catalogDatacenters, {});
+    const isOpen = (other: string): boolean =>
+      neighbour === undefined || mayLearn(neighbour, other);
+    const order = failoverOrder(failover, { own, known: known.filter(isOpen) }).filter(isOpen);
+    const anywhere = { ...wanted, near: '', nearAddress: '', ownNode: '' };
+    for (const [at, datacenter] of order.entries()) {
+      try {
+        const instances = await answerWithin(DATACENTER_TIMEOUT_MS, clock, async (signal) => {
+          const there = { ...options, datacenter, signal };
+          return (await this.#reach().read(queryInstances, anywhere, there)).value;
+        });
+        if (instances.length === 0) continue;
+        return { datacenter, instances: shuffle(rng, instances), failoverCount: at + 1 };
+      } catch (error) {
+        logger.warn('a prepared query got no answer from another datacenter', {
+          query: query.name || query.id,
+          datacenter,
+          error,
+        });
+      }
+    }
+    return { ...nowhere, failoverCount: order.length };
+  }
+
+  #reach(): RequestGateway {
+    if (this.#gateway === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
+    return this.#gateway;
+  }
+}
+
+function hasFailover({ service }: PreparedQuery): boolean {
+  const { nearestCount, datacenters, targets } = service.failover;
+  return nearestCount + datacenters.length + targets.length > 0;
+}
+
+function readOptionsOf({ consistency, maxStaleMs }: ExecuteRequest): ReadOptions {
+  const known: readonly Consistency[] = ['default', 'consistent', 'stale'];
+  return { maxStaleMs, consistency: known.find((one) => one === consistency) ?? 'default' };
+}
+
+/**
+ * Builds the request for the instances that match a query. If the caller is in another datacenter,
+ * the instances are not sorted by distance, because distances are only known within one datacenter.
+ */
+function instancesRequestOf(
+  request: ExecuteRequest,
+  { service }: PreparedQuery,
+  { datacenter, seed }: { readonly datacenter: string; readonly seed: number },
+): InstancesRequest {
+  const near = request.datacenter === datacenter ? request.near || service.near : '';
+  return {
+    service: request.isOfMesh ? { ...service, isOfMesh: true } : service,
+    near: near === '_agent' ? request.node : near === '_ip' ? '' : near,
+    nearAddress: near === '_ip' ? request.clientAddress : '',
+    ownNode: request.node,
+    seed,
+  };
+}

@@ -1,0 +1,20 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { GradualReturn } from '../../summary/gradual-return.js';
+import { queryExecute } from '../endpoints.js';
+import { QueryRunner } from './query-runner.js';
+
+/** Runs prepared queries, first in this datacenter and then in others. */
+export function queryServer({ context, holder, use }: ServerParts): ServerHalf {
+  const runner = new QueryRunner({
+    ...context,
+    datacenter: context.config.datacenter,
+    state: () => holder.state,
+    mayLearn: (neighbour, datacenter) => use(reachServer).mayLearn(neighbour, datacenter),
+    returns: new GradualReturn(context.config.failoverReturnMs),
+  });
+  return {
+    answers: [bind(queryExecute, (request, asker) => runner.run(request, asker))],
+    connect: (gateway) => runner.connect(gateway),
+  };
+}

@@ -1,0 +1,125 @@
+import { randomUuid } from '@konsul/runtime';
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { Route } from '../../../kit/http/route.js';
+import { unknownFieldsNotice } from '../../../kit/http/unknown-fields.js';
+import { uuidObjection } from '../../../kit/http/uuid.js';
+import { plainView } from '../../../kit/plain-views.js';
+import type { RouteContext } from '../../route-context.js';
+import { sessionApply, sessionGet, sessionList, sessionRenew } from './endpoints.js';
+import { sessionReader } from './session-body.js';
+import { type Session, sessionFields } from './table.js';
+
+const MISSING = 'Missing session';
+
+/** Routes for sessions. */
+export function sessionRoutes(context: RouteContext): readonly Route[] {
+  const { gateway } = context;
+  return [
+    {
+      path: '/v1/session/create',
+      summary: 'Creates a session, which can hold locks.',
+      methods: { PUT: (request) => createSession(context, request) },
+    },
+    {
+      path: '/v1/session/destroy/*',
+      summary: 'Ends a session.',
+      methods: {
+        PUT: async (request) => {
+          const id = request.requiredTail(MISSING);
+          // Refuse a malformed id. Ending an unknown session reports success, so a typo in the id
+          // would go unnoticed and leave the real session's locks held.
+          const objection = uuidObjection(id);
+          if (objection !== undefined) {
+            throw new HttpError(500, `failed session lookup: index error: ${objection}`);
+          }
+          const command = { type: 'session-end', ids: [id] } as const;
+          return json(await gateway.write(sessionApply, command, request.options));
+        },
+      },
+    },
+    {
+      path: '/v1/session/renew/*',
+      summary: 'Restarts the TTL of a session.',
+      methods: {
+        PUT: async (request) => {
+          const name = request.requiredTail(MISSING);
+          const found = await gateway.serve(sessionRenew, { name }, request.options);
+          return found.length === 0
+            ? text(404, `Session id '${name}' not found`)
+            : json(found.map(sessionView));
+        },
+      },
+    },
+    {
+      path: '/v1/session/info/*',
+      summary: 'Reads a session.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: sessionGet,
+            query: { name: request.requiredTail(MISSING) },
+            answer: (found) => json(found.map(sessionView)),
+          }),
+      },
+    },
+    {
+      path: '/v1/session/node/*',
+      summary: 'Lists the sessions of a node.',
+      methods: {
+        GET: (request) => listSessions(context, request, request.requiredTail('Missing node name')),
+      },
+    },
+    {
+      path: '/v1/session/list',
+      summary: 'Lists all sessions.',
+      methods: { GET: (request) => listSessions(context, request, '') },
+    },
+  ];
+}
+
+async function createSession(
+  { gateway, config, rng }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { unknownFields, ...definition } = await request.optionalJson(
+    sessionReader(config.nodeName),
+  );
+  const id = randomUuid(rng);
+  await gateway.write(sessionApply, { type: 'session-create', id, ...definition }, request.options);
+  return json({ ID: id }, unknownFieldsNotice(unknownFields));
+}
+
+function listSessions(
+  context: RouteContext,
+  request: ApiRequest,
+  name: string,
+): Promise<ApiResponse> {
+  return answerRead(context, request, {
+    endpoint: sessionList,
+    query: { name },
+    answer: (found) => json(found.map(sessionView)),
+  });
+}
+
+/** The JSON of a session. */
+export function sessionView(session: Session): Readonly<Record<string, unknown>> {
+  const { nodeChecks, serviceChecks, olderChecks } = session;
+  return {
+    ID: session.id,
+    ...plainView(sessionFields, session),
+    Node: session.node,
+    LockDelay: session.lockDelayNs,
+    Behavior: session.isDeletingKeys ? 'delete' : 'release',
+    NodeChecks: nodeChecks,
+    ServiceChecks:
+      serviceChecks.length === 0
+        ? null
+        : serviceChecks.map(({ id, namespace }) => ({ ID: id, Namespace: namespace })),
+    ...(olderChecks.length === 0 ? {} : { Checks: olderChecks }),
+    CreateIndex: session.createIndex,
+    ModifyIndex: session.modifyIndex,
+  };
+}

@@ -1,0 +1,81 @@
+import { HttpError } from '../../../kit/http/http-error.js';
+import {
+  durationMs,
+  ignored,
+  type JsonReader,
+  list,
+  onlyDefault,
+  openRecord,
+  optional,
+  record,
+  text,
+} from '../../../kit/http/json-decode.js';
+import { plainOf, plainReaders } from '../../../kit/http/plain-body.js';
+import { SERF_CHECK_ID } from '../catalog/reserved-names.js';
+import { type SessionDefinition, sessionFields } from './table.js';
+
+/**
+ * A bare number normally means nanoseconds, but numbers below this limit are read as seconds,
+ * because people who write 15 mean seconds.
+ */
+const SECONDS_BELOW = 1000;
+
+const lockDelayNs: JsonReader<number> = {
+  zero: 15e9,
+  read(value, field) {
+    const givenNs = Math.round(durationMs.read(value, field) * 1e6);
+    if (givenNs < 0) throw new HttpError(400, `Invalid ${field}: must not be negative`);
+    const delayNs = givenNs < SECONDS_BELOW ? givenNs * 1e9 : givenNs;
+    return Math.min(delayNs, Number.MAX_SAFE_INTEGER);
+  },
+};
+
+const sessionBody = openRecord({
+  Node: text,
+  LockDelay: lockDelayNs,
+  Behavior: text,
+  ...plainReaders(sessionFields),
+  NodeChecks: optional(list(text)),
+  ServiceChecks: list(record({ ID: text, Namespace: onlyDefault })),
+  Checks: optional(list(text)),
+  ID: ignored,
+  CreateIndex: ignored,
+  ModifyIndex: ignored,
+  Namespace: onlyDefault,
+  Partition: onlyDefault,
+});
+
+/** The body that creates a session. */
+export interface SessionBody extends Omit<SessionDefinition, 'id'> {
+  /** The names of fields that were ignored. */
+  readonly unknownFields: readonly string[];
+}
+
+/**
+ * Reads the body that creates a session. By default, the session depends on the gossip check of
+ * this agent's node.
+ */
+export function sessionReader(nodeName: string): JsonReader<SessionBody> {
+  const definitionOf = (body: (typeof sessionBody)['zero']): SessionBody => ({
+    unknownFields: body.unknownFields,
+    ...plainOf(sessionFields, body),
+    node: body.Node || nodeName,
+    // Checks in the older field add to the gossip check, or a lock would outlive its machine. Only
+    // an empty list there asks for a session without checks.
+    nodeChecks: body.NodeChecks ?? (body.Checks?.length === 0 ? [] : [SERF_CHECK_ID]),
+    serviceChecks: body.ServiceChecks.map(({ ID }) => ({ id: ID, namespace: '' })),
+    olderChecks: body.Checks ?? [],
+    lockDelayNs: body.LockDelay,
+    isDeletingKeys: isDeletingKeys(body.Behavior),
+  });
+  return {
+    zero: definitionOf(sessionBody.zero),
+    read: (value, field) => definitionOf(sessionBody.read(value, field)),
+  };
+}
+
+function isDeletingKeys(behavior: string): boolean {
+  if (behavior === 'delete') return true;
+  if (behavior === 'release' || behavior === '') return false;
+  throw new HttpError(500, `Invalid Behavior setting '${behavior}'`);
+}

@@ -1,0 +1,205 @@
+import { paceOf } from '@konsul/runtime';
+import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
+import type { ServerParts } from '../../../../cluster/server-half.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { isMalformed } from '../../../../store/codec.js';
+import { passedOver } from '../../../../store/sifted.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type { FailoverTarget } from '../../catalog/model.js';
+import { type ServiceHealth, worstOf } from '../../catalog/service-health.js';
+import { hasTags, instancesOfService, withChecks } from '../../catalog/services.js';
+import { serviceIndexOf } from '../../catalog/table.js';
+import type { GradualReturn } from '../gradual-return.js';
+import type { HeardSummary } from '../known-summaries.js';
+import type { CoveredDatacenter, GlobalLookup, GlobalPiece } from '../lookup-messages.js';
+import { serviceSummaryCodec } from '../service-summary.js';
+import { healthOfTold } from '../told-instance.js';
+import type { SummaryKeeper } from './summary-keeper.js';
+
+export interface InstanceFinderOptions {
+  readonly server: ServerParts;
+  readonly keeper: SummaryKeeper;
+  readonly returns: GradualReturn;
+}
+
+/** The part of a lookup that selects instances. */
+type Wanted = Pick<GlobalLookup, 'service' | 'tags' | 'passingOnly'>;
+
+/** The instances of one datacenter. */
+interface Place {
+  readonly covered: CoveredDatacenter;
+  readonly instances: readonly ServiceHealth[];
+  /** Whether the datacenter has the service at all, healthy or not. */
+  readonly isRegistered: boolean;
+  /** The `failover` block of a local instance, healthy or not. */
+  readonly failover?: readonly FailoverTarget[] | undefined;
+}
+
+/** Finds instances in several datacenters, without a call to any of them. */
+export class InstanceFinder {
+  readonly #options: InstanceFinderOptions;
+
+  constructor(options: InstanceFinderOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Finds the instances for a lookup.
+   * @param neighbour the caller's datacenter, if that is another one. The caller then sees only
+   * datacenters that its own datacenter can reach.
+   */
+  async find(lookup: GlobalLookup, neighbour: string | undefined): Promise<readonly GlobalPiece[]> {
+    const isName = lookup.scope === 'global-name';
+    if (isName && this.#options.keeper.others.includes('global')) {
+      throw new RequestError('NOT_FOUND', 'a datacenter is called "global"');
+    }
+    const own = await this.#own(lookup);
+    const others = this.#others(lookup, neighbour);
+    const places =
+      isName || lookup.scope === 'everywhere'
+        ? this.#inOrder([own, ...others], lookup)
+        : [this.#firstUsable([own, ...others], lookup)];
+    return places.flatMap(({ covered, instances }) => [
+      { covered, instances: [] },
+      ...instances.map((instance) => ({ covered: undefined, instances: [instance] })),
+    ]);
+  }
+
+  /**
+   * The other datacenters that have a service, healthy or not, nearest first. They are followed by
+   * those that had it when they last answered.
+   */
+  placesOf(service: string, neighbour: string | undefined): readonly CoveredDatacenter[] {
+    const { server, keeper } = this.#options;
+    const lookup = { service, tags: [], passingOnly: false };
+    const heard = this.#others(lookup, neighbour).filter(({ isRegistered }) => isRegistered);
+    const lost = keeper.known
+      .lost(keyOf(lookup), server.context.clock.nowMs())
+      .flatMap((known) => this.#placeOf(known, lookup, neighbour));
+    return [
+      ...heard.map(({ covered }) => covered),
+      ...lost.map(({ covered }) => ({ ...covered, way: 'lost' })),
+    ];
+  }
+
+  async #own({ service, tags, passingOnly }: GlobalLookup): Promise<Place> {
+    const { context, holder } = this.#options.server;
+    const { value } = instancesOfService(holder.state, { service, tags }, ignoredWatches);
+    const counts = { passing: 0, warning: 0, critical: 0 };
+    const instances: ServiceHealth[] = [];
+    let failover: Place['failover'];
+    const pace = paceOf(context.clock);
+    for (const instance of withChecks(holder.state, value)) {
+      if (instance !== passedOver) {
+        const status = worstOf(instance.checks);
+        counts[status] += 1;
+        failover ??= instance.service.failover;
+        if (status === 'passing' || !passingOnly) instances.push(instance);
+      }
+      await pace.spend();
+    }
+    const { passing, warning } = counts;
+    const name = instances[0]?.service.service ?? service;
+    const { datacenter } = context.config;
+    const covered = { datacenter, service: name, ageMs: 0, way: 'own', passing, warning };
+    return { covered, instances, isRegistered: passing + warning + counts.critical > 0, failover };
+  }
+
+  /** The other datacenters that answer, nearest first. */
+  #others(lookup: Wanted, neighbour: string | undefined): readonly Place[] {
+    const { server, keeper } = this.#options;
+    const found = keeper.known.find(keyOf(lookup), server.context.clock.nowMs());
+    const heard = new Map(found.map((one) => [one.datacenter, one]));
+    return keeper.others.flatMap((datacenter) => {
+      const known = heard.get(datacenter);
+      return known === undefined ? [] : this.#placeOf(known, lookup, neighbour);
+    });
+  }
+
+  /** Decodes a summary. Returns nothing if it is malformed, or hidden from the caller. */
+  #placeOf(known: HeardSummary, lookup: Wanted, neighbour: string | undefined): readonly Place[] {
+    const { datacenter } = known;
+    if (!this.#options.server.use(reachServer).mayLearn(neighbour, datacenter)) return [];
+    const summary = serviceSummaryCodec.decode(known.body ?? NOTHING);
+    if (isMalformed(summary)) return [];
+    const instances = summary.instances
+      .filter(({ service, hasWarning }) => {
+        return hasTags(service, lookup.tags) && !(hasWarning && lookup.passingOnly);
+      })
+      .map((instance) => healthOfTold(instance, datacenter));
+    const covered = {
+      datacenter,
+      service: summary.service || lookup.service,
+      ageMs: Math.round(known.ageMs),
+      way: this.#wayTo(datacenter),
+      passing: summary.passing,
+      warning: summary.warning,
+    };
+    return [{ covered, instances, isRegistered: known.body !== undefined }];
+  }
+
+  #wayTo(datacenter: string): string {
+    const areas = this.#options.server.router
+      .datacenters()
+      .flatMap((one) => (one.datacenter === datacenter ? [one.areaId] : []));
+    if (areas.length === 0) return 'relay';
+    return areas.includes(WAN_AREA_ID) ? 'wan' : 'area';
+  }
+
+  /**
+   * Moves datacenters whose instances have just recovered to the end of the list for a share of the
+   * requests, so that their traffic returns gradually.
+   */
+  #inOrder(places: readonly Place[], lookup: GlobalLookup): readonly Place[] {
+    const { server, keeper } = this.#options;
+    for (const lost of keeper.known.lost(keyOf(lookup), server.context.clock.nowMs())) {
+      this.#isDrawn(lost.datacenter, lookup, false);
+    }
+    const drawn = places.map((place) => ({
+      place,
+      isReady: !place.isRegistered || this.#isReady(place, lookup),
+    }));
+    return [
+      ...drawn.filter(({ isReady }) => isReady),
+      ...drawn.filter(({ isReady }) => !isReady),
+    ].map(({ place }) => place);
+  }
+
+  #firstUsable([own, ...others]: readonly [Place, ...Place[]], lookup: GlobalLookup): Place {
+    const targets = lookup.scope === 'own-failover' ? (own.failover ?? []) : lookup.targets;
+    if (targets.length === 0 || this.#isReady(own, lookup)) return own;
+    for (const { datacenter, instanceCount } of targets) {
+      const name = datacenter.toLowerCase();
+      const place = others.find(({ covered }) => covered.datacenter === name);
+      if (place === undefined || place.instances.length === 0) continue;
+      return instanceCount === 0
+        ? place
+        : { ...place, instances: place.instances.slice(0, instanceCount) };
+    }
+    return own;
+  }
+
+  #isReady({ covered, instances }: Place, lookup: GlobalLookup): boolean {
+    const isUsable = instances.some(({ checks }) => worstOf(checks) !== 'critical');
+    return this.#isDrawn(covered.datacenter, lookup, isUsable);
+  }
+
+  /**
+   * Decides at random whether this request may go to a datacenter. A datacenter whose instances
+   * have just recovered gets only a share of the requests at first.
+   */
+  #isDrawn(datacenter: string, lookup: GlobalLookup, isUsable: boolean): boolean {
+    const { returns, server } = this.#options;
+    const { clock, rng } = server.context;
+    const place = JSON.stringify([datacenter, keyOf(lookup), lookup.tags, lookup.passingOnly]);
+    return rng.uint32() / 2 ** 32 < returns.step({ place, isUsable }, clock.nowMs());
+  }
+}
+
+const NOTHING = new Uint8Array(0);
+
+/** The name of the service in the form that summaries use as their key. */
+function keyOf({ service }: Pick<GlobalLookup, 'service'>): string {
+  return serviceIndexOf(service, 0).service;
+}

@@ -1,0 +1,108 @@
+import { type Clock, paceOf } from '@konsul/runtime';
+import { fromByteString } from '../../../../store/byte-string.js';
+import { treeOf } from '../../../../store/state.js';
+import type { StateHolder } from '../../../../store/state-holder.js';
+import { serviceIndexTable } from '../../catalog/table.js';
+import type { SummaryPage, SummaryPlace } from '../messages.js';
+import { serviceSummaryCodec, summarise } from '../service-summary.js';
+import { SummaryLog } from '../summary-log.js';
+
+/**
+ * The minimum time between two updates of the summary, so that a service that changes all the time
+ * is not summarised constantly.
+ */
+const PAUSE_MS = 250;
+const NOTHING = new Uint8Array(0);
+
+/**
+ * The summary of this datacenter. It is first made when another datacenter asks. From then on, only
+ * services that have changed are summarised again, in short turns of the event loop.
+ */
+export class OwnSummary {
+  readonly #holder: StateHolder;
+  readonly #clock: Clock;
+  readonly #stopListening: () => void;
+  /**
+   * The summary. It is undefined until it is first requested, and is reset to undefined when the
+   * whole state is replaced.
+   */
+  #log: SummaryLog | undefined;
+  /**
+   * The services that have changed since they were last summarised, each with the log index of its
+   * change.
+   */
+  #changed = new Map<string, number>();
+  /** All changes up to this log index are summarised. */
+  #index = 0;
+  #doneAtMs = Number.NEGATIVE_INFINITY;
+  #work: Promise<SummaryLog> | undefined;
+
+  constructor({ holder, clock }: { readonly holder: StateHolder; readonly clock: Clock }) {
+    this.#holder = holder;
+    this.#clock = clock;
+    this.#stopListening = holder.onChanged((touched) => {
+      if (touched === undefined) this.#log = undefined;
+      if (this.#log === undefined) return;
+      for (const { table, keys } of touched ?? []) {
+        if (table !== serviceIndexTable.name) continue;
+        for (const key of keys) {
+          this.#changed.set(fromByteString(key.slice(0, -1)), holder.appliedIndex);
+        }
+      }
+    });
+  }
+
+  async pageAfter(
+    place: SummaryPlace,
+  ): Promise<Pick<SummaryPage, 'isFirst' | 'isLast' | 'upTo' | 'entries'>> {
+    const log = await this.#upToDate();
+    return log.pageAfter(place, this.#index);
+  }
+
+  stop(): void {
+    this.#stopListening();
+  }
+
+  #upToDate(): Promise<SummaryLog> {
+    const isRecent = this.#clock.nowMs() - this.#doneAtMs < PAUSE_MS;
+    if (this.#work === undefined && isRecent && this.#log !== undefined) {
+      return Promise.resolve(this.#log);
+    }
+    this.#work ??= this.#summarise().finally(() => {
+      this.#work = undefined;
+      this.#doneAtMs = this.#clock.nowMs();
+    });
+    return this.#work;
+  }
+
+  async #summarise(): Promise<SummaryLog> {
+    const { state, appliedIndex } = this.#holder;
+    const isNew = this.#log === undefined;
+    const log = this.#log ?? new SummaryLog(appliedIndex);
+    this.#log = log;
+    const changed = isNew ? new Map<string, number>() : this.#changed;
+    // Start a new map for changes that arrive during this update. The next update handles them.
+    this.#changed = new Map();
+    const pace = paceOf(this.#clock);
+    for (const { value } of isNew ? treeOf(state, serviceIndexTable).entries('') : []) {
+      changed.set(value.service, value.index);
+      await pace.spend();
+    }
+    const inOrder = [...changed].sort(
+      ([leftKey, left], [rightKey, right]) => left - right || (leftKey < rightKey ? -1 : 1),
+    );
+    for (const [key, index] of inOrder) {
+      const work = summarise(state, key);
+      let step = work.next();
+      while (step.done !== true) {
+        await pace.spend();
+        step = work.next();
+      }
+      const body = step.value === undefined ? NOTHING : serviceSummaryCodec.encode(step.value);
+      log.put({ key, index, body });
+      await pace.spend(body.length);
+    }
+    this.#index = appliedIndex;
+    return log;
+  }
+}

@@ -1,0 +1,58 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { isByMember } from '../../../global/federation/server/member-proof.js';
+import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from '../endpoints.js';
+import { GradualReturn } from '../gradual-return.js';
+import { START, type SummaryPage, type SummaryRequest } from '../messages.js';
+import { InstanceFinder } from './instance-finder.js';
+import { listServicesOf } from './list-services.js';
+import { OwnSummary } from './own-summary.js';
+import { SUMMARY_SUBJECT, SummaryKeeper } from './summary-keeper.js';
+
+/** The server half of service summaries, as other features use it. */
+export interface SummaryHalf extends ServerHalf {
+  /** The time since a datacenter last sent its summary. Undefined if it is not remembered. */
+  silenceMsOf(datacenter: string): number | undefined;
+}
+
+/**
+ * Serves this datacenter's summary to the others, and answers lookups of services in all
+ * datacenters.
+ */
+export function summaryServer(server: ServerParts): SummaryHalf {
+  const { context, holder, clusterId } = server;
+  const { datacenter, acl, failoverReturnMs } = context.config;
+  const own = new OwnSummary({ holder, clock: context.clock });
+  const keeper = new SummaryKeeper(server);
+  const returns = new GradualReturn(failoverReturnMs);
+  const finder = new InstanceFinder({ server, keeper, returns });
+  const tell = async (request: SummaryRequest): Promise<SummaryPage> => {
+    const { from, seals, after } = request;
+    const proof = { from, to: datacenter, subject: SUMMARY_SUBJECT };
+    if (acl.isEnabled === true && seals.length > 0 && !isByMember(holder.state, proof, seals)) {
+      const text = `Permission denied: "${from}" does not belong to the federation of "${datacenter}"`;
+      throw new RequestError('DENIED', text);
+    }
+    const id = clusterId() ?? '';
+    const page = await own.pageAfter(id === request.clusterId ? after : START);
+    return { datacenter, clusterId: id, ...page };
+  };
+  return {
+    answers: [
+      bind(statusSummary, tell),
+      bind(summaryInstances, (lookup, { neighbour }) => finder.find(lookup, neighbour)),
+      bind(summaryPlaces, ({ service }, { neighbour }) => finder.placesOf(service, neighbour)),
+      bind(summaryServices, (_, { neighbour, may }) =>
+        // If the caller is another datacenter, list only local services. That caller asks the other
+        // datacenters directly.
+        listServicesOf({ holder, clock: context.clock }, neighbour ? undefined : keeper.known, may),
+      ),
+    ],
+    silenceMsOf: (other) => keeper.known.silenceMsOf(other, context.clock.nowMs()),
+    connect: (gateway) => keeper.connect(gateway),
+    stop() {
+      keeper.stop();
+      own.stop();
+    },
+  };
+}

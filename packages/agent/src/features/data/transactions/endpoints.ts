@@ -1,0 +1,73 @@
+import { writeEndpoint } from '../../../kit/write-endpoint.js';
+import type { AccessRule, AclDemand, AclVerdict } from '../../../request/access-rule.js';
+import { refusalFor } from '../../../request/access-rule.js';
+import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import { entryOf } from '../../../store/command-set.js';
+import type { Sifted } from '../../../store/sifted.js';
+import { lockedWriteOf } from '../kv/global-write.js';
+import { txnCommand } from './commands.js';
+import { globalTxnRule } from './global-txn.js';
+import {
+  type LoggedTxn,
+  type TxnItem,
+  type TxnRecord,
+  type TxnRequest,
+  txnItemsCodec,
+  txnRequestCodec,
+} from './messages.js';
+import { readTxn } from './read.js';
+import { txnDemands } from './rights.js';
+import { txnError } from './txn-error.js';
+
+const rule: AccessRule<TxnRequest, readonly TxnItem[]> = {
+  authorise: () => undefined,
+  objections({ operations }, state, may) {
+    const refused = operations.flatMap((operation, at) => {
+      const refusal = refusalFor(txnDemands(operation, state), may);
+      return refusal === undefined ? [] : [txnError(at, refusal)];
+    });
+    return refused.length === 0 ? undefined : refused;
+  },
+  show(items, may) {
+    const value = items.filter((item) => maySee(item, may));
+    return { value, isTrimmed: value.length < items.length };
+  },
+};
+
+/** A transaction that changes nothing. */
+export const txnRead: ReadEndpoint<TxnRequest, readonly TxnItem[], Sifted<TxnItem>> = {
+  name: 'Txn.Read',
+  kind: 'read',
+  rule,
+  request: txnRequestCodec,
+  response: txnItemsCodec,
+  read: (state, { operations }, watch) => readTxn(state, operations, watch),
+};
+
+/** A transaction that changes something. */
+export const txnApply: GlobalWriteEndpoint<LoggedTxn, readonly TxnItem[]> = {
+  ...writeEndpoint<LoggedTxn, readonly TxnItem[]>(txnCommand, {
+    name: 'Txn.Apply',
+    rule,
+    response: txnItemsCodec,
+  }),
+  command: (request, facts) =>
+    entryOf(txnCommand, { ...request, datacenter: facts?.datacenter ?? '' }),
+  global: globalTxnRule,
+  lockedGlobal: ({ operations }) =>
+    operations.flatMap(({ verb, kv }) =>
+      kv !== undefined && ['set', 'cas', 'lock'].includes(verb) ? lockedWriteOf(kv) : [],
+    ),
+};
+
+function maySee({ kv, node, service, check }: TxnRecord, may: AclVerdict): boolean {
+  const isVisible = (resource: AclDemand['resource'], name: string): boolean =>
+    may({ resource, name, access: 'read' });
+  if (kv !== undefined) return isVisible('key', kv.key);
+  if (node !== undefined) return isVisible('node', node.node);
+  if (service !== undefined) return isVisible('service', service.service);
+  if (check === undefined) return true;
+  return check.serviceName === ''
+    ? isVisible('node', check.node)
+    : isVisible('service', check.serviceName);
+}

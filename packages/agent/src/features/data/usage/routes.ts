@@ -1,0 +1,65 @@
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { readMetadata } from '../../../kit/http/read-metadata.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import { catalogDatacenters } from '../catalog/endpoints.js';
+import { type CatalogUsage, operatorUsage } from './endpoints.js';
+
+/** Routes that report how many objects the catalogue contains. */
+export function usageRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/operator/usage',
+      summary: 'How many nodes, services and instances the catalogue holds.',
+      methods: { GET: (request) => showUsage(context, request) },
+    },
+  ];
+}
+
+async function showUsage(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const datacenter = request.datacenter || context.config.datacenter;
+  const others = request.isOn('global') ? await usageElsewhere(context, request, datacenter) : {};
+  return await answerRead(context, request, {
+    endpoint: operatorUsage,
+    query: {},
+    answer: (usage, read) =>
+      json({
+        Usage: { ...others, [datacenter]: usageView(usage) },
+        ...(read === undefined ? {} : readMetadata(read)),
+        ResultsFilteredByACLs: false,
+      }),
+  });
+}
+
+/** The usage of other datacenters. As in Consul, unreachable datacenters are left out. */
+async function usageElsewhere(
+  { gateway }: RouteContext,
+  { options }: ApiRequest,
+  own: string,
+): Promise<Readonly<Record<string, object>>> {
+  const known = await gateway.serve(catalogDatacenters, {}, options);
+  const asked = known.filter((datacenter) => datacenter !== own);
+  const answers = await Promise.allSettled(
+    asked.map((datacenter) => gateway.read(operatorUsage, {}, { ...options, datacenter })),
+  );
+  const entries = answers.flatMap((answer, at) =>
+    answer.status === 'fulfilled'
+      ? [[asked[at] ?? '', usageView(answer.value.value)] as const]
+      : [],
+  );
+  return Object.fromEntries(entries);
+}
+
+function usageView(usage: CatalogUsage): Readonly<Record<string, unknown>> {
+  return {
+    Nodes: usage.nodeCount,
+    Services: usage.serviceCount,
+    ServiceInstances: usage.instanceCount,
+    ConnectServiceInstances: Object.fromEntries(
+      usage.kinds.map(({ kind, instanceCount }) => [kind, instanceCount]),
+    ),
+    BillableServiceInstances: usage.ordinaryInstanceCount,
+  };
+}

@@ -1,0 +1,213 @@
+import type { Codec } from '../../../store/codec.js';
+import {
+  count,
+  decimal,
+  flag,
+  many,
+  maybe,
+  maybeDecimal,
+  maybeNested,
+  messageCodec,
+  nested,
+  text,
+  texts,
+} from '../../../store/message.js';
+import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+
+/** A message from the leader of one datacenter to the leader of another. */
+export interface FederationCall {
+  /** The caller's datacenter. */
+  readonly from: string;
+  readonly message: Uint8Array;
+}
+
+/** A write of global data that is forwarded to the primary. */
+export interface FederationWriteCall {
+  /** The caller's datacenter. */
+  readonly from: string;
+  readonly command: Uint8Array;
+  /**
+   * Proofs that the call comes from a member of the federation, one for each secret that the member
+   * knows.
+   */
+  readonly seals: readonly Uint8Array[];
+  /** Whether an operator writes set-aside items back. */
+  readonly isWriteBack?: boolean | undefined;
+}
+
+/** Codec of {@link FederationWriteCall}. */
+export const federationWriteCallCodec: Codec<FederationWriteCall> = messageCodec({
+  from: text(1),
+  command: nested(2, ownBytesCodec),
+  seals: many(3, ownBytesCodec),
+  isWriteBack: maybe(flag(4)),
+});
+
+/** Codec of {@link FederationCall}. */
+export const federationCallCodec: Codec<FederationCall> = messageCodec({
+  from: text(1),
+  message: nested(2, ownBytesCodec),
+});
+
+/** An operator's request about the federation. */
+export interface FederationWish {
+  /** `found`, `join`, `remove`, `promote`, `switch` or `compare`. */
+  readonly action: string;
+  /** The other datacenter, for `join`, `remove` and `switch`. */
+  readonly datacenter: string;
+  /**
+   * For `remove`, `switch` and `promote`: the federation's epoch that the operator saw. If the
+   * epoch has changed meanwhile, nothing happens.
+   */
+  readonly epoch: number;
+  /**
+   * For `promote`: which members the promotion may skip. `nobody` waits for all members, `silent`
+   * skips those that do not answer, and `unmerged` also skips those that cannot send their data.
+   */
+  readonly without: string;
+}
+
+/** Codec of {@link FederationWish}. */
+export const federationWishCodec: Codec<FederationWish> = messageCodec({
+  action: text(1),
+  datacenter: text(2),
+  epoch: count(3),
+  without: text(4),
+});
+
+/**
+ * The `state` in the report of a datacenter that has no leader. A server that is not the leader
+ * then reports the last state that it knows.
+ */
+export const LEADERLESS = 'leaderless';
+
+/** The state of a datacenter in its federation, as its leader reports it. */
+export interface FederationReport {
+  readonly datacenter: string;
+  /** The name of the primary datacenter; empty: this datacenter belongs to no federation. */
+  readonly primary: string;
+  readonly epoch: number;
+  readonly members: readonly string[];
+  /**
+   * One of `open` (a primary that accepts writes), `closed` (a primary that accepts none), `frozen`
+   * (the primary is being switched), `level` (a secondary in sync with the primary), `catching-up`
+   * or `none` (no federation); or {@link LEADERLESS} if there is no leader.
+   */
+  readonly state: string;
+  /**
+   * If `state` is `closed` (the primary accepts no writes), `reason` says why, and `heard` lists
+   * the datacenters that have answered.
+   */
+  readonly reason: string;
+  readonly heard: readonly string[];
+  /** How far this datacenter is behind the primary, in seconds; undefined if unknown. */
+  readonly lagSeconds: number | undefined;
+  readonly proofAgeSeconds: number | undefined;
+  readonly lastError: string;
+  readonly connectedCount: number;
+  /** Other members that have not answered for some seconds. */
+  readonly silent: readonly string[];
+  readonly setAsideCount: number;
+  /**
+   * The number of this datacenter's global items that joining a federation would remove; 0 if it
+   * already belongs to one.
+   */
+  readonly ownItemCount: number;
+  /**
+   * The number of datacenters removed from the federation so far. If two datacenters claim to be
+   * the primary, the claim with the higher number wins, whatever their epochs are.
+   */
+  readonly cuts: number;
+  /**
+   * Distinguishes this federation from others. It is computed from the secret, but does not reveal
+   * it.
+   */
+  readonly mark: string;
+  /** Global items that the datacenter holds. */
+  readonly itemCount: number;
+  /** The secondaries; only the primary knows them. */
+  readonly followers: readonly FollowerLag[];
+}
+
+/** How far a secondary is behind, as its primary sees it. */
+export interface FollowerLag {
+  readonly datacenter: string;
+  readonly lagSeconds: number;
+}
+
+/** Codec of {@link FederationReport}. */
+export const federationReportCodec: Codec<FederationReport> = messageCodec({
+  datacenter: text(1),
+  primary: text(2),
+  epoch: count(3),
+  members: texts(4),
+  state: text(5),
+  reason: text(6),
+  heard: texts(7),
+  lagSeconds: maybeDecimal(8),
+  proofAgeSeconds: maybeDecimal(9),
+  lastError: text(10),
+  connectedCount: count(11),
+  setAsideCount: count(12),
+  ownItemCount: count(13),
+  cuts: count(14),
+  mark: text(15),
+  itemCount: count(16),
+  silent: texts(17),
+  followers: many(18, messageCodec<FollowerLag>({ datacenter: text(1), lagSeconds: decimal(2) })),
+});
+
+/**
+ * The keys that a join would add, replace or remove (one list for each of the three). `count` is
+ * their total number; `keys` is truncated if there are many.
+ */
+interface KeyList {
+  readonly count: number;
+  readonly keys: readonly string[];
+}
+
+/** The effects of joining a federation on the global data of a datacenter. */
+export interface JoinForecast {
+  /** Items that only the other datacenter has. They would be added to this one. */
+  readonly added: KeyList;
+  /**
+   * Items that have a different value in the other datacenter. This datacenter's value would be set
+   * aside (moved to a list for operators to review).
+   */
+  readonly replaced: KeyList;
+  /** Items that only this datacenter has: they would be set aside. */
+  readonly removed: KeyList;
+}
+
+const keyListCodec = messageCodec<KeyList>({ count: count(1), keys: texts(2) });
+
+/** Codec of {@link JoinForecast}. */
+export const joinForecastCodec: Codec<JoinForecast> = messageCodec({
+  added: nested(1, keyListCodec),
+  replaced: nested(2, keyListCodec),
+  removed: nested(3, keyListCodec),
+});
+
+/** The result of a global write. */
+export interface GlobalWriteResult {
+  /**
+   * The reason why the write was refused. Empty if it was applied; `run` and `index` then give its
+   * version.
+   */
+  readonly refusal: string;
+  readonly run: string;
+  readonly index: number;
+  /** The id of the rollout that the write was turned into; absent: it took effect at once. */
+  readonly rolloutId?: string | undefined;
+  /** The encoded answer to an executed request; absent: it was too large to store for a repetition. */
+  readonly outcome?: Uint8Array | undefined;
+}
+
+/** Codec of {@link GlobalWriteResult}. */
+export const globalWriteResultCodec: Codec<GlobalWriteResult> = messageCodec({
+  refusal: text(1),
+  run: text(2),
+  index: count(3),
+  rolloutId: maybe(text(4)),
+  outcome: maybeNested(5, ownBytesCodec),
+});

@@ -1,0 +1,67 @@
+import { levelOf, refuseWrite, type WriteOperation } from '@konsul/replicator/core';
+import { type Command, defineCommand } from '../../../../store/command.js';
+import { demand } from '../../../../store/message.js';
+import type { StateTransaction } from '../../../../store/state-transaction.js';
+import { HEAD_KEY, headCodec } from '../../../governance/global-history/table.js';
+import { globalKinds } from '../kinds.js';
+import type { GlobalWriteResult } from '../messages.js';
+import { reduceFederation } from '../reduce.js';
+import { REQUEST_FORMAT } from '../replace-items.js';
+import { currentRole } from '../table.js';
+import { decide, refused } from './decide.js';
+import { NO_VERSION } from './indexes.js';
+import { type LoggedRequest, loggedRequestCodec, OVERTAKEN, outcomeCodec } from './messages.js';
+import { storedResult, storeResult } from './stored-results.js';
+
+/** Executes a request about global data in the primary: once, and on the newest state. */
+export const requestCommand: Command<'global-request', LoggedRequest, GlobalWriteResult> =
+  defineCommand({
+    type: 'global-request',
+    number: 61,
+    format: formatOf,
+    body: loggedRequestCodec,
+    reduce: execute,
+  });
+
+function formatOf({ format }: LoggedRequest): number {
+  return Math.max(REQUEST_FORMAT, format);
+}
+
+function execute(transaction: StateTransaction, logged: LoggedRequest): GlobalWriteResult {
+  const { sent, datacenter } = logged;
+  const { id, claim } = sent;
+  const earlier = storedResult(transaction.base, id);
+  if (earlier !== undefined) return earlier;
+  const refusal = refuseWrite(currentRole(transaction), datacenter, { claim });
+  if (refusal !== undefined) return { refusal, ...NO_VERSION };
+
+  let decision = decide(transaction.base, logged, transaction.index);
+  if (decision.operations.length > 0) {
+    if (logged.isFailing === true) return { refusal: OVERTAKEN, ...NO_VERSION };
+    const added = logged.added.map((one) => withRolloutId(one, decision.rolloutId));
+    const operations = [...decision.operations, ...added];
+    const written = reduceFederation(transaction, globalKinds, {
+      datacenter,
+      command: { action: { type: 'write', claim, id, operations }, random: id, pool: [] },
+      format: formatOf(logged),
+      skipsObjections: decision.isDenial === true,
+    });
+    if (written.objection !== undefined) decision = refused(written.objection);
+    else if (written.refusal !== undefined) return { refusal: written.refusal, ...NO_VERSION };
+  }
+  // Even a request that changed nothing has read this state, so its caller waits until it holds it.
+  const position = levelOf(currentRole(transaction).line) ?? NO_VERSION;
+  const outcome = outcomeCodec.encode(decision.outcome);
+  const result = { refusal: '', ...position, rolloutId: decision.rolloutId, outcome };
+  storeResult(transaction, id, result);
+  return result;
+}
+
+/** Completes the history's stamp: the leader could not know that the request becomes a rollout. */
+function withRolloutId(operation: WriteOperation, rolloutId: string | undefined): WriteOperation {
+  if (rolloutId === undefined || operation.type !== 'set' || operation.key !== HEAD_KEY) {
+    return operation;
+  }
+  const head = demand(headCodec.decode(operation.value));
+  return { ...operation, value: headCodec.encode({ ...head, rolloutId }) };
+}

@@ -1,0 +1,173 @@
+import { createHash } from 'node:crypto';
+import {
+  drawId,
+  drawSecret,
+  isOpen,
+  isSameClaim,
+  type Patience,
+  type ReplicatorStatus,
+  type RoleAction,
+  type RoleState,
+} from '@konsul/replicator';
+import type { Rng } from '@konsul/runtime';
+import { RequestError } from '../../../../request/request-error.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { globalKinds } from '../kinds.js';
+import { type FederationReport, type FederationWish, LEADERLESS } from '../messages.js';
+import { roleOf, setAsideTable, unreadTable } from '../table.js';
+import { wayBack } from './federation-rule.js';
+import { isolationOf } from './isolation.js';
+
+/** The reporting datacenter, and whether it joins a federation only at an operator's request. */
+export interface Reporter {
+  readonly datacenter: string;
+  readonly isJoinExplicit: boolean;
+  /** Why the datacenter is not yet in the federation that its configuration names. */
+  readonly hindrance: string | undefined;
+}
+
+/** The state of a datacenter in its federation. */
+export function reportOf(
+  { datacenter, isJoinExplicit, hindrance }: Reporter,
+  state: State,
+  status: ReplicatorStatus,
+): FederationReport {
+  const role = roleOf(state);
+  const { record, closed } = role;
+  const itemCount = ownItemCount(state);
+  const ownCount = record === undefined ? itemCount : 0;
+  const { listedBy, silent } = status;
+  const [primary, members] = [record?.primary ?? '', record?.members ?? []];
+  const lastError = isolationOf({ datacenter, primary, members, silent }) ?? status.lastError;
+  const hint = wayBack({ listedBy, ownItemCount: ownCount, isJoinExplicit });
+  return {
+    datacenter,
+    primary,
+    epoch: record?.epoch ?? 0,
+    members,
+    silent,
+    state: conditionOf(role, datacenter, status),
+    reason: closed?.reason ?? '',
+    heard: closed?.heard.map((heard) => heard.datacenter) ?? [],
+    lagSeconds: secondsOf(status.lagMs),
+    proofAgeSeconds: secondsOf(status.proofAgeMs),
+    lastError: (record === undefined ? (hint ?? hindrance) : lastError) ?? '',
+    connectedCount: status.connectedCount,
+    setAsideCount: treeOf(state, setAsideTable).size,
+    ownItemCount: ownCount,
+    cuts: record?.cuts ?? 0,
+    mark: markOf(record?.secrets[0]),
+    itemCount,
+    followers: status.followers.map(({ datacenter: name, lagMs }) => ({
+      datacenter: name,
+      lagSeconds: lagMs / 1000,
+    })),
+  };
+}
+
+/**
+ * Builds the report of a datacenter without a leader, from the last state that this server knows.
+ * `ageMs` is the age of that state. The lag behind the primary is reported as unknown.
+ */
+export function leaderlessReport(
+  reporter: Reporter,
+  state: State,
+  ageMs: number | undefined,
+): FederationReport {
+  const unknown = {
+    connectedCount: 0,
+    silent: [],
+    lagMs: undefined,
+    proofAgeMs: undefined,
+    failureCount: 0,
+    followers: [],
+  };
+  const status = { ...unknown, listedBy: undefined, lastError: undefined };
+  const report = reportOf(reporter, state, status);
+  const since = ageMs === undefined ? '' : `; known as of ${Math.round(ageMs / 1000)} s ago`;
+  return { ...report, state: LEADERLESS, lastError: `No cluster leader${since}` };
+}
+
+const MARK_LENGTH = 8;
+
+/**
+ * A short text that distinguishes two federations. It is computed from the secret and not from the
+ * id: after a federation was divided in two, both parts have the same id.
+ */
+function markOf(secret: string | undefined): string {
+  if (secret === undefined) return '';
+  return createHash('sha256').update(secret).digest('hex').slice(0, MARK_LENGTH);
+}
+
+/**
+ * Returns the datacenter whose tokens are valid here: the federation's primary or, before joining,
+ * the configured one. Returns undefined if there is neither, or if this datacenter has not joined
+ * and has global items. It then does not join automatically, and uses its own tokens until an
+ * operator decides what happens to those items.
+ */
+export function primaryOfTokens(state: State, configured: string | undefined): string | undefined {
+  const { record } = roleOf(state);
+  if (record !== undefined) return record.primary;
+  return ownItemCount(state) > 0 ? undefined : configured?.toLowerCase();
+}
+
+/** The number of global items that would be set aside if this datacenter joined a federation. */
+export function ownItemCount(state: State): number {
+  return globalKinds.reduce((count, { table, prefix, commonKeys = [], isIncidental }) => {
+    if (isIncidental === true) return count - treeOf(state, unreadTable).count(prefix);
+    const rows = treeOf(state, table);
+    const common = commonKeys.filter((key) => rows.get(key) !== undefined);
+    return count + rows.count(prefix) - common.length;
+  }, treeOf(state, unreadTable).size);
+}
+
+function conditionOf(role: RoleState, datacenter: string, { lagMs }: ReplicatorStatus): string {
+  if (role.record === undefined) return 'none';
+  if (role.closed !== undefined) return 'closed';
+  if (role.freeze !== undefined) return 'frozen';
+  if (isOpen(role, datacenter)) return 'open';
+  // An undefined `catchUp` alone does not prove that the datacenter is in sync (`level`): it is
+  // also undefined right after joining, before anything was replicated. So also require a known
+  // `lagMs`.
+  if (role.catchUp !== undefined || lagMs === undefined) return 'catching-up';
+  // Right after a change of the primary, the lag is still that behind the former one.
+  const last = role.line.at(-1);
+  return last !== undefined && isSameClaim(last, role.record) ? 'level' : 'catching-up';
+}
+
+function secondsOf(durationMs: number | undefined): number | undefined {
+  return durationMs === undefined ? undefined : durationMs / 1000;
+}
+
+/** The action that creates a new federation. */
+export function foundAction(rng: Rng): RoleAction {
+  return { type: 'found', secret: drawSecret(rng) };
+}
+
+const PATIENCES: readonly string[] = ['nobody', 'silent', 'unmerged'] satisfies Patience[];
+
+/**
+ * Converts an operator's request into an action on the log. Joining is not among these actions: it
+ * needs several log entries.
+ */
+export function actionOf(
+  { action, datacenter, epoch, without }: FederationWish,
+  rng: Rng,
+): RoleAction {
+  switch (action) {
+    case 'found':
+      return foundAction(rng);
+    case 'remove':
+      return { type: 'remove', datacenter, epoch, secret: drawSecret(rng) };
+    case 'switch':
+      return { type: 'freeze', to: datacenter, token: drawId(rng), epoch };
+    case 'promote':
+      if (!PATIENCES.includes(without)) {
+        const text = `without must be nobody, silent or unmerged, got "${without}"`;
+        throw new RequestError('INVALID', text);
+      }
+      return { type: 'promote', epoch, without: without as Patience };
+    default:
+      throw new RequestError('INVALID', `there is no action "${action}"`);
+  }
+}

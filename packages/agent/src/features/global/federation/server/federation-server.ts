@@ -1,0 +1,90 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import {
+  federationAct,
+  federationCall,
+  federationPreview,
+  federationStatus,
+  federationTrial,
+  federationWrite,
+  federationWriteBack,
+} from '../endpoints.js';
+import { REQUEST_FORMAT } from '../replace-items.js';
+import { federationExecute } from '../requests/endpoint.js';
+import { fallbackReason, followExecutionSetting } from './execution-setting.js';
+import { Federation } from './federation.js';
+import type { GlobalLog } from './write-everywhere.js';
+
+/**
+ * The part of the federation feature that runs only on servers. Other features use its {@link
+ * Federation}.
+ */
+export interface FederationHalf extends ServerHalf {
+  readonly federation: Federation;
+  /** Why this leader plans global writes on its own copy; undefined: the primary executes them. */
+  fallbackReason(): string | undefined;
+}
+
+/**
+ * Creates the server part that manages global data and this datacenter's role in its federation.
+ */
+export function federationServer(server: ServerParts): FederationHalf {
+  const { context, group, widePools, use } = server;
+  const { acl } = context.config;
+  const federation = new Federation({
+    ...server,
+    wideMembers: () => widePools().flatMap((pool) => pool.members()),
+    reached: () => use(reachServer).reach.ways.map(({ datacenter }) => datacenter),
+    startsExecuting: () =>
+      context.config.globalData.primaryExecutes !== 'off' &&
+      server.objectionToFormat(REQUEST_FORMAT) === undefined,
+  });
+  const setting = followExecutionSetting(server, federation);
+  return {
+    federation,
+    fallbackReason: () => fallbackReason(server, federation),
+    answers: [
+      bind(federationCall, (call) => federation.handle(call)),
+      bind(federationWrite, (call, { token }) => federation.take(call, token)),
+      bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
+      bind(federationStatus, () => federation.lastKnown(group.contact.agoMs)),
+      bind(federationPreview, (datacenter, { neighbour }) => {
+        // The preview reveals keys of the other datacenter. With access control, the endpoint
+        // already demands `acl:write`, so nothing more is checked here. Without access control, a
+        // caller from a third datacenter gets the preview only if the caller's datacenter can reach
+        // the previewed one.
+        if (acl.isEnabled === true || use(reachServer).mayLearn(neighbour, datacenter)) {
+          return federation.preview(datacenter);
+        }
+        const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
+        throw new RequestError('DENIED', `Permission denied: ${text}`);
+      }),
+      bind(federationAct, (wish) => federation.act(wish)),
+      bind(federationWriteBack, (request, { token }) => federation.writeBack(request, token)),
+      bind(federationTrial, (wish) => federation.tryOut(wish)),
+    ],
+    connect: (gateway) => federation.connect(gateway),
+    begin: () => federation.begin(),
+    end: () => federation.end(),
+    stop() {
+      setting.stop();
+      federation.stop();
+    },
+    globalRequests: federation.requests,
+  };
+}
+
+/** The parts of a server that are needed to write global data. */
+export function globalLogOf({ consensus, holder, use }: ServerParts): GlobalLog & {
+  readonly holder: ServerParts['holder'];
+} {
+  // Create the federation's half before the caller's. Halves begin to lead in the order of their
+  // creation, and the caller may write as soon as it begins.
+  const { federation } = use(federationServer);
+  return {
+    consensus,
+    holder,
+    writeGlobally: (endpoint, input) => federation.requests.writeOwn(endpoint, input),
+  };
+}

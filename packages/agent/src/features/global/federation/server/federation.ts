@@ -1,0 +1,398 @@
+import {
+  type CommitResult,
+  createReplicator,
+  holdsVersion,
+  isPrimary,
+  type Replicator,
+  type RoleAction,
+  type Version,
+  type WriteOperation,
+} from '@konsul/replicator';
+import type { Cancel } from '@konsul/runtime';
+import type { Consensus } from '../../../../cluster/consensus.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type { RequestGateway } from '../../../../request/gateway.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { StateHolder } from '../../../../store/state-holder.js';
+import type { AclReplication } from '../../../access/acl/endpoints.js';
+import { federationCall, isGuest } from '../endpoints.js';
+import { globalKinds } from '../kinds.js';
+import type {
+  FederationCall,
+  FederationReport,
+  FederationWish,
+  FederationWriteCall,
+  GlobalWriteResult,
+  JoinForecast,
+} from '../messages.js';
+import { isUsersItem, objectionTo } from '../replace-items.js';
+import { heldIndexOf } from '../table.js';
+import type { WriteBackFate, WriteBackRequest } from '../write-back.js';
+import { coldStart } from './cold-start.js';
+import { ConfiguredPrimary } from './configured-primary.js';
+import { actionOf, leaderlessReport, type Reporter, reportOf } from './federation-report.js';
+import { FederationStore, type FederationStoreOptions } from './federation-store.js';
+import { objectionToWish } from './federation-trial.js';
+import { FederationUpkeep } from './federation-upkeep.js';
+import { type GlobalWriteOptions, type GlobalWriteReceipt, GlobalWriter } from './global-writer.js';
+import { reasoned } from './join-refusal.js';
+import { refusalText } from './refusal-texts.js';
+import { RequestSender } from './request-sender.js';
+import { WriteExchange } from './write-exchange.js';
+import type { Author, WriteGate } from './write-gate.js';
+import { writeItemsBack } from './write-items-back.js';
+
+/** Maximum size of an answer: about a thousand keys, which are read in a short time. */
+const ANSWER_BYTES_MAX = 262_144;
+const NAME_LENGTH_SHOWN = 64;
+
+export interface FederationOptions {
+  readonly context: PoolContext;
+  readonly consensus: Consensus;
+  readonly holder: StateHolder;
+  /** Members of all gossip pools that contain other datacenters, failed members included. */
+  readonly wideMembers: () => readonly PoolMember[];
+  /** Returns the datacenters that are currently reachable, directly or through relays. */
+  readonly reached?: () => readonly string[];
+  readonly startsExecuting?: FederationStoreOptions['startsExecuting'];
+}
+
+/**
+ * Runs this datacenter's side of the federation. The datacenter's leader exchanges messages with
+ * the leaders of the other datacenters, and sends global writes to the primary.
+ */
+export class Federation {
+  readonly requests: RequestSender;
+  readonly #options: FederationOptions;
+  readonly #store: FederationStore;
+  readonly #exchange: WriteExchange;
+  readonly #writer: GlobalWriter;
+  readonly #gates: WriteGate[] = [];
+  readonly #stopListening: Cancel;
+  #gateway: RequestGateway | undefined;
+  #replicator: Replicator | undefined;
+  readonly #upkeep: FederationUpkeep;
+  readonly #configured: ConfiguredPrimary;
+  /**
+   * Whether this server has been a follower of another leader since it started. If not, its data
+   * may have been restored from a backup.
+   */
+  #hasFollowed = false;
+  /**
+   * Resolves when the new run (a new series of version numbers) has begun; global writes wait for
+   * it.
+   */
+  #runBegun: Promise<void> = Promise.resolve();
+  /**
+   * All datacenters seen in a gossip pool since this server started. Those that have left are kept,
+   * because they may hold the only copy of some data.
+   */
+  readonly #datacenters: Set<string> = new Set();
+
+  constructor(options: FederationOptions) {
+    this.#options = options;
+    const { context, consensus, holder } = options;
+    this.#store = new FederationStore({
+      datacenter: context.config.datacenter,
+      holder,
+      propose: (entry) => consensus.propose(entry),
+      clock: context.clock,
+      startsExecuting: options.startsExecuting,
+    });
+    const { clock, rng, config } = context;
+    this.#exchange = new WriteExchange({
+      datacenter: config.datacenter,
+      store: this.#store,
+      rng,
+      isLeading: () => this.#replicator !== undefined,
+      propose: (action) => this.#proposeInRun(action),
+      gates: this.#gates,
+      gateway: () => this.#reach(),
+    });
+    this.#writer = new GlobalWriter({
+      store: this.#store,
+      clock,
+      rng,
+      holdTimeoutMs: config.performance.rpcHoldTimeoutMs,
+      send: (write) => this.#exchange.send(write),
+      whenHeld: (version, timeoutMs) => this.#whenHeld(version, timeoutMs),
+    });
+    this.requests = new RequestSender({
+      ...{ context, holder, gates: this.#gates, writer: this.#writer, exchange: this.#exchange },
+      isLeading: () => this.#replicator !== undefined,
+      propose: (entry) => this.#runBegun.then(() => consensus.propose(entry)),
+    });
+    const replicator = (): Replicator | undefined => this.#replicator;
+    this.#upkeep = new FederationUpkeep({ context, consensus, holder, replicator });
+    this.#configured = new ConfiguredPrimary({
+      context,
+      holder,
+      replicator,
+      seen: () => this.#seenDatacenters(),
+    });
+    // A restored backup replaces the state, so forget everything that was read from the old one.
+    const stopWatching = holder.onChanged((touched) => {
+      if (touched === undefined && this.#replicator !== undefined) clock.defer(() => this.#renew());
+    });
+    const stopFollowing = consensus.onLeaderChanged(() => {
+      if (consensus.leaderEndpoint !== undefined) this.#hasFollowed = true;
+    });
+    this.#stopListening = () => {
+      stopWatching();
+      stopFollowing();
+    };
+  }
+
+  /** Sets the gateway through which this server sends requests to the other datacenters. */
+  connect(gateway: RequestGateway): void {
+    this.#gateway = gateway;
+  }
+
+  /** Adds a gate, which can refuse or rewrite any global write. It runs after earlier gates. */
+  addGate(gate: WriteGate): void {
+    this.#gates.push(gate);
+  }
+
+  /**
+   * With access control, joining a federation needs an operator's decision, because the
+   * federation's primary decides which tokens are valid.
+   */
+  get #isJoinExplicit(): boolean {
+    return this.#options.context.config.acl.isEnabled === true;
+  }
+
+  get store(): FederationStore {
+    return this.#store;
+  }
+
+  /** Called when this server becomes the leader. */
+  begin(): void {
+    const { config, clock, rng, logger, metrics } = this.#options.context;
+    this.end();
+    const replicator = createReplicator({
+      datacenter: config.datacenter,
+      store: this.#store,
+      peers: {
+        datacenters: () => this.#seenDatacenters(),
+        call: (datacenter, message, { signal }) => this.#call(datacenter, message, signal),
+      },
+      config: { answerBytesMax: ANSWER_BYTES_MAX },
+      isJoinExplicit: this.#isJoinExplicit,
+      checkItem: ({ key, value }) => value && objectionTo(globalKinds, key, value),
+      clock,
+      rng,
+      logger,
+      metrics,
+    });
+    this.#replicator = replicator;
+    this.#configured.begin();
+    const mustBegin = !this.#hasFollowed && this.#store.state.record !== undefined;
+    this.#runBegun = mustBegin
+      ? coldStart(replicator, this.#options.context, () => this.#replicator === replicator)
+      : Promise.resolve();
+  }
+
+  #renew(): void {
+    if (this.#replicator !== undefined) this.begin();
+  }
+
+  end(): void {
+    this.#replicator?.stop();
+    this.#replicator = undefined;
+  }
+
+  stop(): void {
+    this.end();
+    this.#upkeep.stop();
+    this.#configured.stop();
+    this.#stopListening();
+  }
+
+  /** Answers a message from the leader of another datacenter. */
+  async handle({ from, message }: FederationCall): Promise<Uint8Array> {
+    // Refuse unknown datacenters. The caller supplies its own name, and a made-up name would stay
+    // in the list of members for ever.
+    const { members = [] } = this.#store.state.record ?? {};
+    if (!members.includes(from) && !this.#seenDatacenters().includes(from)) {
+      const name = from.slice(0, NAME_LENGTH_SHOWN);
+      throw new RequestError('INVALID', `no way is known to the datacenter "${name}"`);
+    }
+    return await this.#leading().handle(from, message);
+  }
+
+  /** Deletes the tombstones of global items that were deleted at this log index or before. */
+  forget(upToIndex: number): void {
+    if (this.#store.state.record === undefined) return;
+    this.#upkeep.forgetDeletions(upToIndex).catch((error: unknown) => {
+      const { logger } = this.#options.context;
+      logger.warn('failed to forget deleted global items', { error });
+    });
+  }
+
+  /** The state of this datacenter in its federation. */
+  report(): FederationReport {
+    return reportOf(this.#reporter, this.#options.holder.state, this.#leading().status());
+  }
+
+  /** Like {@link report}, but a follower reports its last known state, which is `ageMs` old. */
+  lastKnown(ageMs: number | undefined): FederationReport {
+    if (this.#replicator !== undefined) return this.report();
+    return leaderlessReport(this.#reporter, this.#options.holder.state, ageMs);
+  }
+
+  get #reporter(): Reporter {
+    const { datacenter } = this.#options.context.config;
+    const { hindrance } = this.#configured;
+    return { datacenter, isJoinExplicit: this.#isJoinExplicit, hindrance };
+  }
+
+  /**
+   * The reason why this datacenter has not yet joined the configured federation. Undefined if
+   * nothing is wrong.
+   */
+  get hindrance(): string | undefined {
+    return this.#configured.hindrance;
+  }
+
+  /** The state of the replication of policies and tokens. Every caller may see it. */
+  aclReplication(): AclReplication {
+    const heldIndex = heldIndexOf(this.#options.holder.state);
+    return { ...this.report(), heldIndex, isGuarded: this.#isJoinExplicit };
+  }
+
+  /** Like {@link report}; undefined if this server is not the leader, or there is no federation. */
+  standing(): FederationReport | undefined {
+    const isFederated = this.#store.state.record !== undefined;
+    return this.#replicator === undefined || !isFederated ? undefined : this.report();
+  }
+
+  /** Executes an operator's request. @throws RequestError that says why it was refused. */
+  async act(wish: FederationWish): Promise<FederationReport> {
+    if (wish.action === 'join') await this.#join(wish.datacenter);
+    else if (wish.action === 'compare') this.#compareAnew();
+    else await this.#propose(actionOf(wish, this.#options.context.rng));
+    return this.report();
+  }
+
+  /**
+   * A dry run of {@link act}. Returns why the request would be refused in the current state, or an
+   * empty text if it would be accepted.
+   */
+  tryOut(wish: FederationWish): string {
+    const { context, holder } = this.#options;
+    // Throws unless this server leads: only the leader knows the current state.
+    this.#leading();
+    const { datacenter } = context.config;
+    const objection = objectionToWish(wish, { datacenter, state: holder.state, rng: context.rng });
+    return objection === undefined ? '' : refusalText(objection);
+  }
+
+  /** Restores set-aside items of this datacenter by sending them to the primary as new writes. */
+  writeBack(request: WriteBackRequest, token: string): Promise<readonly WriteBackFate[]> {
+    return writeItemsBack(request, {
+      datacenter: this.#options.context.config.datacenter,
+      state: () => this.#options.holder.state,
+      write: (operations) => this.write(operations, token, { isWriteBack: true }),
+    });
+  }
+
+  /** Makes a secondary compare all data with the primary at once. */
+  #compareAnew(): void {
+    if (!isPrimary(this.#store.state, this.#options.context.config.datacenter)) this.#renew();
+  }
+
+  async #propose(action: RoleAction): Promise<void> {
+    const { refusal } = await this.#leading().propose(action);
+    if (refusal !== undefined)
+      throw new RequestError('INVALID', `refused: ${refusalText(refusal)}`);
+  }
+
+  #join(datacenter: string): Promise<void> {
+    return reasoned(datacenter, this.#leading().join(datacenter));
+  }
+
+  /** Forecasts what joining another datacenter would do to the global data of this one. */
+  preview(datacenter: string): Promise<JoinForecast> {
+    const isListed = (key: string): boolean => isUsersItem(globalKinds, key);
+    return reasoned(datacenter, this.#leading().preview(datacenter, isListed));
+  }
+
+  /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
+  take(call: FederationWriteCall, token: string = ''): Promise<GlobalWriteResult> {
+    return this.#exchange.take(call, token);
+  }
+
+  /**
+   * Sends a write of items to the primary, and waits briefly until this datacenter holds the written data.
+   * If the primary is another datacenter, the primary uses the token to check the caller's rights.
+   */
+  async write(
+    operations: readonly WriteOperation[],
+    token: string = '',
+    options: GlobalWriteOptions = {},
+  ): Promise<GlobalWriteReceipt> {
+    for (const gate of this.#gates) gate.beforeSend?.({ operations, token });
+    return await this.#writer.write(operations, token, options);
+  }
+
+  /**
+   * Writes a decision that this server made as the primary's leader. Gates cannot refuse the write.
+   * It is never forwarded to another primary, because a new primary must make its own decisions.
+   */
+  writeAsPrimary(
+    operations: readonly WriteOperation[],
+    author: Author = {},
+  ): Promise<CommitResult> {
+    const write = { type: 'write', claim: undefined, id: undefined, operations } as const;
+    return this.#exchange.commit(write, author);
+  }
+
+  async #proposeInRun(action: RoleAction): Promise<CommitResult> {
+    await this.#runBegun;
+    return await this.#leading().propose(action);
+  }
+
+  /** The time since this secondary was last in sync with the primary. Undefined if unknown. */
+  get lagMs(): number | undefined {
+    return this.#replicator?.status().lagMs;
+  }
+
+  async #whenHeld(version: Version, timeoutMs: number): Promise<boolean> {
+    // Report no error if this server has lost the leadership meanwhile: the write is done, and an
+    // error would make the caller repeat it.
+    await this.#replicator?.whenHeld(version, timeoutMs);
+    return holdsVersion(this.#store.state, version);
+  }
+
+  async #call(datacenter: string, message: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
+    const { datacenter: from, acl } = this.#options.context.config;
+    const options = {
+      datacenter,
+      signal,
+      // Send the replication token only while this datacenter is not yet a member. Members need no
+      // token, and the receiver might not recognise it.
+      ...(isGuest(message) ? { token: acl.tokens.replication ?? '' } : {}),
+    };
+    return await this.#reach().serve(federationCall, { from, message }, options);
+  }
+
+  #seenDatacenters(): readonly string[] {
+    for (const { tags } of this.#options.wideMembers()) {
+      const server = decodeServerTags(tags);
+      if (server !== undefined) this.#datacenters.add(server.datacenter);
+    }
+    return [...new Set([...this.#datacenters, ...(this.#options.reached?.() ?? [])])].sort();
+  }
+
+  #leading(): Replicator {
+    if (this.#replicator === undefined) throw new RequestError('NO_LEADER', 'No cluster leader');
+    return this.#replicator;
+  }
+
+  #reach(): RequestGateway {
+    if (this.#gateway === undefined) throw new RequestError('NOT_READY', 'the agent is starting');
+    return this.#gateway;
+  }
+}

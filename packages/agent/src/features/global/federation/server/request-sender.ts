@@ -1,0 +1,167 @@
+import type { Claim, Version } from '@konsul/replicator';
+import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import type {
+  Committed,
+  GlobalCaller,
+  GlobalEndpoint,
+  GlobalRequests,
+} from '../../../../request/global-rule.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';
+import { demand } from '../../../../store/message.js';
+import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
+import { federationExecute, NOT_EXECUTING } from '../requests/endpoint.js';
+import { isMarked } from '../requests/execution-mark.js';
+import { indexesOf, NO_VERSION, versionAt } from '../requests/indexes.js';
+import { globalRequestCodec, outcomeCodec } from '../requests/messages.js';
+import { targetsOf } from '../requests/plan.js';
+import { isFederated } from '../table.js';
+import { CopyPlanner } from './copy-planner.js';
+import type { GlobalWriteOptions, GlobalWriter } from './global-writer.js';
+import { objectionToOwnWrite } from './own-write.js';
+import { executeRequest, type RequestExecutorOptions } from './request-executor.js';
+import type { Accept, WriteExchange } from './write-exchange.js';
+
+/** After a primary or a relay has refused to take requests, none is sent for this long. */
+const FALLBACK_MS = 10_000;
+/** The words by which a server of an older release, also a relay, refuses an unknown endpoint. */
+const UNKNOWN_ENDPOINT = `can't find method ${federationExecute.name}`;
+
+export interface RequestSenderOptions
+  extends Pick<RequestExecutorOptions, 'holder' | 'gates' | 'propose'> {
+  readonly context: Pick<PoolContext, 'config' | 'clock' | 'metrics'>;
+  readonly writer: GlobalWriter;
+  readonly exchange: WriteExchange;
+  readonly isLeading: () => boolean;
+}
+
+type Caller = GlobalCaller & Pick<GlobalWriteOptions, 'objectionTo'>;
+
+/**
+ * Has the primary execute requests about global data, and waits until this datacenter holds their
+ * results. Runs on the leader of the caller's datacenter, which may be the primary.
+ */
+export class RequestSender implements GlobalRequests {
+  readonly #options: RequestSenderOptions;
+  readonly #fallback: CopyPlanner;
+  readonly #execute: Accept;
+  /** When the last request was refused as unknown; undefined if it was executed. */
+  #refusedAtMs: number | undefined;
+
+  constructor(options: RequestSenderOptions) {
+    const { config, clock } = options.context;
+    const executor = { ...options, clock, datacenter: config.datacenter };
+    this.#options = options;
+    this.#fallback = new CopyPlanner(options.holder, clock);
+    this.#execute = (bytes, writer) => executeRequest(executor, bytes, writer);
+  }
+
+  takes({ global: rule }: GlobalEndpoint, request: unknown): boolean {
+    const { state } = this.#options.holder;
+    return isFederated(state) && (rule.isGlobal?.(request, state) ?? true);
+  }
+
+  async write<Request, Response>(
+    endpoint: GlobalEndpoint<Request, Response>,
+    asked: Request,
+    caller: Caller,
+  ): Promise<Committed<Response>> {
+    const { holder, gates, writer, context } = this.#options;
+    const { global: rule } = endpoint;
+    const { token } = caller;
+    const request = rule.withoutStagedCondition?.(asked, holder.state) ?? asked;
+    const problem = rule.localProblem?.(request, holder.state);
+    if (problem !== undefined) return { answer: problem, isHeld: true };
+    if (rule.denialOf?.(request) === undefined) {
+      const operations = targetsOf(rule.subjects(request, holder.state));
+      for (const gate of gates) gate.beforeSend?.({ operations, token });
+    }
+    const isPaused = context.clock.nowMs() < (this.#refusedAtMs ?? -Infinity) + FALLBACK_MS;
+    if (isMarked(holder.state) && !isPaused) {
+      try {
+        return await this.#send(endpoint, request, caller);
+      } catch (error) {
+        if (!isNotExecuting(error)) throw error;
+        this.#refusedAtMs = context.clock.nowMs();
+        caller.checkAgain?.();
+      }
+    }
+    context.metrics.increment('global.requests.fallback');
+    return await this.#fallback.run({
+      rule,
+      request,
+      caller,
+      write: (operations) => writer.write(operations, token, caller),
+    });
+  }
+
+  /** Executes a request on this server's own behalf; see {@link objectionToOwnWrite}. */
+  writeOwn<Request, Response>(
+    endpoint: GlobalEndpoint<Request, Response>,
+    request: Request,
+  ): Promise<Committed<Response>> {
+    const { context, isLeading } = this.#options;
+    const { datacenter } = context.config;
+    const objectionTo = ({ primary }: Claim): RequestError | undefined =>
+      objectionToOwnWrite({ datacenter, primary, isLeading: isLeading() });
+    return this.write(endpoint, request, { token: '', objectionTo });
+  }
+
+  /** Executes a request that another datacenter sent to this one, the primary. */
+  take(call: FederationWriteCall, token: string): Promise<GlobalWriteResult> {
+    return this.#options.exchange.take(call, token, this.#execute);
+  }
+
+  /** Whether the primary, or a relay on the way to it, did not take the last request. */
+  get wasRefused(): boolean {
+    return this.#refusedAtMs !== undefined;
+  }
+
+  async #send<Request, Response>(
+    endpoint: GlobalEndpoint<Request, Response>,
+    request: Request,
+    { token, objectionTo }: Caller,
+  ): Promise<Committed<Response>> {
+    const { holder, writer, exchange, context } = this.#options;
+    const { global: rule, name } = endpoint;
+    const before = holder.state;
+    const versions: Version[] = [];
+    rule.mapIndexes?.(request, (key, index) => {
+      versions.push(versionAt(before, key, index));
+      return index;
+    });
+    const sent = { endpoint: name, request: endpoint.request.encode(request), versions };
+    const way = { token, endpoint: federationExecute, accept: this.#execute };
+    const { isHeld, rolloutId, outcome } = await writer.deliver(
+      (claim, id) =>
+        exchange.carry(globalRequestCodec.encode({ ...sent, claim, id }), { ...way, claim }),
+      objectionTo,
+    );
+    this.#refusedAtMs = undefined;
+    context.metrics.increment('global.requests.executed');
+    if (outcome === undefined) {
+      const text = 'the primary datacenter has executed the request, but its answer was lost';
+      throw new RequestError('UNKNOWN_OUTCOME', text);
+    }
+    const { refusal, code, message, ...found } = demand(outcomeCodec.decode(outcome));
+    if (refusal !== '') throw new RequestError('INVALID', refusal);
+    if (code !== '') return { answer: commandFailure(code as CommandFailureCode, message), isHeld };
+    const response = demand(endpoint.response.decode(found.response));
+    const unused = found.versions.values();
+    const answer = rule.mapRows?.(
+      response,
+      (key) => indexesOf([holder.state, before], key, unused.next().value ?? NO_VERSION),
+      request,
+    );
+    return { answer: answer ?? response, isHeld, rolloutId };
+  }
+}
+
+/**
+ * Whether a request was refused because only writes of items get through. After a lost answer the
+ * request may have been executed, so the fallback must not run it again.
+ */
+function isNotExecuting(error: unknown): boolean {
+  if (!(error instanceof RequestError) || error.code === 'UNKNOWN_OUTCOME') return false;
+  return error.detail.endsWith(UNKNOWN_ENDPOINT) || error.detail.endsWith(`: ${NOT_EXECUTING}`);
+}

@@ -1,0 +1,148 @@
+import {
+  type CommitResult,
+  commandCodec,
+  drawId,
+  isMalformed,
+  type Replicator,
+  type RoleAction,
+  sealFinder,
+  sealsOf,
+  standingOf,
+} from '@konsul/replicator';
+import type { Rng } from '@konsul/runtime';
+import type { RequestGateway } from '../../../../request/gateway.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { federationWrite } from '../endpoints.js';
+import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
+import type { FederationStore } from './federation-store.js';
+import type { GlobalWriteRequest } from './global-writer.js';
+import type { AdmittedWrite, ArrivedWrite, Author, WriteGate, Writer } from './write-gate.js';
+
+type GlobalWrite = Extract<RoleAction, { readonly type: 'write' }>;
+
+/** Handles an encoded write or request on the primary's leader. */
+export type Accept = (bytes: Uint8Array, writer: Writer) => Promise<GlobalWriteResult>;
+
+/** How an encoded write or request reaches the primary's leader. */
+export interface Delivering extends Pick<GlobalWriteRequest, 'claim' | 'token' | 'isWriteBack'> {
+  /** The endpoint to call if that leader is another server. */
+  readonly endpoint: typeof federationWrite;
+  /** The handler to call if that leader is this server. */
+  readonly accept: Accept;
+}
+
+export interface WriteExchangeOptions {
+  readonly datacenter: string;
+  readonly store: FederationStore;
+  readonly rng: Rng;
+  readonly isLeading: () => boolean;
+  /** Proposes a change to this datacenter's log. @throws RequestError unless this server leads. */
+  readonly propose: Replicator['propose'];
+  /**
+   * Returns the gateway for requests to other servers.
+   * @throws RequestError `NOT_READY` while the agent starts.
+   */
+  readonly gateway: () => RequestGateway;
+  readonly gates: readonly WriteGate[];
+}
+
+/** Carries global writes between the datacenters of a federation and their primary. */
+export class WriteExchange {
+  readonly #options: WriteExchangeOptions;
+
+  constructor(options: WriteExchangeOptions) {
+    this.#options = options;
+  }
+
+  /** Sends a write of items to the leader of the primary. */
+  send({ id, operations, ...write }: GlobalWriteRequest): Promise<GlobalWriteResult> {
+    const action: RoleAction = { type: 'write', claim: write.claim, id, operations };
+    const command = commandCodec.encode({ action, random: drawId(this.#options.rng), pool: [] });
+    return this.carry(command, { ...write, endpoint: federationWrite, accept: this.#accept });
+  }
+
+  /**
+   * Takes an encoded write or request to the leader of the primary, which may be this server. If it
+   * is another one, it uses the token to check the caller's rights.
+   */
+  async carry(command: Uint8Array, how: Delivering): Promise<GlobalWriteResult> {
+    const { claim, token, isWriteBack, endpoint, accept } = how;
+    const { datacenter, store } = this.#options;
+    const { primary } = claim;
+    const isHere = this.#options.isLeading() && primary === datacenter;
+    if (isHere) return await accept(command, { token, datacenter });
+    try {
+      const route = { kind: 'write', from: datacenter, to: primary } as const;
+      const seals = sealsOf(command, store.state.record?.secrets ?? [], route);
+      const call = { from: route.from, command, seals, isWriteBack };
+      return await this.#options.gateway().serve(endpoint, call, { datacenter: primary, token });
+    } catch (error) {
+      const reason = error instanceof RequestError ? error.detail : String(error);
+      const code = error instanceof RequestError ? error.code : 'INTERNAL';
+      const text = `the primary datacenter "${primary}" does not take the write: ${reason}`;
+      throw new RequestError(code, text, { cause: error });
+    }
+  }
+
+  /** Accepts a write that another datacenter of the federation sent to this one, the primary. */
+  async take(
+    { from, command, seals }: FederationWriteCall,
+    token: string,
+    accept: Accept = this.#accept,
+  ): Promise<GlobalWriteResult> {
+    const route = { kind: 'write', from, to: this.#options.datacenter } as const;
+    const placeOfSeal = sealFinder({ content: command, seals }, route);
+    const standing = standingOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
+    if (standing === 'stranger') {
+      const text = 'Permission denied: the write comes from no member of the federation';
+      throw new RequestError('DENIED', text);
+    }
+    // Either the caller or this datacenter has not yet heard that a member was removed, so the
+    // caller must retry.
+    if (standing !== 'member') return { refusal: 'other-claim', run: '', index: 0 };
+    return await accept(command, { token, datacenter: from });
+  }
+
+  /** Proposes a write to this datacenter's log, with the operations that gates add to every write. */
+  commit(write: GlobalWrite, author: Author): Promise<CommitResult> {
+    const { gates, propose } = this.#options;
+    const added = gates.flatMap((gate) => gate.beforeCommit?.(author) ?? []);
+    return propose({ ...write, operations: [...write.operations, ...added] });
+  }
+
+  readonly #accept: Accept = async (bytes, writer) => {
+    const command = commandCodec.decode(bytes);
+    if (isMalformed(command) || command.action.type !== 'write') {
+      throw new RequestError('INVALID', 'not a global write');
+    }
+    const { action } = command;
+    const arrived = { ...writer, id: action.id ?? command.random, operations: action.operations };
+    try {
+      return await this.#passGates(action, arrived);
+    } finally {
+      for (const gate of this.#options.gates) gate.afterAccept?.(arrived);
+    }
+  };
+
+  async #passGates(action: GlobalWrite, arrived: ArrivedWrite): Promise<GlobalWriteResult> {
+    const { id } = action;
+    let admitted: AdmittedWrite = { operations: action.operations };
+    for (const gate of this.#options.gates) {
+      const { operations } = admitted;
+      admitted = { ...admitted, ...gate.beforeAccept?.({ ...arrived, operations }) };
+    }
+    const { operations, rolloutId } = admitted;
+    const author = rolloutId === undefined ? arrived : { ...arrived, rolloutId };
+    const {
+      refusal = '',
+      version,
+      objection,
+    } = await this.commit({ ...action, operations }, author);
+    // Send an error rather than a refusal code: callers on older releases keep retrying for seconds
+    // when they get a code that they do not know.
+    if (objection !== undefined) throw new RequestError('INVALID', objection);
+    const known =
+      refusal === 'repeated' && id !== undefined ? this.#options.store.versionOf(id) : version;
+    return { refusal, run: known?.run ?? '', index: known?.index ?? 0, rolloutId };
+  }
+}

@@ -1,0 +1,79 @@
+import { formatGoDuration } from '@konsul/runtime';
+import { fromByteString } from '../../../store/byte-string.js';
+import { flagsView } from '../../data/kv/view.js';
+import { globalKinds } from './kinds.js';
+import type { FederationReport, JoinForecast } from './messages.js';
+import type { SetAsideItem } from './table.js';
+
+type View = Readonly<Record<string, unknown>>;
+
+/** JSON of a datacenter's role and state in its federation. */
+export function federationView(report: FederationReport): View {
+  const { primary, datacenter } = report;
+  return {
+    Datacenter: datacenter,
+    Role: primary === '' ? 'none' : primary === datacenter ? 'primary' : 'secondary',
+    Primary: primary,
+    Epoch: report.epoch,
+    Members: report.members,
+    State: report.state,
+    ...(report.reason === '' ? {} : { Reason: report.reason, Heard: report.heard }),
+    Lag: durationOf(report.lagSeconds),
+    ...(report.followers.length === 0 ? {} : { Secondaries: report.followers.map(followerView) }),
+    ProofAge: durationOf(report.proofAgeSeconds),
+    LastError: report.lastError,
+    ConnectedDatacenters: report.connectedCount,
+    ...(report.silent.length === 0 ? {} : { Silent: report.silent }),
+    SetAside: report.setAsideCount,
+    OwnGlobalItems: report.ownItemCount,
+    GlobalItems: report.itemCount,
+    Removals: report.cuts,
+    Federation: report.mark,
+  };
+}
+
+function followerView({ datacenter, lagSeconds }: FederationReport['followers'][number]): View {
+  return { Datacenter: datacenter, Lag: durationOf(lagSeconds) };
+}
+
+/** JSON of a forecast of joining a federation. */
+export function forecastView({ added, replaced, removed }: JoinForecast): View {
+  const listOf = ({ count, keys }: JoinForecast['added']): View => ({
+    Count: count,
+    Keys: keys.map(fromByteString),
+  });
+  return { Added: listOf(added), Replaced: listOf(replaced), Removed: listOf(removed) };
+}
+
+function durationOf(seconds: number | undefined): string | null {
+  return seconds === undefined ? null : formatGoDuration(Math.round(seconds * 1000) * 1_000_000);
+}
+
+/** JSON of a set-aside item. */
+export function setAsideView(item: SetAsideItem): View {
+  return {
+    Key: fromByteString(item.key),
+    Reason: item.reason,
+    IsDeletion: item.isDeleted,
+    ...(item.isDeleted ? { Value: null } : contentView(item)),
+    Version: `${item.run}@${item.index}`,
+    Index: item.atIndex,
+    SetAsideAt: item.setAsideMs === 0 ? null : new Date(item.setAsideMs).toISOString(),
+  };
+}
+
+/**
+ * JSON of a set-aside item's value. If this release cannot decode the value, its raw bytes are
+ * shown.
+ */
+function contentView({ key, kind: kindNumber, value }: SetAsideItem): View {
+  const kind = globalKinds.find(({ number }) => number === kindNumber);
+  if (kind === undefined || kind.objectionTo(key, value) !== undefined) {
+    return { Value: Buffer.from(value).toString('base64') };
+  }
+  const content = kind.contentOf(value);
+  return {
+    ...(content.flags === undefined ? {} : { Flags: flagsView(content.flags) }),
+    Value: Buffer.from(content.value).toString('base64'),
+  };
+}

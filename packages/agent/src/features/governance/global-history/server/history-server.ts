@@ -1,0 +1,114 @@
+import type { WriteOperation } from '@konsul/replicator';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { Asker } from '../../../../request/server-role.js';
+import { isFailure } from '../../../../store/apply-entry.js';
+import { writtenFormat } from '../../../../store/log-format.js';
+import { treeOf } from '../../../../store/state.js';
+import { tokensOf } from '../../../access/acl/lookup.js';
+import { federationServer } from '../../../global/federation/server/federation-server.js';
+import type { Author } from '../../../global/federation/server/write-gate.js';
+import { isFederated, roleOf } from '../../../global/federation/table.js';
+import { historyUndo } from '../endpoints.js';
+import { cannotUndo, EntryHistory } from '../entry-history.js';
+import { globalHistoryHead } from '../global-kinds.js';
+import type { UndoOutcome, UndoRequest } from '../messages.js';
+import { CHANGE_PREFIX, HEAD_KEY, HISTORY_FORMAT, headCodec, headTable } from '../table.js';
+
+/**
+ * The server part of the history: records the time and the author of the primary's writes, and
+ * executes undo requests.
+ */
+export function historyServer(server: ServerParts): ServerHalf {
+  const stamper = new Stamper(server);
+  server.use(federationServer).federation.addGate(stamper);
+  return {
+    answers: [bind(historyUndo, (request, asker) => undo(server, request, asker))],
+    stop: server.holder.onChanged((touched) => stamper.noteChange(touched === undefined)),
+  };
+}
+
+async function undo(
+  { holder, use }: ServerParts,
+  request: UndoRequest,
+  { token, may }: Asker,
+): Promise<UndoOutcome> {
+  if (!isFederated(holder.state)) {
+    throw new RequestError(
+      'INVALID',
+      cannotUndo('this datacenter belongs to no federation').message,
+    );
+  }
+  // The last change is the one that this datacenter shows. Nobody here has seen a later one.
+  const shown = new EntryHistory(holder.state, request.entry).presentNumber;
+  const expected = request.expected ?? (request.to === undefined ? shown : undefined);
+  const checkAgain = (): void => {
+    const refusal = historyUndo.rule.authorise(request, holder.state, may);
+    if (refusal !== undefined) throw new RequestError('DENIED', refusal);
+  };
+  const { requests } = use(federationServer).federation;
+  const written = await requests.write(
+    historyUndo,
+    { ...request, expected },
+    { token, checkAgain },
+  );
+  const { answer, isHeld, rolloutId = '' } = written;
+  if (isFailure(answer)) throw new RequestError('INVALID', answer.message);
+  return { ...answer, isPending: !isHeld, rolloutId };
+}
+
+/**
+ * Adds the writer and the time to each write while the history is on.
+ *
+ * The history needs a log format that older releases cannot read. The setting `auto` therefore
+ * leaves it off in a federation that was upgraded from such a release, so that its servers can
+ * still be downgraded.
+ */
+class Stamper {
+  readonly #server: ServerParts;
+  #wasFederated: boolean;
+  /** Whether this server was the leader that created the federation. */
+  #isFounder = false;
+
+  constructor(server: ServerParts) {
+    this.#server = server;
+    this.#wasFederated = isFederated(server.holder.state);
+  }
+
+  beforeCommit(author: Author): readonly WriteOperation[] {
+    const { holder, context, objectionToFormat } = this.#server;
+    const { history, historyBytes: bytesMax } = context.config.globalData;
+    const { state } = holder;
+    if (history === 'off') {
+      if (treeOf(state, headTable).size === 0) return [];
+      return [
+        { type: 'delete', key: HEAD_KEY },
+        { type: 'delete-prefix', prefix: CHANGE_PREFIX },
+      ];
+    }
+    const isWanted = history === 'on' || this.#isFounder || writtenFormat(state) >= HISTORY_FORMAT;
+    if (!isWanted || objectionToFormat(HISTORY_FORMAT) !== undefined) return [];
+    const { token = '', datacenter = context.config.datacenter, rolloutId = '' } = author;
+    const accessorId = author.accessorId ?? tokensOf(state).bySecret(token)?.accessorId ?? '';
+    const timeMs = Math.round(context.clock.wallMs());
+    const value = headCodec.encode({ timeMs, accessorId, datacenter, rolloutId, bytesMax });
+    return [{ type: 'set', key: HEAD_KEY, kind: globalHistoryHead.number, value }];
+  }
+
+  /** Starts the history with an empty write as soon as this leader has created a federation. */
+  noteChange(isRestored: boolean): void {
+    const { holder, context, consensus, use } = this.#server;
+    const { record } = roleOf(holder.state);
+    const isNew = !this.#wasFederated && !isRestored && consensus.isReadyLeader;
+    this.#wasFederated = record !== undefined;
+    if (!isNew || record?.primary !== context.config.datacenter) return;
+    this.#isFounder = true;
+    context.clock.defer(() => {
+      if (this.beforeCommit({}).length === 0) return;
+      // Ignore a failure: the next write starts the history as well.
+      use(federationServer)
+        .federation.writeAsPrimary([])
+        .catch(() => undefined);
+    });
+  }
+}

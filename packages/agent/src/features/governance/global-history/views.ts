@@ -1,0 +1,61 @@
+import { type ByteString, fromByteString } from '../../../store/byte-string.js';
+import { demand } from '../../../store/message.js';
+import {
+  GLOBAL_POLICIES,
+  GLOBAL_ROLES,
+  GLOBAL_TOKENS,
+  policyTable,
+  roleTable,
+  tokenTable,
+} from '../../access/acl/table.js';
+import { policyView, roleView, tokenView } from '../../access/acl/views.js';
+import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
+import { flagsView } from '../../data/kv/view.js';
+import { globalKinds } from '../../global/federation/kinds.js';
+import { kindOf } from '../../global/federation/replace-items.js';
+import type { ShownRevision } from './messages.js';
+
+type View = Readonly<Record<string, unknown>>;
+
+/** The JSON of the API for policies, roles and tokens, by their key prefixes. */
+const aclViews: readonly (readonly [prefix: ByteString, view: (value: Uint8Array) => View])[] = [
+  [GLOBAL_POLICIES, (value) => policyView(demand(policyTable.record.decode(value)))],
+  [GLOBAL_ROLES, (value) => roleView(demand(roleTable.record.decode(value)))],
+  [GLOBAL_TOKENS, (value) => tokenView(demand(tokenTable.record.decode(value)))],
+];
+
+/** JSON of a revision. A key has `Flags` and `Value`, any other entry has `Entry`. */
+export function revisionView(revision: ShownRevision): View {
+  const { key, stamp, state } = revision;
+  return {
+    Key: entryName(key),
+    Revision: revision.number,
+    Current: revision.isCurrent,
+    State: state,
+    WrittenAt: stamp === undefined ? null : new Date(stamp.timeMs).toISOString(),
+    AccessorID: stamp?.accessorId ?? null,
+    Datacenter: stamp?.datacenter ?? null,
+    ...(stamp?.rolloutId ? { Rollout: stamp.rolloutId } : {}),
+    ...(state === 'present' ? contentView(revision) : {}),
+    ...(revision.isCurrent ? { Recording: revision.isRecording } : {}),
+  };
+}
+
+/** The key of an item as users write it. Keys of tables end each of their parts with NUL. */
+function entryName(key: ByteString): string {
+  const isOfTable = !key.startsWith(GLOBAL_PREFIX);
+  return fromByteString(isOfTable ? key.replace(/\0$/, '').replaceAll('\0', '/') : key);
+}
+
+function contentView({ key, value }: ShownRevision): View {
+  const aclView = aclViews.find(([prefix]) => key.startsWith(prefix))?.[1];
+  if (aclView !== undefined) {
+    const { CreateIndex, ModifyIndex, Hash, ...entry } = aclView(value);
+    return { Entry: entry };
+  }
+  const content = kindOf(globalKinds, key)?.contentOf(value) ?? { value };
+  const bytes = Buffer.from(content.value);
+  return content.flags === undefined
+    ? { Entry: JSON.parse(bytes.toString()) }
+    : { Flags: flagsView(content.flags), Value: bytes.toString('base64') };
+}

@@ -1,0 +1,36 @@
+import { type Command, defineCommand } from '../../../store/command.js';
+import { count, messageCodec, text } from '../../../store/message.js';
+import { globalKinds } from '../../global/federation/kinds.js';
+import { isSameRollout, type RolloutName } from './model.js';
+import { stageRollouts, takeBack } from './staging.js';
+import { ROLLOUT_FORMAT, standingTable } from './table.js';
+
+/** A datacenter's decision to revert a rollout locally. */
+export interface TakeBack extends RolloutName {
+  /** The datacenter whose log contains this command. */
+  readonly datacenter: string;
+  readonly reason: string;
+}
+
+/**
+ * Reverts a rollout in this datacenter, so that readers see the old values again. It needs no
+ * contact with other datacenters.
+ */
+export const takeBackCommand: Command<'rollout-take-back', TakeBack> = defineCommand({
+  type: 'rollout-take-back',
+  number: 60,
+  format: () => ROLLOUT_FORMAT,
+  body: messageCodec<TakeBack>({
+    id: text(1),
+    startedAtMs: count(2),
+    datacenter: text(3),
+    reason: text(4),
+  }),
+  reduce(transaction, { datacenter, reason, ...name }) {
+    const standing = transaction.table(standingTable).get(name.id);
+    if (standing === undefined || !isSameRollout(standing, name)) return undefined;
+    takeBack(transaction, name, reason);
+    stageRollouts(transaction, { datacenter, kinds: globalKinds });
+    return undefined;
+  },
+});

@@ -1,0 +1,15 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { changeArea, createArea, deleteArea, updateArea } from './commands.js';
+import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
+import { areaRoutes } from './routes.js';
+import { areaServer } from './server/area-server.js';
+import { areaTable } from './table.js';
+
+/** Network areas. */
+export const areas: Feature = defineFeature({
+  tables: [areaTable],
+  commands: [createArea, updateArea, changeArea, deleteArea],
+  endpoints: [areaApply, areaGet, areaList, areaJoin, areaMembers],
+  routes: areaRoutes,
+  server: areaServer,
+});

@@ -1,0 +1,142 @@
+import { randomUuid } from '@konsul/runtime';
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
+import {
+  datacenterName,
+  flag,
+  list,
+  optional,
+  record,
+  text as textField,
+} from '../../../kit/http/json-decode.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
+import { areaJoinResultView, areaMemberView, areaView } from './views.js';
+
+const areaBody = record({
+  ID: textField,
+  PeerDatacenter: datacenterName,
+  RetryJoin: optional(list(textField)),
+  UseTLS: optional(flag),
+  RelayTo: optional(list(datacenterName)),
+});
+
+const joinBody = list(textField);
+
+/** The routes of network areas. */
+export function areaRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/operator/area',
+      summary: 'Lists network areas; POST creates one.',
+      methods: {
+        POST: (request) => createArea(context, request),
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: areaList,
+            query: { nodeMeta: {}, near: '' },
+            answer: (areas) => json(areas.map(areaView)),
+          }),
+      },
+    },
+    {
+      path: '/v1/operator/area/:id',
+      summary: 'Reads, changes or deletes a network area.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: areaGet,
+            query: { name: request.parameter('id') },
+            answer: (areas) =>
+              areas.length === 0
+                ? text(404, `No area found with ID "${request.parameter('id')}"`)
+                : json(areas.map(areaView)),
+          }),
+        PUT: (request) => updateArea(context, request),
+        DELETE: (request) => deleteArea(context, request),
+      },
+    },
+    {
+      path: '/v1/operator/area/:id/join',
+      summary: 'Joins servers of the other datacenter, whose addresses the body lists.',
+      methods: { PUT: (request) => joinArea(context, request) },
+    },
+    {
+      path: '/v1/operator/area/:id/members',
+      summary: 'The servers in a network area.',
+      methods: { GET: (request) => listMembers(context, request) },
+    },
+  ];
+}
+
+async function createArea(
+  { gateway, config, rng }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const body = await request.json(areaBody);
+  const id = randomUuid(rng);
+  await gateway.write(
+    areaApply,
+    {
+      type: 'area-create',
+      id,
+      datacenter: request.datacenter || config.datacenter,
+      peerDatacenter: body.PeerDatacenter,
+      retryJoin: body.RetryJoin ?? [],
+      useTls: body.UseTLS ?? false,
+      relayTo: body.RelayTo ?? [],
+      ...(body.UseTLS === undefined ? { isTlsByDefault: true } : {}),
+    },
+    request.options,
+  );
+  return json({ ID: id });
+}
+
+/** Changes an area. Fields that are not given stay unchanged. */
+async function updateArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const body = await request.json(areaBody);
+  const id = request.parameter('id');
+  const { value } = await gateway.read(areaGet, { name: id }, request.options);
+  const [existing] = value;
+  if (existing === undefined) return text(404, `No area found with ID "${id}"`);
+  for (const [field, given, is] of [
+    ['ID', body.ID, existing.id],
+    ['PeerDatacenter', body.PeerDatacenter, existing.peerDatacenter],
+  ] as const) {
+    if (given === '' || given.toLowerCase() === is.toLowerCase()) continue;
+    return text(
+      400,
+      `${field} of an area cannot change: it is "${is}", got ${JSON.stringify(given)}`,
+    );
+  }
+  const { UseTLS: useTls = existing.useTls } = body;
+  const { RetryJoin: retryJoin = existing.retryJoin } = body;
+  const { RelayTo: relayTo = existing.relayTo ?? [] } = body;
+  const command =
+    body.RetryJoin === undefined && body.RelayTo === undefined
+      ? ({ type: 'area-update', id, useTls } as const)
+      : ({ type: 'area-change', id, useTls, retryJoin, relayTo } as const);
+  await gateway.write(areaApply, command, request.options);
+  return json({ ID: id });
+}
+
+async function deleteArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.parameter('id');
+  await gateway.write(areaApply, { type: 'area-delete', id }, request.options);
+  return done();
+}
+
+async function joinArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const addresses = await request.json(joinBody);
+  const areaId = request.parameter('id');
+  const results = await gateway.serve(areaJoin, { areaId, addresses }, request.options);
+  return json(results.map(areaJoinResultView));
+}
+
+async function listMembers({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const areaId = request.parameter('id');
+  const members = await gateway.serve(areaMembers, { areaId }, request.options);
+  return json(members.map(areaMemberView));
+}

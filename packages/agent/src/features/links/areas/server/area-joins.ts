@@ -1,0 +1,81 @@
+import type { LogFields, Logger } from '@konsul/runtime';
+import type { Serf, SerfMember } from '@konsul/serf';
+import { allDone } from '../../../../cluster/all-done.js';
+import { serversToFlood } from '../../../../cluster/flood-rule.js';
+import {
+  gossipKeyHint,
+  joinReasons,
+  missingAreaHint,
+} from '../../../../cluster/gossip/join-reason.js';
+import type { Area } from '../table.js';
+
+export interface AreaJoinsOptions {
+  readonly area: Area;
+  /** The currently known addresses of servers in the other datacenter. */
+  readonly otherAddresses: () => readonly string[];
+  /** Whether servers of the other datacenter have ever been in the area. */
+  readonly wasJoined: () => boolean;
+  /** The gossip pool of the area. */
+  readonly pool: Pick<Serf, 'members' | 'join'>;
+  /** The members of this datacenter's LAN pool. */
+  readonly lanMembers: () => readonly SerfMember[];
+  readonly datacenter: string;
+  readonly logger: Logger;
+}
+
+/**
+ * Makes a function that joins missing members into an area: the servers of this datacenter, and
+ * servers of the other one where addresses are known.
+ *
+ * Each call is one round, and rejects if a join failed. A failed round logs one warning. The
+ * exception is a first failure that involves only this datacenter's servers: it is logged at debug
+ * level, since these servers learn of a new area at slightly different times.
+ */
+export function createAreaJoins(options: AreaJoinsOptions): () => Promise<void> {
+  const { area, otherAddresses, wasJoined, pool, lanMembers, datacenter, logger } = options;
+  const { id, peerDatacenter } = area;
+  let failedRoundCount = 0;
+
+  const tell = (isWarning: boolean, fields: LogFields): void => {
+    const message = 'join of a network area failed, will retry';
+    if (isWarning) logger.warn(message, fields);
+    else logger.debug(message, fields);
+  };
+
+  return async () => {
+    const own = serversToFlood(lanMembers(), pool.members(), { datacenter, port: 'rpc' });
+    const isJoined = pool
+      .members()
+      .some(({ tags, status }) => tags['dc'] === peerDatacenter && status === 'alive');
+    const other = isJoined ? [] : otherAddresses();
+    const reasons: string[] = [];
+    const refused: string[] = [];
+    let isOtherSideRefused = false;
+    const join = async (addresses: readonly string[]): Promise<void> => {
+      if (addresses.length === 0) return;
+      try {
+        await pool.join(addresses);
+      } catch (error) {
+        reasons.push(joinReasons(error));
+        refused.push(...addresses);
+        isOtherSideRefused ||= addresses === other;
+        throw error;
+      }
+    };
+    try {
+      await allDone([join(own), join(other)]);
+      failedRoundCount = 0;
+    } catch (error) {
+      failedRoundCount += 1;
+      const reason = reasons.join('; ');
+      const sides = { datacenter, peerDatacenter, wasJoined: wasJoined() };
+      const hint = gossipKeyHint(reason) ?? missingAreaHint(reason, sides);
+      const fields = { area: id, peerDatacenter, addresses: refused, reason };
+      tell(
+        isOtherSideRefused || failedRoundCount > 1,
+        hint === undefined ? fields : { ...fields, hint },
+      );
+      throw error;
+    }
+  };
+}

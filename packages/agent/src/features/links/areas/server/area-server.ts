@@ -1,0 +1,108 @@
+import type { Serf } from '@konsul/serf';
+import { createAreaPool } from '../../../../cluster/gossip/pools.js';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { PATIENCE_MS } from '../../../../request/far-calls.js';
+import { readValues } from '../../../../store/read-table.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { areaJoin, areaMembers } from '../endpoints.js';
+import { type Area, areaTable } from '../table.js';
+import { createAreaMemory } from './area-memory.js';
+import { AreaPools } from './area-pools.js';
+import { FirstJoins } from './first-joins.js';
+import { gatewayFinder } from './ways/gateway-finder.js';
+import { leaveWays } from './ways/leave-ways.js';
+import { takeWays } from './ways/take-ways.js';
+
+/** The server half of network areas. The coordinates feature uses its pools. */
+export interface AreaHalf extends ServerHalf {
+  readonly pools: AreaPools;
+  /** Whether this server is about to join an area with a datacenter; see {@link FirstJoins}. */
+  isJoining(datacenter: string): boolean;
+}
+
+/** Runs a gossip pool for each network area in the state. */
+export function areaServer(server: ServerParts): AreaHalf {
+  const { context, holder, lan, router, dataDirectory: directory } = server;
+  const memory = createAreaMemory({ directory, logger: context.logger });
+  const wantedAreas = (): readonly Area[] =>
+    readValues(holder.state, areaTable, ignoredWatches).value;
+  const firstJoins = new FirstJoins({
+    clock: context.clock,
+    waitMs: Math.min(PATIENCE_MS, context.config.performance.rpcHoldTimeoutMs),
+    wantedAreas,
+    log: () => server.group.raft.status(),
+  });
+  const pools = new AreaPools({
+    context,
+    router,
+    createPool: (area) => poolFor(server, area),
+    wantedAreas,
+    lan,
+    memory,
+    firstJoins,
+    openWays: (area, pool) => {
+      const options = { ...server, area, pool, memory };
+      const stopFinding = server.connections.gateways.use(gatewayFinder(area, pool, memory));
+      const closeWays = context.config.isDialOnly ? leaveWays(options) : takeWays(options);
+      return () => {
+        closeWays();
+        stopFinding();
+      };
+    },
+  });
+  let stopWatching = (): void => undefined;
+  let isStopped = false;
+  const watch = (): void => {
+    const watches = holder.createWatchSet();
+    readValues(holder.state, areaTable, watches);
+    stopWatching = watches.onFire(() => {
+      // Defer until the commit has finished. Then renew the watch before reacting, so that no
+      // change is missed in between.
+      context.clock.defer(() => {
+        if (isStopped) return;
+        watch();
+        pools.changed();
+      });
+    });
+  };
+  return {
+    pools,
+    isJoining: (datacenter) => firstJoins.isAwaited(datacenter),
+    answers: [
+      bind(areaJoin, ({ areaId, addresses }) => pools.join(areaId, addresses)),
+      bind(areaMembers, ({ areaId }) => pools.members(areaId)),
+    ],
+    get widePools() {
+      return [...pools.byId.values()];
+    },
+    async start() {
+      firstJoins.start();
+      await memory.load();
+      watch();
+      pools.changed();
+    },
+    membersChanged: () => pools.changed(),
+    leave: () => pools.leave(),
+    async stop() {
+      isStopped = true;
+      stopWatching();
+      await pools.stop();
+      await memory.settled();
+    },
+  };
+}
+
+function poolFor(
+  { context, connections, listener, clusterId }: ServerParts,
+  { peerDatacenter, useTls }: Area,
+): Serf {
+  const { datacenter, advertiseAddressWan, ports } = context.config;
+  const options = {
+    area: { datacenter, peerDatacenter },
+    pool: connections,
+    listener,
+    localEndpoint: { host: advertiseAddressWan, port: ports.server },
+    useTls,
+  };
+  return createAreaPool(context, options, clusterId);
+}

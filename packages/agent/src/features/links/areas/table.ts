@@ -1,0 +1,37 @@
+import { tableKey } from '../../../store/byte-string.js';
+import type { Indexed } from '../../../store/indexed.js';
+import { count, flag, maybe, messageCodec, text, texts } from '../../../store/message.js';
+import { defineTable, type Table } from '../../../store/table.js';
+
+/** A network area: a gossip pool of the servers of two datacenters. */
+export interface Area extends Indexed {
+  /** A UUID. Each of the two datacenters has its own id for the area. */
+  readonly id: string;
+  readonly peerDatacenter: string;
+  /** Addresses of servers in the other datacenter, to try until one answers. */
+  readonly retryJoin: readonly string[];
+  readonly useTls: boolean;
+  /**
+   * The datacenters to which calls from the peer datacenter are relayed; `*` means all. If the
+   * field is absent, no calls are relayed, so that two datacenters do not reach each other through
+   * a common neighbour by accident.
+   */
+  readonly relayTo?: readonly string[] | undefined;
+}
+
+/** Areas by id, and by peer datacenter. */
+export const areaTable: Table<Area, 'peer'> = defineTable({
+  name: 'areas',
+  number: 7,
+  record: messageCodec({
+    id: text(1),
+    peerDatacenter: text(2),
+    retryJoin: texts(3),
+    useTls: flag(4),
+    relayTo: maybe(texts(5)),
+    createIndex: count(14),
+    modifyIndex: count(15),
+  }),
+  key: ({ id }) => tableKey(id),
+  keys: { peer: ({ peerDatacenter }) => tableKey(peerDatacenter) },
+});

@@ -1,0 +1,69 @@
+import type { RouterServer } from '@konsul/federation-router/core';
+import type { WayFailure } from '../../../request/way-failure.js';
+import type { Advert } from './adverts.js';
+
+/** A server of a neighbouring datacenter, as a member of one area (gossip pool). */
+export interface Neighbour {
+  readonly areaId: string;
+  readonly server: RouterServer;
+}
+
+/** The cause of a failed heartbeat. */
+export type BeatFailure = Pick<WayFailure, 'type' | 'reason'>;
+
+/** A failure with the time at which it began, on the monotonic clock (`nowMs`). */
+export interface LastingFailure extends BeatFailure {
+  readonly sinceMs: number;
+}
+
+/**
+ * The maximum factor by which the round-trip estimate may grow with each heartbeat. The estimate
+ * follows the smallest recent measurement, since larger ones include queueing at one of the two
+ * servers.
+ */
+const RTT_GROWTH = 1.05;
+
+/** The state of one server in a neighbouring datacenter, as learned from the heartbeats to it. */
+export class Peer {
+  readonly neighbour: Neighbour;
+  /**
+   * When the server last answered. Before its first answer, this is when the server became known.
+   */
+  heardAtMs: number;
+  /** The estimated round-trip time. Undefined until the first answer. */
+  rttMs: number | undefined;
+  /** Datacenters behind the server. */
+  adverts: readonly Advert[] = [];
+  /**
+   * When the server last pushed its adverts without being asked. Responses to heartbeats sent
+   * before this time contain older adverts.
+   */
+  toldAtMs: number = Number.NEGATIVE_INFINITY;
+  isSilent = false;
+  /** When to replace the connections next, if the server is not answering. */
+  renewAtMs = 0;
+  failure: LastingFailure | undefined;
+
+  constructor(neighbour: Neighbour, nowMs: number) {
+    this.neighbour = neighbour;
+    this.heardAtMs = nowMs;
+  }
+
+  /** Whether calls can go through this server. */
+  get isUsable(): boolean {
+    return !this.isSilent && this.rttMs !== undefined && this.failure?.type !== 'refused';
+  }
+
+  /** Notes an answer. */
+  hear(sentAtMs: number, nowMs: number): void {
+    const rttMs = nowMs - sentAtMs;
+    this.rttMs = this.rttMs === undefined ? rttMs : Math.min(this.rttMs * RTT_GROWTH, rttMs);
+    this.heardAtMs = nowMs;
+  }
+
+  /** Notes a failure, and keeps the time of an earlier one of the same type. */
+  fail(failure: BeatFailure, nowMs: number): void {
+    const sinceMs = this.failure?.type === failure.type ? this.failure.sinceMs : nowMs;
+    this.failure = { ...failure, sinceMs };
+  }
+}

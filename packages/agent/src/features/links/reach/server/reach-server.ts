@@ -1,0 +1,117 @@
+import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { dialsWithTls } from '../../../../config/tls-material.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { readValues } from '../../../../store/read-table.js';
+import { treeOf } from '../../../../store/state.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { roleOf } from '../../../global/federation/table.js';
+import { areaServer } from '../../areas/server/area-server.js';
+import { areaTable } from '../../areas/table.js';
+import { reachList } from '../endpoints.js';
+import type { ReachedDatacenter } from '../messages.js';
+import { HopsGauge } from './hops-gauge.js';
+import { areLinked } from './linked-datacenters.js';
+import { REACH_METHOD, Reach } from './reach.js';
+
+const HOPS_INTERVAL_MS = 5000;
+
+/** The server part of the `reach` feature. Other features ask it which datacenters exist. */
+export interface ReachHalf extends ServerHalf {
+  readonly reach: Reach;
+  /** All known datacenters, nearest first, beginning with the local one. */
+  datacenters(): readonly string[];
+  /**
+   * Whether a caller may learn that a datacenter exists. `neighbour` is the caller's datacenter, or
+   * undefined for a local caller.
+   */
+  mayLearn(neighbour: string | undefined, datacenter: string): boolean;
+}
+
+/** Exchanges adverts of reachable datacenters with the servers of linked datacenters. */
+export function reachServer({ context, router, connections, holder, use }: ServerParts): ReachHalf {
+  const { datacenter: own } = context.config;
+  const mayRelay = (neighbour: string, datacenter: string): boolean => {
+    const area = treeOf(holder.state, areaTable, 'peer').get(tableKey(neighbour));
+    const { relayTo = [] } = area ?? {};
+    return relayTo.includes('*') || relayTo.includes(datacenter);
+  };
+  const usesTls = dialsWithTls(context.config);
+  const isJoining = (datacenter: string): boolean => use(areaServer).isJoining(datacenter);
+  const reach = new Reach({ context, router, connections, usesTls, mayRelay, isJoining });
+  const mayLearn = (neighbour: string | undefined, datacenter: string): boolean =>
+    neighbour === undefined ||
+    datacenter === own ||
+    areLinked(router, neighbour, datacenter) ||
+    mayRelay(neighbour, datacenter) ||
+    reach.isAdvertisedBy(neighbour, datacenter);
+  const list = (): readonly ReachedDatacenter[] => {
+    const ways = new Map(reach.ways.map((way) => [way.datacenter, way]));
+    return datacenters()
+      .filter((datacenter) => datacenter !== own)
+      .map((datacenter) => {
+        const way = ways.get(datacenter);
+        const failures = reach.failuresOf(datacenter);
+        const route = way?.path ?? [];
+        const silenceMs = reach.silenceMsOf(route[0] ?? datacenter);
+        return { datacenter, route, rttMs: way?.costMs ?? 0, silenceMs, failures };
+      });
+  };
+  const datacenters = (): readonly string[] => {
+    const reached = [...reach.ways].sort((a, b) => a.costMs - b.costMs);
+    const names = reached.map(({ datacenter }) => datacenter);
+    return [...new Set([...router.datacentersByDistance(), ...names])];
+  };
+  const hops = hopsReporter({ context, router, holder }, reach);
+  return {
+    reach,
+    datacenters,
+    mayLearn,
+    answers: [
+      bind(reachList, (_, { neighbour }) => {
+        // The members of a federation know of each other, also where they may not call each other.
+        const { members = [] } = roleOf(holder.state).record ?? {};
+        const known = members.includes(neighbour ?? own) ? members : [];
+        return list().filter(
+          ({ datacenter }) => known.includes(datacenter) || mayLearn(neighbour, datacenter),
+        );
+      }),
+    ],
+    methods: [[REACH_METHOD, async ({ peer }, body) => reach.answer(peer, body)]],
+    start() {
+      reach.start();
+      hops.trigger();
+    },
+    stop() {
+      hops.stop();
+      reach.stop();
+    },
+  };
+}
+
+/**
+ * Updates the gauge `reach.hops` whenever a route changes. Also updates it periodically, because
+ * removing a link that is already broken changes no route.
+ */
+function hopsReporter(
+  { context, router, holder }: Pick<ServerParts, 'context' | 'router' | 'holder'>,
+  reach: Reach,
+): Repeater {
+  const { clock, rng, config, logger, metrics } = context;
+  const gauge = new HopsGauge(metrics);
+  const repeater = createRepeater({
+    intervalMs: HOPS_INTERVAL_MS,
+    clock,
+    rng,
+    async task() {
+      // Add the peers of areas: after a restart, the router knows only datacenters that answer.
+      const areas = readValues(holder.state, areaTable, ignoredWatches).value;
+      const names = [...router.datacentersByDistance(), ...areas.map((one) => one.peerDatacenter)];
+      const linked = [...new Set(names)].filter((name) => name !== config.datacenter);
+      gauge.update(linked, reach.ways, clock.nowMs());
+    },
+    onError: (error) => logger.warn('the gauge reach.hops is not updated', { error }),
+  });
+  reach.onChanged(() => repeater.trigger());
+  return repeater;
+}

@@ -1,0 +1,21 @@
+import type { WayFailure } from '../../../request/way-failure.js';
+import type { ReachedDatacenter } from './messages.js';
+
+/**
+ * A datacenter, and how it is reached. The round trip is in nanoseconds; -1 if there is no route.
+ */
+export function reachedDatacenterView(
+  reached: ReachedDatacenter,
+): Readonly<Record<string, unknown>> {
+  return {
+    Datacenter: reached.datacenter,
+    Route: reached.route,
+    RTT: reached.route.length === 0 ? -1 : Math.round(reached.rttMs * 1e6),
+    Failures: reached.failures.map(failureView),
+  };
+}
+
+function failureView({ type, server = '', sinceMs, reason }: WayFailure): object {
+  const since = sinceMs === undefined ? null : new Date(sinceMs).toISOString();
+  return { Type: type, Server: server, Since: since, Reason: reason };
+}

@@ -1,0 +1,33 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { activateRoot, configureAuthority, forgetRoots, replaceSigner } from './commands.js';
+import {
+  agentCertify,
+  autoEncryptSign,
+  caConfiguration,
+  caConfigure,
+  caFound,
+  caRoots,
+  caSign,
+  caSignIntermediate,
+} from './endpoints.js';
+import { authorityRoutes } from './routes.js';
+import { authorityServer } from './server/authority-server.js';
+import { rootTable, settingsTable, signerTable } from './table.js';
+
+/** The certificate authority. */
+export const authority: Feature = defineFeature({
+  tables: [rootTable, signerTable, settingsTable],
+  commands: [activateRoot, replaceSigner, forgetRoots, configureAuthority],
+  endpoints: [
+    caRoots,
+    caConfiguration,
+    caConfigure,
+    caFound,
+    caSign,
+    caSignIntermediate,
+    agentCertify,
+    autoEncryptSign,
+  ],
+  routes: authorityRoutes,
+  server: authorityServer,
+});

@@ -1,0 +1,68 @@
+import type { Clock } from '@konsul/runtime';
+import type { AgeBounds, CachedAnswer, CachedReads } from '../../../../request/cached-reads.js';
+import type { RequestGateway, RequestOptions } from '../../../../request/gateway.js';
+import { caFound, caRoots } from '../endpoints.js';
+import type { Roots } from '../messages.js';
+
+/**
+ * The time that servers have to answer before the agent uses its cached roots. Roots change rarely.
+ */
+const PATIENCE_MS = 1000;
+const ANY_AGE: AgeBounds = { staleIfErrorMs: Number.POSITIVE_INFINITY };
+
+/** The parts of the agent that {@link knownRoots} needs. */
+export interface RootsContext {
+  readonly gateway: RequestGateway;
+  readonly cachedReads?: CachedReads;
+  readonly clock: Clock;
+}
+
+/**
+ * The roots of this datacenter from the agent's cache. The agent keeps the cache current while
+ * callers ask for the roots, and uses it if no server answers. If there is no certificate authority
+ * yet, the first call creates it.
+ */
+export async function knownRoots(
+  context: RootsContext,
+  { token = '', signal }: RequestOptions = {},
+): Promise<CachedAnswer<Roots>> {
+  const options = { token, ...(signal === undefined ? {} : { signal }) };
+  const found = await soon(context, options);
+  if (found.answer.value.roots.length > 0) return found;
+  await context.gateway.serve(caFound, {}, options);
+  return await readRoots(context, options, { ...ANY_AGE, maxAgeMs: 0 });
+}
+
+async function soon(context: RootsContext, options: RequestOptions): Promise<CachedAnswer<Roots>> {
+  const fresh = readRoots(context, options, ANY_AGE);
+  const { clock } = context;
+  let cancel: () => void = () => undefined;
+  const patience = new Promise<void>((resolve) => {
+    cancel = clock.schedule(clock.nowMs() + PATIENCE_MS, resolve);
+  });
+  const kept = patience.then(() =>
+    readRoots(context, options, { ...ANY_AGE, maxAgeMs: Number.POSITIVE_INFINITY }),
+  );
+  try {
+    return await Promise.race([fresh, kept]);
+  } finally {
+    cancel();
+    // The promise that lost the race may still reject later. Catch that, so that it is no unhandled
+    // rejection.
+    fresh.catch(() => undefined);
+    kept.catch(() => undefined);
+  }
+}
+
+async function readRoots(
+  { gateway, cachedReads }: RootsContext,
+  options: RequestOptions,
+  bounds: AgeBounds,
+): Promise<CachedAnswer<Roots>> {
+  // If the caller wants a fresh answer, ask the leader: only it is sure to know a certificate
+  // authority that was created a moment ago.
+  const consistency = bounds.maxAgeMs === 0 ? 'default' : 'stale';
+  const reading = { ...options, consistency } as const;
+  if (cachedReads !== undefined) return await cachedReads.read(caRoots, {}, reading, bounds);
+  return { answer: await gateway.read(caRoots, {}, reading), isHit: false, ageMs: 0 };
+}

@@ -1,0 +1,228 @@
+import { type Logger, type Rng, randomBetween } from '@konsul/runtime';
+import { issuedAtMs as startOf } from '../../../../certificates/certificate-life.js';
+import { withLibrary } from '../../../../certificates/load-library.js';
+import type { RequestOptions } from '../../../../request/gateway.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { caRoots, caSign } from '../endpoints.js';
+import type { SignedCertificate } from '../messages.js';
+import { knownRoots, type RootsContext } from './known-roots.js';
+import type { ServedLeaves } from './served-leaves.js';
+
+/**
+ * The maximum number of certificates that an agent keeps. A new one replaces the least recently
+ * requested one.
+ */
+const LEAF_COUNT_MAX = 1024;
+/** After a change of the root, certificates are renewed at random moments within this time. */
+const ROOT_CHANGE_MS = 30_000;
+/** The time until a failed renewal is tried again. */
+const RETRY_MS = 15_000;
+
+/** A service's certificate and key, as this agent keeps them. */
+export interface Leaf extends SignedCertificate {
+  readonly service: string;
+  readonly serviceUri: string;
+  readonly privateKeyPem: string;
+  readonly serial: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  /** When the certificate was issued, on the agent's monotonic clock. */
+  readonly issuedAtMs: number;
+}
+
+/** The request for the certificate of a service. */
+export interface LeafRequest {
+  readonly service: string;
+  readonly options: RequestOptions;
+  /** If not 0, wait for a certificate whose index differs from this one. With 0, answer at once. */
+  readonly minIndex: number;
+  readonly waitMs: number;
+}
+
+interface Kept {
+  leaf: Leaf | undefined;
+  renewAtMs: number;
+  pending: Promise<Leaf> | undefined;
+}
+
+/** Ids of all trusted roots and of the root that signs; empty if no server answers. */
+interface KnownIds {
+  readonly index: number;
+  readonly signingId: string;
+  readonly ids: readonly string[];
+}
+
+/** The parts of the agent that {@link Leaves} needs. */
+export interface LeavesWorld extends RootsContext {
+  readonly rng: Rng;
+  readonly logger?: Logger;
+  /** Notes every certificate that is given to a service. */
+  readonly served?: ServedLeaves;
+}
+
+/** Makes a key and has a certificate issued for it. */
+export type IssueLeaf = (service: string, options: RequestOptions) => Promise<Leaf>;
+
+/**
+ * Keeps the certificates that local services ask for. A certificate is due for renewal after 60 to
+ * 90 % of its life, or when another root signs. The next request renews it, as does a request that
+ * is waiting for a newer certificate.
+ */
+export class Leaves {
+  readonly #world: LeavesWorld;
+  readonly #issue: IssueLeaf;
+  /** Certificates by token and service, in the order of their last request. */
+  readonly #kept = new Map<string, Kept>();
+
+  constructor(world: LeavesWorld, issue: IssueLeaf) {
+    this.#world = world;
+    this.#issue = issue;
+  }
+
+  async get({ service, options, minIndex, waitMs }: LeafRequest): Promise<Leaf> {
+    const kept = this.#keptFor(service, options);
+    const { clock } = this.#world;
+    const endAtMs = clock.nowMs() + waitMs;
+    for (;;) {
+      const roots = await this.#roots(options);
+      kept.renewAtMs = this.#considerRoots(kept, roots);
+      const leaf = await this.#current(kept, service, options);
+      const isNewEnough = minIndex === 0 || leaf.index !== minIndex;
+      this.#world.served?.note(leaf, clock.nowMs());
+      if (isNewEnough || clock.nowMs() >= endAtMs || options.signal?.aborted === true) return leaf;
+      const untilMs = Math.min(endAtMs, kept.renewAtMs);
+      await this.#pause(untilMs, roots.index, options);
+    }
+  }
+
+  #keptFor(service: string, { token = '' }: RequestOptions): Kept {
+    const key = JSON.stringify([token, service]);
+    const kept = this.#kept.get(key) ?? { leaf: undefined, renewAtMs: 0, pending: undefined };
+    this.#kept.delete(key);
+    this.#kept.set(key, kept);
+    const [oldest] = this.#kept.keys();
+    if (this.#kept.size > LEAF_COUNT_MAX && oldest !== undefined) this.#kept.delete(oldest);
+    return kept;
+  }
+
+  /**
+   * Returns the time at which a certificate must be renewed, which is earlier if a new root signs.
+   * Certificates of a former root that is still trusted are renewed at random moments, to spread
+   * the load.
+   */
+  #considerRoots(kept: Kept, { signingId, ids }: KnownIds): number {
+    const { leaf } = kept;
+    if (leaf === undefined || signingId === '' || leaf.rootId === signingId) return kept.renewAtMs;
+    const { clock, rng } = this.#world;
+    const spreadMs = ids.includes(leaf.rootId) ? randomBetween(rng, 0, ROOT_CHANGE_MS) : 0;
+    return Math.min(kept.renewAtMs, clock.nowMs() + spreadMs);
+  }
+
+  /**
+   * The kept certificate, or a new one if renewal is due. If the renewal fails, the old one is used
+   * until it expires, unless the servers denied the request.
+   */
+  async #current(kept: Kept, service: string, options: RequestOptions): Promise<Leaf> {
+    const { clock, rng } = this.#world;
+    const { leaf } = kept;
+    if (leaf !== undefined && clock.nowMs() < kept.renewAtMs) return leaf;
+    const { signal: _signal, ...others } = options;
+    // Issue the certificate without the caller's signal: other callers may wait for the same
+    // certificate, and a caller that gives up must not cancel their request.
+    kept.pending ??= this.#issue(service, others).finally(() => {
+      kept.pending = undefined;
+    });
+    try {
+      const issued = await kept.pending;
+      if (kept.leaf !== leaf) return kept.leaf ?? issued;
+      kept.renewAtMs = renewalAtMs(issued, rng);
+      kept.leaf = { ...issued, index: Math.max(issued.index, (leaf?.index ?? 0) + 1) };
+      return kept.leaf;
+    } catch (error) {
+      const isRefused = error instanceof RequestError && error.code === 'DENIED';
+      if (isRefused) kept.leaf = undefined;
+      if (isRefused || leaf === undefined || clock.wallMs() >= leaf.notAfterMs) throw error;
+      kept.renewAtMs = clock.nowMs() + RETRY_MS;
+      const text = 'the certificate of a service is not renewed yet';
+      this.#world.logger?.warn(text, { service, error });
+      return leaf;
+    }
+  }
+
+  /**
+   * Returns the ids of the known roots, or empty ones if no server answers, so that a service gets
+   * its certificate even then.
+   */
+  async #roots(options: RequestOptions): Promise<KnownIds> {
+    try {
+      const { index, value } = (await knownRoots(this.#world, options)).answer;
+      return { index, signingId: value.signingRootId, ids: value.roots.map(({ id }) => id) };
+    } catch {
+      return { index: 0, signingId: '', ids: [] };
+    }
+  }
+
+  /** Waits for the given time, or until the caller gives up or the roots change. */
+  async #pause(untilMs: number, rootsIndex: number, options: RequestOptions): Promise<void> {
+    const { clock } = this.#world;
+    const over = new AbortController();
+    await new Promise<void>((resolve) => {
+      const cancel = clock.schedule(untilMs, resolve);
+      const finish = (): void => {
+        cancel();
+        resolve();
+      };
+      options.signal?.addEventListener('abort', finish, { signal: over.signal });
+      if (rootsIndex === 0) return;
+      const waiting = {
+        token: options.token ?? '',
+        consistency: 'stale' as const,
+        minIndex: rootsIndex,
+        waitMs: Math.max(1, untilMs - clock.nowMs()),
+        signal: over.signal,
+      };
+      // If the read fails, ignore the error and wait until the time is up.
+      this.#world.gateway.read(caRoots, {}, waiting).then(finish, () => undefined);
+    });
+    over.abort();
+  }
+}
+
+/**
+ * When to renew a certificate, by the agent's clock: after 60 to 90 % of its lifetime. The lifetime
+ * is counted from the time of issue, not from `notBefore`, which is backdated to allow for clocks
+ * that are behind.
+ */
+function renewalAtMs(
+  leaf: Pick<Leaf, 'issuedAtMs' | 'notBeforeMs' | 'notAfterMs'>,
+  rng: Rng,
+): number {
+  const lifeMs = Math.max(0, leaf.notAfterMs - startOf(leaf));
+  return leaf.issuedAtMs + randomBetween(rng, 0.6 * lifeMs, 0.9 * lifeMs);
+}
+
+/** Makes a key on this agent and lets a server issue the certificate. The key never leaves the agent. */
+export function leafIssuer(context: RootsContext, datacenter: string): IssueLeaf {
+  const { gateway, clock } = context;
+  return async (service, options) => {
+    const { createKey } = await import('../../../../certificates/keys.js');
+    const { createRequest } = await withLibrary(
+      () => import('../../../../certificates/request.js'),
+    );
+    const { readCertificate } = await import('../../../../certificates/read-certificate.js');
+    const { identityUri } = await import('@konsul/mesh/core');
+    const { value } = (await knownRoots(context, options)).answer;
+    const trustDomain = value.roots.find(({ isActive }) => isActive)?.trustDomain ?? '';
+    const identity = { type: 'service', trustDomain, datacenter, service } as const;
+    const serviceUri = identityUri(identity);
+    const privateKeyPem = await createKey();
+    const requestPem = await createRequest(privateKeyPem, { uris: [serviceUri] });
+    const signed = await gateway.serve(caSign, { name: service, requestPem }, options);
+    const { serial, notBeforeMs, notAfterMs } = readCertificate(signed.certificatePem);
+    const issuedAtMs = clock.nowMs();
+    return {
+      ...signed,
+      ...{ service, serviceUri, privateKeyPem, serial, notBeforeMs, notAfterMs, issuedAtMs },
+    };
+  };
+}

@@ -1,0 +1,128 @@
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json, withHeaders } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { readOptionsOf } from '../../../kit/http/read-options.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { CachedAnswer } from '../../../request/cached-reads.js';
+import type { RouteContext } from '../../route-context.js';
+import { changeOf, configurationBody } from './configuration-body.js';
+import { caConfiguration, caConfigure, caFound, caRoots } from './endpoints.js';
+import { knownRoots } from './leaves/known-roots.js';
+import { Leaves, leafIssuer } from './leaves/leaves.js';
+import type { Roots } from './messages.js';
+import { configurationView, leafView, rootsPem, rootsView } from './views.js';
+
+const PEM_CHAIN = 'application/pem-certificate-chain';
+
+/** The routes of the certificate authority, for proxies, services and operators. */
+export function authorityRoutes(context: RouteContext): readonly Route[] {
+  const { gateway, config } = context;
+  const served = context.local.servedLeaves;
+  const leaves = new Leaves({ ...context, served }, leafIssuer(context, config.datacenter));
+  return [
+    {
+      path: '/v1/connect/ca/roots',
+      summary: 'The root certificates that are trusted.',
+      methods: { GET: (request) => answerRoots(context, request) },
+    },
+    {
+      path: '/v1/agent/connect/ca/roots',
+      summary:
+        'The trusted root certificates from the cache of this agent, even while no server answers.',
+      methods: { GET: (request) => answerKnownRoots(context, request) },
+    },
+    {
+      path: '/v1/agent/connect/ca/leaf/:service',
+      summary: 'A certificate for a service, with a private key that this agent generated.',
+      rights: { GET: ['service:write'] },
+      methods: { GET: (request) => answerLeaf(context, request, leaves) },
+    },
+    {
+      path: '/v1/connect/ca/configuration',
+      summary: 'Reads or changes how certificates are issued.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: caConfiguration,
+            query: {},
+            answer: (settings) => json(configurationView(settings)),
+          }),
+        PUT: async (request) => {
+          const isRootWanted = request.isOn('rotate');
+          const change = changeOf(await request.json(configurationBody), isRootWanted);
+          await gateway.serve(caConfigure, change, request.options);
+          return done();
+        },
+      },
+    },
+  ];
+}
+
+async function answerRoots(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  let isFounded = false;
+  const isPem = request.isOn('pem');
+  const read = (): Promise<ApiResponse> =>
+    answerRead(context, request, {
+      endpoint: caRoots,
+      query: {},
+      answer(roots) {
+        isFounded = roots.roots.length > 0;
+        return show(roots, isPem);
+      },
+    });
+  const response = await read();
+  if (isFounded) return response;
+  await context.gateway.serve(caFound, {}, request.options);
+  return await read();
+}
+
+/**
+ * Answers with the roots from the agent's cache. A blocking query waits on the servers, and gets
+ * the cached roots if they do not answer.
+ */
+async function answerKnownRoots(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, { ...context.config, maxStaleMs: 0 });
+  const { options } = request;
+  const isPem = request.isOn('pem');
+  const known = await knownRoots(context, options);
+  if (minIndex === 0 || known.answer.index !== minIndex) return showKnown(known, isPem);
+  const waiting = { ...options, consistency: 'stale', minIndex, waitMs } as const;
+  const answer = await context.gateway.read(caRoots, {}, waiting).catch(() => known.answer);
+  return showKnown({ answer, isHit: false, ageMs: 0 }, isPem);
+}
+
+function showKnown({ answer, isHit, ageMs }: CachedAnswer<Roots>, isPem: boolean): ApiResponse {
+  return withHeaders(show(answer.value, isPem), {
+    'X-Consul-Index': String(answer.index),
+    'X-Cache': isHit ? 'HIT' : 'MISS',
+    ...(isHit ? { Age: String(Math.floor(ageMs / 1000)) } : {}),
+  });
+}
+
+function show(roots: Roots, isPem: boolean): ApiResponse {
+  if (!isPem) return json(rootsView(roots));
+  const bytes = new TextEncoder().encode(rootsPem(roots));
+  return { type: 'bytes', bytes, contentType: PEM_CHAIN };
+}
+
+async function answerLeaf(
+  context: RouteContext,
+  request: ApiRequest,
+  leaves: Leaves,
+): Promise<ApiResponse> {
+  const service = request.parameter('service');
+  if (service === '') throw new HttpError(400, 'Missing service name');
+  const defaults = { ...context.config, maxStaleMs: 0 };
+  const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, defaults);
+  const { token = '', signal } = request.options;
+  const options = { token, ...(signal === undefined ? {} : { signal }) };
+  const demand = (): Promise<void> =>
+    request.demand({ resource: 'service', name: service, access: 'write' });
+  // Check the caller's right here, because the agent may answer with a private key that it already
+  // holds, without asking a server. Check again after a wait, since the right may be gone by then.
+  await demand();
+  const leaf = await leaves.get({ service, options, minIndex, waitMs });
+  if (minIndex !== 0) await demand();
+  return json(leafView(leaf), { 'X-Consul-Index': String(leaf.index) });
+}

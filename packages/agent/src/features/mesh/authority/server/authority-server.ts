@@ -1,0 +1,89 @@
+import { withLibrary } from '../../../../certificates/load-library.js';
+import { clientObjection } from '../../../../certificates/shown-certificates.js';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { globalLogOf } from '../../../global/federation/server/federation-server.js';
+import { roleOf } from '../../../global/federation/table.js';
+import {
+  agentCertify,
+  autoEncryptSign,
+  caConfigure,
+  caFound,
+  caSign,
+  caSignIntermediate,
+} from '../endpoints.js';
+import type { SigningRequest } from '../messages.js';
+import { rootTable } from '../table.js';
+import { rootPemsOf } from '../trusted-roots.js';
+import { Authority } from './authority.js';
+import { openCertificateDesk } from './certificate-desk.js';
+
+/**
+ * The part of the certificate authority that runs only on servers. It also gives certificates to
+ * agents that have none yet.
+ */
+export function authorityServer(server: ServerParts): ServerHalf {
+  const { context, consensus, holder, listener } = server;
+  const { config, clock } = context;
+  const authority = new Authority({
+    ...context,
+    ...globalLogOf(server),
+    state: () => holder.state,
+    isLeading: () => consensus.isReadyLeader,
+    propose: (entry) => consensus.propose(entry),
+  });
+  consensus.onLeaderChanged(() => authority.look());
+  const stopWatching = watchRoots(holder, () => authority.look());
+  return {
+    answers: [
+      bind(caFound, () => authority.found()),
+      bind(caConfigure, (change) => authority.configure(change)),
+      bind(caSign, (request) => authority.desk.sign(request)),
+      bind(caSignIntermediate, (request) => authority.signIntermediate(request)),
+      bind(autoEncryptSign, (request) => authority.desk.signClient(request)),
+      bind(agentCertify, (request) => certifyClient(server, request)),
+    ],
+    connect(requests) {
+      authority.connect(requests);
+      if (config.autoEncrypt.isIssuing) openCertificateDesk(listener, requests, context);
+    },
+    strangerObjection(shown) {
+      const rootPems = rootPemsOf(holder.state);
+      return clientObjection(shown, { rootPems, datacenter: config.datacenter }, clock.wallMs());
+    },
+    stop() {
+      stopWatching();
+      authority.stop();
+    },
+  };
+}
+
+/**
+ * Signs the certificate of a client agent. Addresses of other members are left out, even if the
+ * request asks for them.
+ */
+async function certifyClient(
+  { context, lan, wan, segments }: ServerParts,
+  request: SigningRequest,
+): Promise<string> {
+  const { addressesOfOthers, certifyClient: certify } = await withLibrary(
+    () => import('./agent-signer.js'),
+  );
+  const members = [lan, wan, ...segments.values()].flatMap((pool) => pool?.members() ?? []);
+  const others = addressesOfOthers(members, request.name);
+  return await certify(request, {
+    config: context.config,
+    isOfAnother: (address) => others.includes(address),
+    nowMs: context.clock.wallMs(),
+  });
+}
+
+/** Calls back when the primary datacenter or the trusted roots have changed. */
+function watchRoots(holder: ServerParts['holder'], onOther: () => void): () => void {
+  let primary = roleOf(holder.state).record?.primary;
+  return holder.onChanged((touched) => {
+    const before = primary;
+    primary = roleOf(holder.state).record?.primary;
+    const isOther = touched?.some(({ table }) => table === rootTable.name) ?? true;
+    if (isOther || primary !== before) onOther();
+  });
+}

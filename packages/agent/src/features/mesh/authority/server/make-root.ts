@@ -1,0 +1,127 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import type { KeyedCertificate } from '../../../../certificates/agent-certificates.js';
+import { createRoot, type Life } from '../../../../certificates/authority-certificates.js';
+import { lifeFrom } from '../../../../certificates/certificate-life.js';
+import { crossSign, isSameKey, pathLengthOf } from '../../../../certificates/issue.js';
+import { kindOfKey } from '../../../../certificates/keys.js';
+import { readCertificate } from '../../../../certificates/read-certificate.js';
+import { RequestError } from '../../../../request/request-error.js';
+import type { AuthoritySettings, Root, RootDefinition, SignerDefinition } from '../table.js';
+
+const RSA_BITS_MIN = 2048;
+
+/** The properties of a new root. */
+export interface WantedRoot {
+  readonly trustDomain: string;
+  readonly settings: AuthoritySettings;
+  /** A root certificate and key that the operator supplies. If undefined, both are generated. */
+  readonly own: KeyedCertificate | undefined;
+  /** Make the root even if the former authority cannot cross-sign it. */
+  readonly isForced?: boolean;
+}
+
+/** The certificate authority as it was before a new root. */
+export interface FormerAuthority {
+  readonly signer: SignerDefinition | undefined;
+  /** All trusted roots. */
+  readonly roots: readonly Root[];
+}
+
+/**
+ * Makes the successor of the active root. The former authority cross-signs it, so that programs
+ * that know only former roots accept it.
+ */
+export async function makeRoot(
+  { trustDomain, settings, own, isForced = false }: WantedRoot,
+  former: FormerAuthority,
+  nowMs: number,
+): Promise<{ readonly root: RootDefinition; readonly signer: SignerDefinition }> {
+  const { keyType, keyBits, rootTtlMs, intermediateTtlMs } = settings;
+  const kind = { type: keyType === 'rsa' ? ('rsa' as const) : ('ec' as const), bits: keyBits };
+  const { certificatePem, privateKeyPem } =
+    own ?? (await createRoot(trustDomain, { nowMs, ttlMs: rootTtlMs }, kind));
+  const facts = readCertificate(certificatePem);
+  const vouched = await vouchFor(certificatePem, former, lifeFrom(nowMs, intermediateTtlMs));
+  if (former.roots.length > 0 && vouched.length === 0 && !isForced) {
+    throw new RequestError(
+      'INVALID',
+      'the former root cannot sign the new one, and services would lose their connections; set ForceWithoutCrossSigning to go on',
+    );
+  }
+  const ownKind = kindOfKey(createPrivateKey(privateKeyPem)) ?? kind;
+  const { fingerprint: id, keyId } = facts;
+  return {
+    root: {
+      id,
+      trustDomain,
+      serial: facts.serial,
+      notBeforeMs: facts.notBeforeMs,
+      notAfterMs: facts.notAfterMs,
+      certificatePem,
+      intermediatePems: vouched,
+      keyType: ownKind.type,
+      keyBits: ownKind.bits,
+    },
+    signer: { rootId: id, certificatePem, privateKeyPem, keyId },
+  };
+}
+
+/**
+ * Cross-signs a new root, so that programs that trust only former roots accept it. Signs with the
+ * datacenter's current signing key, which may belong to an older root than the latest: the latest
+ * root's key can be lost when a leader fails.
+ */
+async function vouchFor(
+  certificatePem: string,
+  { signer, roots }: FormerAuthority,
+  life: Parameters<typeof crossSign>[2],
+): Promise<readonly string[]> {
+  const signing = roots.find(({ id }) => id === signer?.rootId);
+  if (signer === undefined || signing === undefined) return [];
+  // Do not cross-sign unless the former root's path length constraint allows it. The chain below
+  // that root holds the new root, and also the signer if the signer is an intermediate.
+  const isRoot = signer.certificatePem === signing.certificatePem;
+  if (pathLengthOf(signing.certificatePem) < (isRoot ? 1 : 2)) return [];
+  return [
+    await crossSign(certificatePem, signer, life),
+    // Include the signer if it is an intermediate of the former root, as in a datacenter that has
+    // just become the primary.
+    ...(isRoot ? [] : [signer.certificatePem]),
+    // Keep the earlier cross-signed certificates, for programs that know only an even older root.
+    // Each former root added at most two.
+    ...signing.intermediatePems.slice(0, 2 * (roots.length - 1)),
+  ];
+}
+
+/** The root that an operator provides: a key, and optionally its certificate. */
+export async function rootOf(
+  given: { readonly privateKeyPem: string; readonly rootPem: string; readonly trustDomain: string },
+  life: Life,
+): Promise<KeyedCertificate> {
+  const { privateKeyPem, rootPem, trustDomain } = given;
+  if (privateKeyPem === '') {
+    throw new RequestError('INVALID', 'must provide a private key when providing a root cert');
+  }
+  try {
+    const key = createPrivateKey(privateKeyPem);
+    const { modulusLength = RSA_BITS_MIN } = key.asymmetricKeyDetails ?? {};
+    if (modulusLength < RSA_BITS_MIN) {
+      const text = `its RSA key has ${modulusLength} bits, and TLS takes none below ${RSA_BITS_MIN}`;
+      throw new RangeError(text);
+    }
+    if (rootPem === '') return await createRoot(trustDomain, life, privateKeyPem);
+    const certificate = new X509Certificate(rootPem);
+    if (!certificate.ca) throw new RangeError('RootCert is not the certificate of an authority');
+    if (!isSameKey(rootPem, privateKeyPem)) throw new RangeError('RootCert has another key');
+    if (pathLengthOf(rootPem) === 0) {
+      const text =
+        'RootCert allows no authority below it (pathlen:0), so it can vouch neither for the root that follows it nor for other datacenters';
+      throw new RangeError(text);
+    }
+    if (Date.parse(certificate.validTo) <= life.nowMs) throw new RangeError('RootCert has expired');
+    return { certificatePem: `${certificate.toString().trim()}\n`, privateKeyPem };
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new RequestError('INVALID', `the root cannot be used: ${reason}`, { cause: error });
+  }
+}

@@ -1,0 +1,17 @@
+import { type State, treeOf } from '../../../store/state.js';
+import { type Root, rootTable } from './table.js';
+
+/** All trusted roots. */
+export function trustedRoots(state: State): readonly Root[] {
+  return [...treeOf(state, rootTable).entries('')].map(({ value }) => value);
+}
+
+/** The certificates of all trusted roots. */
+export function rootPemsOf(state: State): readonly string[] {
+  return trustedRoots(state).map(({ certificatePem }) => certificatePem);
+}
+
+/** The root that signs; undefined before the authority is created. */
+export function activeRoot(state: State): Root | undefined {
+  return trustedRoots(state).find(({ isActive }) => isActive);
+}

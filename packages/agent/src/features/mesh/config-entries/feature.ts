@@ -1,0 +1,15 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { deleteEntry, setEntry } from './commands.js';
+import { configApply, configDelete, configGet, configList } from './endpoints.js';
+import { configRoutes } from './routes.js';
+import { configServer } from './server/config-server.js';
+import { configTable } from './table.js';
+
+/** Config entries: configuration that is stored for all agents. */
+export const configEntries: Feature = defineFeature({
+  tables: [configTable],
+  commands: [setEntry, deleteEntry],
+  endpoints: [configGet, configList, configApply, configDelete],
+  routes: configRoutes,
+  server: configServer,
+});

@@ -1,0 +1,92 @@
+import { answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { indexParameter } from '../../../kit/http/index-parameter.js';
+import type { Route } from '../../../kit/http/route.js';
+import { filterOf } from '../../data/catalog/list-query.js';
+import type { RouteContext } from '../../route-context.js';
+import type { Condition } from './commands.js';
+import { noEffectNotice } from './effect.js';
+import { configApply, configDelete, configGet, configList } from './endpoints.js';
+import { entryBody } from './entry-body.js';
+import { kindNamed } from './kinds.js';
+import { configEntrySchema, entryView } from './view.js';
+
+/** The routes of config entries. */
+export function configRoutes(context: RouteContext): readonly Route[] {
+  const { gateway } = context;
+  return [
+    {
+      path: '/v1/config',
+      summary: 'Writes a config entry.',
+      methods: {
+        PUT: async (request) => {
+          const entry = await request.json(entryBody);
+          const change = { entry, ...conditionOf(request) };
+          const isDone = await gateway.write(configApply, change, request.options);
+          const notice = noEffectNotice(entry);
+          return json(isDone, notice === undefined ? {} : { 'X-Konsul-No-Effect': notice });
+        },
+      },
+    },
+    {
+      path: '/v1/config/:kind',
+      summary: 'Lists the config entries of a kind.',
+      methods: {
+        GET: (request) => listEntries(context, request),
+      },
+    },
+    {
+      path: '/v1/config/:kind/:name',
+      summary: 'Reads or deletes a config entry.',
+      methods: {
+        GET: (request) => readEntry(context, request),
+        DELETE: async (request) => {
+          const { isConditional, expectedIndex } = conditionOf(request);
+          const removal = { kind: kindOf(request), name: request.parameter('name') };
+          const isDone = await gateway.write(
+            configDelete,
+            { ...removal, isConditional, expectedIndex },
+            request.options,
+          );
+          return json(isConditional ? isDone : {});
+        },
+      },
+    },
+  ];
+}
+
+async function listEntries(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const filter = filterOf(request, configEntrySchema);
+  return await answerRead(context, request, {
+    endpoint: configList,
+    query: { kind: kindOf(request), name: '' },
+    answer: (entries) => json(filter.list(entries.map(entryView))),
+  });
+}
+
+function readEntry(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const query = { kind: kindOf(request), name: request.parameter('name') };
+  const missing = `Config entry not found for "${query.kind}" / "${query.name}"`;
+  return answerRead(context, request, {
+    endpoint: configGet,
+    query,
+    answer: ([entry]) => (entry === undefined ? text(404, missing) : json(entryView(entry))),
+  });
+}
+
+function kindOf(request: ApiRequest): string {
+  const kind = request.parameter('kind').toLowerCase();
+  if (kindNamed(kind) !== undefined) return kind;
+  throw new HttpError(400, `invalid config entry kind: ${request.parameter('kind')}`);
+}
+
+/** Reads `?cas`. @throws HttpError 400 if it is no index. */
+export function conditionOf(request: ApiRequest): Condition {
+  if (!request.query.has('cas')) return { isConditional: false, expectedIndex: 0 };
+  return {
+    isConditional: true,
+    expectedIndex: indexParameter(request, 'cas', 'error parsing cas value'),
+  };
+}

@@ -1,0 +1,16 @@
+import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js';
+import { globalLogOf } from '../../../global/federation/server/federation-server.js';
+import { FirstEntries } from './first-entries.js';
+
+/**
+ * The part of config entries that runs only on servers: writes the entries of
+ * `config_entries.bootstrap`.
+ */
+export function configServer(server: ServerParts): ServerHalf {
+  const entries = new FirstEntries({ ...server.context, ...globalLogOf(server) });
+  return {
+    begin: () => entries.begin(),
+    end: () => entries.end(),
+    stop: () => entries.stop(),
+  };
+}

@@ -1,0 +1,33 @@
+import { type FilterField, indexes, text, textMap } from '../../../kit/filter/filter-schema.js';
+import { canonicalContent } from './read-entry.js';
+import type { ConfigEntry, JsonObject } from './table.js';
+
+/**
+ * The schema of a config entry: the fields that all kinds have, and those that describe connections
+ * to a service.
+ */
+export const configEntrySchema: FilterField = {
+  type: 'record',
+  fields: {
+    Kind: text,
+    Name: text,
+    Meta: textMap,
+    Protocol: text,
+    Mode: text,
+    MutualTLSMode: text,
+    ExternalSNI: text,
+    ...indexes,
+  },
+};
+
+/** An entry in the form that Consul's clients read. */
+export function entryView(entry: ConfigEntry): JsonObject {
+  const { kind, name, content, createIndex, modifyIndex } = entry;
+  return {
+    Kind: kind,
+    Name: name,
+    ...canonicalContent(kind, content),
+    CreateIndex: createIndex,
+    ModifyIndex: modifyIndex,
+  };
+}

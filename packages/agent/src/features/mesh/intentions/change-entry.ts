@@ -1,0 +1,93 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { RequestError } from '../../../request/request-error.js';
+import type { RouteContext } from '../../route-context.js';
+import {
+  configApply,
+  configDelete,
+  configGet,
+  type EntryQuery,
+} from '../config-entries/endpoints.js';
+import type { ConfigEntry } from '../config-entries/table.js';
+import { type EditOutcome, editedEntry, type IntentionEdit } from './edit.js';
+import { intentionEdit, NO_FEDERATION } from './endpoints.js';
+import { INTENTIONS_KIND } from './model.js';
+
+/** Maximum number of attempts to change an entry while other callers change it, too. */
+const ATTEMPTS = 16;
+
+/**
+ * Changes one intention if a condition holds, in one step, so that no other caller's intention is
+ * lost. @returns whether the condition held.
+ */
+export async function editIntention(
+  context: RouteContext,
+  request: ApiRequest,
+  wanted: Pick<IntentionEdit, 'command' | 'condition'> & Partial<IntentionEdit>,
+): Promise<boolean> {
+  const edit = { expectedIndex: 0, id: '', isMoved: false, ...wanted };
+  const outcome = await context.gateway
+    .write(intentionEdit, edit, request.options)
+    .catch((error: unknown) => {
+      if (!isUnsupported(error)) throw error;
+      return changeEntry(context, request, edit);
+    });
+  if (outcome !== 'duplicate') return outcome === 'done';
+  const { source, destination } = edit.command;
+  throw new HttpError(500, `duplicate intention found: ${source} => ${destination}`);
+}
+
+/** Whether the datacenter belongs to no federation, or a server runs a release without edits. */
+function isUnsupported(error: unknown): boolean {
+  if (!(error instanceof RequestError)) return false;
+  const texts = [NO_FEDERATION, `can't find method ${intentionEdit.name}`];
+  return texts.some((text) => error.detail.endsWith(text));
+}
+
+/**
+ * Makes an edit by a check-and-set of the config entry that contains all intentions of the
+ * destination. If the entry changes meanwhile, the edit is made again on the new one.
+ */
+async function changeEntry(
+  { gateway }: RouteContext,
+  { options }: ApiRequest,
+  edit: IntentionEdit,
+): Promise<EditOutcome> {
+  const name = edit.command.destination;
+  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    const key = { kind: INTENTIONS_KIND, name };
+    const entry = await readToChange(gateway, key, options);
+    const changed = editedEntry(entry, edit);
+    if (changed === 'unchanged' || changed === 'duplicate') return changed;
+    const condition = { isConditional: true, expectedIndex: entry?.modifyIndex ?? 0 };
+    const isDone =
+      changed === 'deleted'
+        ? await gateway.write(configDelete, { ...key, ...condition }, options)
+        : await gateway.write(configApply, { entry: changed, ...condition }, options);
+    if (isDone) return 'done';
+  }
+  const subject = `the intentions of ${JSON.stringify(name)}`;
+  throw new HttpError(500, `${subject} keep changing, or are in a rollout; try again`);
+}
+
+/**
+ * Reads a config entry that the caller is about to change. If the read is denied, the error should
+ * name the missing write permission instead. To provoke that error, this function sends a
+ * conditional delete. The delete cannot remove anything, because its condition is that the entry
+ * does not exist.
+ */
+async function readToChange(
+  gateway: RouteContext['gateway'],
+  key: EntryQuery,
+  options: ApiRequest['options'],
+): Promise<ConfigEntry | undefined> {
+  try {
+    const { value } = await gateway.read(configGet, key, options);
+    return value[0];
+  } catch (error) {
+    if (error instanceof RequestError && error.code === 'DENIED') {
+      await gateway.write(configDelete, { ...key, isConditional: true, expectedIndex: 0 }, options);
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,286 @@
+import { outcomeCodec, textCodec } from '../../../kit/plain-codecs.js';
+import { plainRecord } from '../../../kit/plain-records.js';
+import { outcomeOf } from '../../../kit/write-outcome.js';
+import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
+import type { GlobalWriteEndpoint, ReadEndpoint } from '../../../request/endpoint.js';
+import type { Codec } from '../../../store/codec.js';
+import { commandFailure } from '../../../store/command-failure.js';
+import { entryCodec } from '../../../store/command-set.js';
+import {
+  count,
+  demand,
+  type Field,
+  flag,
+  listCodec,
+  mappedCodec,
+  messageCodec,
+  nested,
+  passingBytes,
+  text,
+  texts,
+} from '../../../store/message.js';
+import { readValues } from '../../../store/read-table.js';
+import { type State, tablesIndex, treeOf } from '../../../store/state.js';
+import type { StateTransaction } from '../../../store/state-transaction.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import { isFederated, stagedTable } from '../../global/federation/table.js';
+import { putEntry } from '../config-entries/commands.js';
+import { entryDemands } from '../config-entries/endpoints.js';
+import { intentionFields } from '../config-entries/intention-fields.js';
+import { intentionDemand } from '../config-entries/kinds.js';
+import { configTable, entryKey, jsonObjectCodec } from '../config-entries/table.js';
+import {
+  applyIntention,
+  definitionOf,
+  deleteIntention,
+  type IntentionCommand,
+  setIntention,
+} from './commands.js';
+import { type EditOutcome, editedEntry, type IntentionEdit } from './edit.js';
+import {
+  concerns,
+  INTENTIONS_KIND,
+  type Intention,
+  inOrder,
+  intentionsOf,
+  WILDCARD,
+} from './model.js';
+
+interface TravellingIntention extends Omit<Intention, 'permissions'> {
+  readonly permissions: Readonly<Record<string, unknown>>;
+}
+const travelling = messageCodec<TravellingIntention>({
+  source: text(1),
+  destination: text(2),
+  action: text(3),
+  permissions: nested(4, jsonObjectCodec),
+  ...plainRecord(intentionFields),
+  sourceType: text(6),
+  id: text(7),
+  meta: nested(8, jsonObjectCodec),
+  createIndex: count(14),
+  modifyIndex: count(15),
+});
+const intentionCodec: Codec<Intention> = {
+  encode: ({ permissions, ...others }) =>
+    travelling.encode({ ...others, permissions: { all: permissions } }),
+  decode(bytes) {
+    const decoded = travelling.decode(bytes);
+    if ('type' in decoded) return decoded;
+    const { all } = decoded.permissions;
+    return { ...decoded, permissions: Array.isArray(all) ? all : [] };
+  },
+};
+const intentionsCodec = listCodec(intentionCodec);
+
+const sourceRead = (name: string): AclDemand => ({
+  resource: 'intention',
+  name,
+  access: 'read',
+});
+
+/**
+ * Selects the intentions whose source or destination has one of these names. {@link intentionList}
+ * ignores the request and lists all intentions.
+ */
+export interface MatchRequest {
+  /** Which side of an intention the names are compared with: `source` or `destination`. */
+  readonly by: string;
+  readonly names: readonly string[];
+}
+
+/** Selects all intentions. */
+export const EVERY_INTENTION: MatchRequest = { by: '', names: [] };
+
+const matchCodec: Codec<MatchRequest> = messageCodec({ by: text(1), names: texts(2) });
+
+function allIntentions(
+  state: State,
+  watch: WatchSet,
+): { readonly index: number; readonly value: readonly Intention[] } {
+  const { index, value } = readValues(state, configTable, watch, entryKey(INTENTIONS_KIND));
+  return { index, value: inOrder(value.flatMap(intentionsOf)) };
+}
+
+/**
+ * The intentions for some destinations and for `*`. It watches only their entries: every proxy waits
+ * on such a read, and would otherwise wake at each change of any intention.
+ */
+function intentionsTo(
+  state: State,
+  names: readonly string[],
+  watch: WatchSet,
+): { readonly index: number; readonly value: readonly Intention[] } {
+  const keys = new Set([...names, WILDCARD].map((name) => entryKey(INTENTIONS_KIND, name)));
+  const entries = [...keys].flatMap(
+    (key) => treeOf(state, configTable).getWatched(key, watch) ?? [],
+  );
+  return { index: tablesIndex(state, configTable), value: inOrder(entries.flatMap(intentionsOf)) };
+}
+
+/** Every intention that the caller may see, in order of precedence. */
+export const intentionList: ReadEndpoint<MatchRequest, readonly Intention[]> = {
+  name: 'Intention.List',
+  kind: 'read',
+  rule: listOf(
+    ({ source, destination }, may) =>
+      may(sourceRead(source)) || may(intentionDemand(destination, 'read')),
+  ),
+  request: matchCodec,
+  response: intentionsCodec,
+  read: (state, _request, watch) => allIntentions(state, watch),
+};
+
+/**
+ * The intentions that apply to a service as source or as destination, including the intentions for
+ * all services.
+ */
+export const intentionMatch: ReadEndpoint<MatchRequest, readonly Intention[]> = {
+  name: 'Intention.Match',
+  kind: 'read',
+  rule: demandAll(({ by, names }, state) =>
+    names.flatMap((name) =>
+      by === 'source'
+        ? sourceRead(name)
+        : entryDemands(state, { kind: INTENTIONS_KIND, name }, 'read'),
+    ),
+  ),
+  request: matchCodec,
+  response: intentionsCodec,
+  read(state, { by, names }, watch) {
+    if (by !== 'source') return intentionsTo(state, names, watch);
+    const { index, value } = allIntentions(state, watch);
+    return { index, value: value.filter((one) => names.some((name) => concerns(one, by, name))) };
+  },
+};
+
+/** The question whether one service may connect to another. */
+export interface CheckRequest {
+  readonly source: string;
+  readonly destination: string;
+  /** Whether the caller is the destination service, which is authorising an incoming connection. */
+  readonly isAuthorization: boolean;
+}
+
+/**
+ * The intention that decides whether a service may connect to another one, as a list with one item. The
+ * list is empty if no intention applies; then the default of the configuration decides.
+ */
+export const intentionCheck: ReadEndpoint<CheckRequest, readonly Intention[]> = {
+  name: 'Intention.Check',
+  kind: 'read',
+  rule: demandAll(({ destination, isAuthorization }, state) => {
+    const known = treeOf(state, configTable).get(entryKey(INTENTIONS_KIND, destination));
+    const access = isAuthorization ? 'write' : 'read';
+    const names = [destination, known?.name ?? destination];
+    return names.map((name): AclDemand => ({ resource: 'service', name, access }));
+  }),
+  request: messageCodec<CheckRequest>({
+    source: text(1),
+    destination: text(2),
+    isAuthorization: flag(3),
+  }),
+  response: intentionsCodec,
+  read(state, { source, destination }, watch) {
+    const { index, value } = intentionsTo(state, [destination], watch);
+    const first = value.find((one) => concerns(one, 'source', source));
+    return { index, value: first === undefined ? [] : [first] };
+  },
+};
+
+const commandCodec: Codec<IntentionCommand> = entryCodec(setIntention, deleteIntention);
+
+/** Creates, replaces or deletes one intention. */
+export const intentionApply: GlobalWriteEndpoint<IntentionCommand, boolean> = {
+  name: 'Intention.Apply',
+  kind: 'write',
+  rule: demandAll(({ destination: name }, state) =>
+    entryDemands(state, { kind: INTENTIONS_KIND, name }, 'write'),
+  ),
+  request: commandCodec,
+  response: outcomeCodec,
+  command: (command) => commandCodec.encode(command),
+  answer: outcomeOf,
+  global: {
+    subjects: (command) => [{ type: 'change', key: keyOf(command) }],
+    run: applyIntention,
+    denialOf,
+    queueName: keyOf,
+  },
+};
+
+const editCodec: Codec<IntentionEdit> = mappedCodec(
+  messageCodec({
+    command: passingBytes(1),
+    condition: text(2) as Field<IntentionEdit['condition']>,
+    expectedIndex: count(3),
+    id: text(4),
+    isMoved: flag(5),
+  }),
+  {
+    toInner: (edit: IntentionEdit) => ({ ...edit, command: commandCodec.encode(edit.command) }),
+    toOuter: (edit) => ({ ...edit, command: demand(commandCodec.decode(edit.command)) }),
+  },
+);
+
+/** The error of {@link intentionEdit} outside a federation. */
+export const NO_FEDERATION = 'only a federation takes conditional changes of single intentions';
+
+/**
+ * Changes one intention under a condition, in a federation. A check-and-set of the destination's
+ * whole entry would fail whenever another source changes, and could not pass a rollout as a denial.
+ */
+export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
+  name: 'Intention.Edit',
+  kind: 'write',
+  rule: demandAll(({ command }, state) =>
+    entryDemands(state, { kind: INTENTIONS_KIND, name: command.destination }, 'write'),
+  ),
+  request: editCodec,
+  response: textCodec as Codec<EditOutcome>,
+  // The datacenter's own log has no command with these conditions.
+  command: ({ command }, _facts, state) =>
+    state !== undefined && isFederated(state)
+      ? commandCodec.encode(command)
+      : commandFailure('INVALID', NO_FEDERATION),
+  answer: () => commandFailure('INVALID', NO_FEDERATION),
+  global: {
+    subjects: ({ command }) => [{ type: 'change', key: keyOf(command) }],
+    run(transaction, edit) {
+      const entries = transaction.table(configTable);
+      const edited = editedEntry(entries.get(keyOf(edit.command)), edit);
+      if (edited === 'unchanged' || edited === 'duplicate') return edited;
+      if (edited === 'deleted') entries.delete(keyOf(edit.command));
+      else putEntry(transaction, edited);
+      return 'done';
+    },
+    isMet: (outcome) => outcome === 'done',
+    // An index of 0 says that the intention is missing, and nothing about the entry.
+    mapIndexes: (edit, map) =>
+      edit.expectedIndex === 0
+        ? edit
+        : { ...edit, expectedIndex: map(keyOf(edit.command), edit.expectedIndex) },
+    denialOf: ({ command, isMoved }) => (isMoved ? undefined : denialOf(command)),
+    withoutStagedCondition(edit, shown) {
+      const key = keyOf(edit.command);
+      if (edit.condition !== 'index' || denialOf(edit.command) === undefined) return edit;
+      if (treeOf(shown, stagedTable).get(key) === undefined) return edit;
+      const isMet = editedEntry(treeOf(shown, configTable).get(key), edit) !== 'unchanged';
+      return isMet ? { ...edit, condition: 'none', expectedIndex: 0 } : edit;
+    },
+    queueName: ({ command }) => keyOf(command),
+  },
+};
+
+function keyOf({ destination }: IntentionCommand): string {
+  return entryKey(INTENTIONS_KIND, destination);
+}
+
+function denialOf(
+  command: IntentionCommand,
+): ((transaction: StateTransaction) => void) | undefined {
+  if (command.type !== 'intention-set') return undefined;
+  const { action, permissions } = definitionOf(command);
+  if (action !== 'deny' || permissions.length > 0) return undefined;
+  return (transaction) => applyIntention(transaction, command);
+}

@@ -1,0 +1,20 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { deleteIntention, setIntention } from './commands.js';
+import {
+  intentionApply,
+  intentionCheck,
+  intentionEdit,
+  intentionList,
+  intentionMatch,
+} from './endpoints.js';
+import { intentionRoutes } from './routes.js';
+
+/**
+ * Intentions: rules that say which services may connect to which. They are stored as config
+ * entries.
+ */
+export const intentions: Feature = defineFeature({
+  commands: [setIntention, deleteIntention],
+  endpoints: [intentionList, intentionMatch, intentionCheck, intentionApply, intentionEdit],
+  routes: intentionRoutes,
+});

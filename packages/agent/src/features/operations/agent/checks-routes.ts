@@ -1,0 +1,109 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { AclRight } from '../../../request/access-rule.js';
+import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
+import { checkView } from '../../data/catalog/check-view.js';
+import { checkSchema } from '../../data/catalog/filter-schemas.js';
+import { filterOf } from '../../data/catalog/list-query.js';
+import type { CheckStatus } from '../../data/catalog/model.js';
+import type { RouteContext } from '../../route-context.js';
+import { demandOwn, listOwn, onCheck, toRegisterCheck, unknownCheck } from './local-rights.js';
+
+/** The rights to change a check: on its service, or on the node if the check has no service. */
+const changing: readonly AclRight[] = ['service:write', 'node:write'];
+
+/** The routes of this agent's checks. */
+export function agentCheckRoutes(context: RouteContext): readonly Route[] {
+  const { config } = context;
+  const { services } = context.local;
+  const report = (path: string, status: CheckStatus): Route => ({
+    path,
+    summary: `Reports a TTL check as ${status}.`,
+    rights: { PUT: changing },
+    methods: {
+      PUT: async (request) => {
+        const id = request.requiredTail('Missing check ID');
+        await demandCheck(context, request, id);
+        await services.updateTtl(id, { status, output: request.text('note') });
+        return done();
+      },
+    },
+  });
+  return [
+    {
+      path: '/v1/agent/checks',
+      summary: 'The checks of this agent, by id.',
+      rights: { GET: ['service:read', 'node:read'] },
+      methods: { GET: (request) => listChecks(context, request) },
+    },
+    {
+      path: '/v1/agent/check/register',
+      summary: 'Adds a check to this agent, or replaces it.',
+      rights: { PUT: changing },
+      methods: {
+        PUT: async (request) => {
+          const check = await request.json(checkRegistrationBody);
+          await request.demand(...toRegisterCheck(check, services, config.nodeName));
+          await services.registerCheck(check, check.token ?? request.ownToken);
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/agent/check/deregister/*',
+      summary: 'Removes a check of this agent.',
+      rights: { PUT: changing },
+      methods: {
+        PUT: async (request) => {
+          const id = request.requiredTail('Missing check ID');
+          await demandCheck(context, request, id);
+          await services.deregisterCheck(id);
+          return done();
+        },
+      },
+    },
+    report('/v1/agent/check/pass/*', 'passing'),
+    report('/v1/agent/check/warn/*', 'warning'),
+    report('/v1/agent/check/fail/*', 'critical'),
+    {
+      path: '/v1/agent/check/update/*',
+      summary: 'Sets the status and output of a TTL check to those in the body.',
+      rights: { PUT: changing },
+      methods: { PUT: (request) => updateCheck(context, request) },
+    },
+  ];
+}
+
+async function listChecks(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  return await listOwn(context, request, {
+    things: context.local.services.checks(),
+    demandOf: (check) => onCheck(check, 'read'),
+    viewOf: checkView,
+    filter: filterOf(request, checkSchema),
+  });
+}
+
+async function demandCheck(
+  { local, config }: RouteContext,
+  request: ApiRequest,
+  id: string,
+): Promise<void> {
+  const check = local.services.checks().get(id);
+  await demandOwn(request, check && onCheck(check, 'write'), {
+    node: config.nodeName,
+    unknown: unknownCheck(id),
+  });
+}
+
+async function updateCheck(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.requiredTail('Missing check ID');
+  const body = await request.json(ttlReportBody);
+  await demandCheck(context, request, id);
+  const refusal = `Invalid check status: '${body.Status}'`;
+  const status = statusOf(body.Status, refusal);
+  if (status === undefined) throw new HttpError(400, refusal);
+  await context.local.services.updateTtl(id, { status, output: body.Output });
+  return done();
+}

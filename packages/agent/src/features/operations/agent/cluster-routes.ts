@@ -1,0 +1,140 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { AclDemand } from '../../../request/access-rule.js';
+import { CONSUL_VERSION } from '../../../version.js';
+import { filterOf } from '../../data/catalog/list-query.js';
+import { positionView } from '../../data/coordinates/routes.js';
+import type { RouteContext } from '../../route-context.js';
+import type { AgentSelf } from './local-agent.js';
+import { memberSchema, memberView } from './member-view.js';
+
+/** The value of the parameter `segment` that selects the members of all segments. */
+const ALL_SEGMENTS = '_all';
+
+/** The routes of the agent as a member of the cluster. */
+export function agentClusterRoutes(context: RouteContext): readonly Route[] {
+  const { control } = context.local;
+  const onAgent = (access: 'read' | 'write'): AclDemand => ({
+    resource: 'agent',
+    name: context.config.nodeName,
+    access,
+  });
+  return [
+    {
+      path: '/v1/agent/self',
+      summary:
+        'The configuration of this agent, its record as a gossip member, and its statistics.',
+      rights: { GET: ['agent:read'] },
+      methods: {
+        GET: async (request) => {
+          await request.demand(onAgent('read'));
+          return json(agentSelfView(control.self()));
+        },
+      },
+    },
+    {
+      path: '/v1/agent/members',
+      summary: 'The members of a gossip pool that this agent sees.',
+      rights: { GET: ['node:read'] },
+      methods: { GET: (request) => listMembers(context, request) },
+    },
+    {
+      path: '/v1/agent/join/*',
+      summary: 'Joins the member at an address.',
+      rights: { PUT: ['agent:write'] },
+      methods: {
+        PUT: async (request) => {
+          await request.demand(onAgent('write'));
+          const address = request.requiredTail('Missing address');
+          const notice = await control.join(address, { isWan: request.isOn('wan') });
+          return notice === undefined ? done() : text(200, notice);
+        },
+      },
+    },
+    {
+      path: '/v1/agent/leave',
+      summary: 'Leaves the cluster and stops the agent.',
+      rights: { PUT: ['agent:write'] },
+      methods: {
+        PUT: async (request) => {
+          await request.demand(onAgent('write'));
+          await control.leave();
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/agent/force-leave/*',
+      summary: 'Declares a failed member as left.',
+      rights: { PUT: ['operator:write'] },
+      methods: {
+        PUT: async (request) => {
+          await request.demand({ resource: 'operator', name: '', access: 'write' });
+          const name = request.requiredTail('Missing node name');
+          const isPruned = request.isOn('prune');
+          await control.forceLeave({ name, isPruned, isWan: request.isOn('wan') });
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/agent/reload',
+      summary: 'Reads the configuration again.',
+      rights: { PUT: ['agent:write'] },
+      methods: {
+        PUT: async (request) => {
+          await request.demand(onAgent('write'));
+          await control.reload({ isForced: request.isOn('force') });
+          return done();
+        },
+      },
+    },
+  ];
+}
+
+/**
+ * Lists the members that match the filter and that the caller may see. Answers null for a gossip
+ * pool that this agent is not in, so that clients can tell it from an empty pool.
+ */
+async function listMembers({ local }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const filter = filterOf(request, memberSchema);
+  const segment = request.text('segment');
+  const members = local.control.members({
+    isWan: request.isOn('wan'),
+    // Pass `segment` on even if it is empty: the empty name stands for the default segment.
+    ...(!request.query.has('segment') || segment === ALL_SEGMENTS ? {} : { segment }),
+  });
+  const wanted = (members ?? []).filter((member) => filter.matches(memberView(member)));
+  const visible = await request.visible(wanted, ({ name }) => ({
+    resource: 'node',
+    name,
+    access: 'read',
+  }));
+  return json(members === undefined ? null : visible.map(memberView));
+}
+
+/** The answer of `/v1/agent/self`. */
+export function agentSelfView(self: AgentSelf): Readonly<Record<string, unknown>> {
+  return {
+    Config: {
+      Datacenter: self.datacenter,
+      PrimaryDatacenter: self.primaryDatacenter,
+      NodeName: self.nodeName,
+      NodeID: self.nodeId,
+      Revision: '',
+      Server: self.isServer,
+      Version: CONSUL_VERSION,
+      KonsulVersion: self.version,
+    },
+    DebugConfig: self.debugConfig,
+    Coord: self.coordinate === undefined ? null : positionView(self.coordinate),
+    // Nomad reads the version of the API from the tag `build`, and warns if it is low.
+    Member: memberView({
+      ...self.member,
+      tags: { ...self.member.tags, build: `${CONSUL_VERSION}:` },
+    }),
+    Stats: self.stats,
+    Meta: self.meta,
+  };
+}

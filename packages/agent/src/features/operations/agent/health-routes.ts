@@ -1,0 +1,144 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, text, withHeaders } from '../../../kit/http/api-response.js';
+import type { Route } from '../../../kit/http/route.js';
+import { checkView } from '../../data/catalog/check-view.js';
+import type { ServiceDefinition } from '../../data/catalog/model.js';
+import { agentServiceView } from '../../data/catalog/service-view.js';
+import type { RouteContext } from '../../route-context.js';
+import type { LocalCheck } from './local-agent.js';
+import { onService } from './local-rights.js';
+
+/** The health of a local service: the worst status of its own checks and those of the node. */
+type AggregatedStatus = 'passing' | 'warning' | 'critical' | 'maintenance';
+
+/** The statuses from best to worst. */
+const severity: readonly AggregatedStatus[] = ['passing', 'warning', 'critical', 'maintenance'];
+
+/** The HTTP status for each health status, so that a load balancer need not read the body. */
+const statusCodes: Readonly<Record<AggregatedStatus, number>> = {
+  passing: 200,
+  warning: 429,
+  critical: 503,
+  maintenance: 503,
+};
+
+/** Routes that report the health of local services, by id and by name. */
+export function agentHealthRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/agent/health/service/id/*',
+      summary: 'The health of one service of this agent, as status code and body.',
+      rights: { GET: ['service:read'] },
+      methods: { GET: (request) => healthOfId(context, request) },
+    },
+    {
+      path: '/v1/agent/health/service/name/*',
+      summary: 'The health of all services of this agent with one name, as status code and body.',
+      rights: { GET: ['service:read'] },
+      methods: { GET: (request) => healthOfName(context, request) },
+    },
+  ];
+}
+
+async function healthOfId(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.requiredTail('Missing serviceID');
+  const service = context.local.services.services().get(id);
+  await request.demand(...(service === undefined ? [] : [onService(service.service, 'read')]));
+  if (service === undefined) {
+    return answer(request, {
+      code: 404,
+      word: 'critical',
+      reason: `ServiceId ${id} not found`,
+      view: { AggregatedStatus: 'critical', Service: null, Checks: null },
+    });
+  }
+  const { status, view } = serviceHealth(context, service, checksByService(context));
+  return answer(request, { code: statusCodes[status], word: status, reason: status, view });
+}
+
+async function healthOfName(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const name = request.requiredTail('Missing service Name');
+  await request.demand(onService(name, 'read'));
+  const services = [...context.local.services.services().values()].filter(
+    ({ service }) => service === name,
+  );
+  const checks = checksByService(context);
+  const found = services.map((service) => serviceHealth(context, service, checks));
+  if (found.length === 0) {
+    const reason = `ServiceName ${name} Not Found`;
+    return answer(request, { code: 404, word: 'critical', reason, view: [] });
+  }
+  const status = worst(found.map((health) => health.status));
+  const view = found.map((health) => health.view);
+  return answer(request, { code: statusCodes[status], word: status, reason: status, view });
+}
+
+/**
+ * The checks of this machine by the id of their service, which is empty for those of the node. They
+ * are grouped in one pass, since a machine may have thousands of checks.
+ */
+function checksByService({ local }: RouteContext): ReadonlyMap<string, readonly LocalCheck[]> {
+  const groups = new Map<string, LocalCheck[]>();
+  for (const check of local.services.checks().values()) {
+    const group = groups.get(check.serviceId);
+    if (group === undefined) groups.set(check.serviceId, [check]);
+    else group.push(check);
+  }
+  return groups;
+}
+
+function serviceHealth(
+  { config }: RouteContext,
+  service: ServiceDefinition,
+  byService: ReadonlyMap<string, readonly LocalCheck[]>,
+): { readonly status: AggregatedStatus; readonly view: object } {
+  const checks = [service.id, ''].flatMap((id) => byService.get(id) ?? []);
+  const status = worst(checks.map(statusOfCheck));
+  const view = {
+    AggregatedStatus: status,
+    Service: agentServiceView(service, config.datacenter),
+    Checks: checks.map(checkView),
+  };
+  return { status, view };
+}
+
+function statusOfCheck({ checkId, status }: LocalCheck): AggregatedStatus {
+  const isMaintenance =
+    checkId === '_node_maintenance' || checkId.startsWith('_service_maintenance:');
+  return isMaintenance ? 'maintenance' : status;
+}
+
+function worst(statuses: readonly AggregatedStatus[]): AggregatedStatus {
+  const ranks = statuses.map((status) => severity.indexOf(status));
+  return severity[Math.max(0, ...ranks)] ?? 'critical';
+}
+
+interface HealthAnswer {
+  readonly code: number;
+  /** The health status. It is the whole response body if the client wants plain text. */
+  readonly word: AggregatedStatus;
+  readonly reason: string;
+  readonly view: unknown;
+}
+
+function answer(request: ApiRequest, { code, word, reason, view }: HealthAnswer): ApiResponse {
+  const headers: Record<string, string> =
+    code === 200 ? {} : { 'X-Consul-Reason': headerText(reason) };
+  if (wantsText(request)) return withHeaders(text(code, word), headers);
+  return { type: 'json', value: view, status: code, headers };
+}
+
+/**
+ * Makes a text valid as a header. The text may contain a name from the path, with characters that
+ * headers do not allow.
+ */
+function headerText(reason: string): string {
+  return reason.replace(/[^ -~]/g, '?');
+}
+
+function wantsText(request: ApiRequest): boolean {
+  const format = request.text('format');
+  if (format !== '') return format === 'text';
+  const accepted = request.header('accept');
+  return accepted.includes('text/plain') && !accepted.includes('application/json');
+}

@@ -1,0 +1,163 @@
+import { createHash } from 'node:crypto';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { Route } from '../../../kit/http/route.js';
+import { serviceSchema } from '../../data/catalog/filter-schemas.js';
+import { filterOf } from '../../data/catalog/list-query.js';
+import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
+import { agentServiceView } from '../../data/catalog/service-view.js';
+import type { RouteContext } from '../../route-context.js';
+import type { MaintenanceRequest, ServiceRegistration } from './local-agent.js';
+import { demandOwn, listOwn, onService, toRegister, unknownService } from './local-rights.js';
+import { waitForLocalChange } from './wait-for-local-change.js';
+
+/** The routes of this agent's services. */
+export function agentServiceRoutes(context: RouteContext): readonly Route[] {
+  const { config } = context;
+  const { services } = context.local;
+  return [
+    {
+      path: '/v1/agent/services',
+      summary: 'The services of this agent, by id.',
+      rights: { GET: ['service:read'] },
+      methods: { GET: (request) => listServices(context, request) },
+    },
+    {
+      path: '/v1/agent/service/*',
+      summary: 'One service of this agent; with `hash`, waits until the service has changed.',
+      rights: { GET: ['service:read'] },
+      methods: { GET: (request) => getService(context, request) },
+    },
+    {
+      path: '/v1/agent/service/register',
+      summary: 'Adds a service with its checks to this agent, or replaces it.',
+      rights: { PUT: ['service:write'] },
+      methods: { PUT: (request) => registerService(context, request) },
+    },
+    {
+      path: '/v1/agent/service/deregister/*',
+      summary: 'Removes a service of this agent with its checks.',
+      rights: { PUT: ['service:write', 'node:write'] },
+      methods: {
+        PUT: async (request) => {
+          const id = request.requiredTail('Missing service ID');
+          await demandService(context, request, id);
+          await services.deregisterService(id);
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/agent/service/maintenance/*',
+      summary: 'Begins or ends the maintenance of a service.',
+      rights: { PUT: ['service:write', 'node:write'] },
+      methods: {
+        PUT: async (request) => {
+          const id = request.requiredTail('Missing service ID');
+          await demandService(context, request, id);
+          await services.setServiceMaintenance(id, maintenanceOf(request));
+          return done();
+        },
+      },
+    },
+    {
+      path: '/v1/agent/maintenance',
+      summary: 'Begins or ends the maintenance of the node.',
+      rights: { PUT: ['node:write'] },
+      methods: {
+        PUT: async (request) => {
+          await request.demand({ resource: 'node', name: config.nodeName, access: 'write' });
+          await services.setNodeMaintenance(maintenanceOf(request));
+          return done();
+        },
+      },
+    },
+  ];
+}
+
+async function demandService(
+  { local, config }: RouteContext,
+  request: ApiRequest,
+  id: string,
+): Promise<void> {
+  const service = local.services.services().get(id);
+  await demandOwn(request, service && onService(service.service, 'write'), {
+    node: config.nodeName,
+    unknown: unknownService(id),
+  });
+}
+
+async function listServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { local, config } = context;
+  return await listOwn(context, request, {
+    things: local.services.services(),
+    demandOf: ({ service }) => onService(service, 'read'),
+    viewOf: (service) => agentServiceView(service, config.datacenter),
+    filter: filterOf(request, serviceSchema),
+  });
+}
+
+/**
+ * Answers with one service. If the request has the hash of an earlier answer, waits until the
+ * service differs from it.
+ */
+async function getService(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const id = request.requiredTail('Missing service ID');
+  const known = request.text('hash');
+  const read = (): FoundService | undefined => {
+    const service = context.local.services.services().get(id);
+    if (service === undefined) return undefined;
+    const view = agentServiceView(service, context.config.datacenter);
+    return { name: service.service, hash: contentHash(view), view };
+  };
+  if (known !== '') {
+    await demandSight(request, read());
+    await waitForLocalChange(context, request, () => read()?.hash !== known);
+  }
+  const found = read();
+  await demandSight(request, found);
+  if (found === undefined) return text(404, `unknown service ID: ${id}`);
+  const { hash, view } = found;
+  return json({ ...view, ContentHash: hash }, { 'X-Consul-Contenthash': hash });
+}
+
+interface FoundService {
+  readonly name: string;
+  readonly hash: string;
+  readonly view: object;
+}
+
+async function demandSight(request: ApiRequest, found: FoundService | undefined): Promise<void> {
+  await request.demand(...(found === undefined ? [] : [onService(found.name, 'read')]));
+}
+
+function contentHash(view: object): string {
+  return createHash('sha256').update(JSON.stringify(view)).digest('hex').slice(0, 16);
+}
+
+async function registerService({ local }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const body = await request.json(serviceRegistrationBody);
+  const registration: ServiceRegistration = {
+    service: body.service,
+    checks: body.checks,
+    // If the request has no token, store none: the agent's default token is used then, and may
+    // change later.
+    token: body.token || request.ownToken,
+    replaceExistingChecks: request.isOn('replace-existing-checks'),
+    ...(body.sidecar === undefined ? {} : { sidecar: body.sidecar }),
+  };
+  await request.demand(...toRegister(registration, local.services));
+  await local.services.registerService(registration);
+  return done();
+}
+
+function maintenanceOf(request: ApiRequest): MaintenanceRequest {
+  const enable = request.text('enable');
+  if (enable === '') throw new HttpError(400, 'Missing value for enable');
+  if (!/^(1|t|T|true|TRUE|True|0|f|F|false|FALSE|False)$/.test(enable)) {
+    throw new HttpError(400, `Invalid value for enable: ${JSON.stringify(enable)}`);
+  }
+  const { ownToken: token } = request;
+  return { isEnabled: /^(1|t)/i.test(enable), reason: request.text('reason'), token };
+}

@@ -1,0 +1,49 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done, text } from '../../../kit/http/api-response.js';
+import { record, text as textField } from '../../../kit/http/json-decode.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import type { AgentTokenName } from './local-agent.js';
+
+/** The API's names of the agent's tokens, including older ones. Source: Consul. */
+const tokenNames: ReadonlyMap<string, AgentTokenName> = new Map([
+  ['agent', 'agent'],
+  ['acl_agent_token', 'agent'],
+  ['agent_recovery', 'agentRecovery'],
+  ['agent_master', 'agentRecovery'],
+  ['acl_agent_master_token', 'agentRecovery'],
+  ['default', 'default'],
+  ['acl_token', 'default'],
+  ['dns', 'dns'],
+  ['replication', 'replication'],
+  ['acl_replication_token', 'replication'],
+  ['config_file_service_registration', 'configFileServiceRegistration'],
+]);
+
+const tokenBody = record({ Token: textField });
+
+/** The route that sets the tokens of the agent itself. */
+export function agentTokenRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/agent/token/*',
+      summary: 'Gives the agent a token of its own: `default`, `agent`, `dns` and others.',
+      rights: { PUT: ['agent:write'] },
+      methods: { PUT: (request) => setToken(context, request) },
+    },
+  ];
+}
+
+async function setToken(
+  { local, config }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const { bearer } = await request.verdict();
+  if (bearer === undefined) return text(401, 'ACL support disabled');
+  await request.demand({ resource: 'agent', name: config.nodeName, access: 'write' });
+  const name = tokenNames.get(request.tail);
+  if (name === undefined) return text(404, `Token ${JSON.stringify(request.tail)} is unknown`);
+  const { Token: secret } = await request.json(tokenBody);
+  await local.tokens.set(name, secret);
+  return done();
+}

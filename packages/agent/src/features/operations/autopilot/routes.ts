@@ -1,0 +1,114 @@
+import { defaultSettings } from '../../../config/defaults.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import { indexParameter } from '../../../kit/http/index-parameter.js';
+import {
+  durationMs,
+  flag,
+  ignored,
+  type JsonReader,
+  optional,
+  record,
+  unsupported,
+  whole,
+} from '../../../kit/http/json-decode.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import { autopilotApply, autopilotSettings, autopilotState } from './endpoints.js';
+import { healthView, settingsView, stateView, UNCHANGED_INDEX } from './views.js';
+
+/** Reads a number or a duration, and refuses negative ones. */
+function notNegative(reader: JsonReader<number>): JsonReader<number | undefined> {
+  return optional({
+    zero: 0,
+    read(value, field) {
+      const number = reader.read(value, field);
+      if (number >= 0) return Math.round(number);
+      throw new HttpError(400, `Invalid ${field}: must not be negative`);
+    },
+  });
+}
+
+const settingsBody = record({
+  CleanupDeadServers: optional(flag),
+  LastContactThreshold: notNegative(durationMs),
+  MaxTrailingLogs: notNegative(whole),
+  MinQuorum: notNegative(whole),
+  ServerStabilizationTime: notNegative(durationMs),
+  RedundancyZoneTag: unsupported,
+  DisableUpgradeMigration: ignored,
+  UpgradeVersionTag: unsupported,
+  CreateIndex: ignored,
+  ModifyIndex: ignored,
+});
+
+/** Routes for operators and monitors: the health of the servers, and autopilot's settings. */
+export function autopilotRoutes(context: RouteContext): readonly Route[] {
+  const { gateway } = context;
+  return [
+    {
+      path: '/v1/operator/autopilot/health',
+      summary: 'The health of the servers; 429 while one is unhealthy.',
+      methods: {
+        GET: async ({ serveOptions }) => {
+          const report = await gateway.serve(autopilotState, {}, serveOptions);
+          // Report the health in the status code too, since monitors read nothing else.
+          return { type: 'json', value: healthView(report), status: report.isHealthy ? 200 : 429 };
+        },
+      },
+    },
+    {
+      path: '/v1/operator/autopilot/state',
+      summary: 'The health of the servers, their votes, and how many more may fail.',
+      methods: {
+        GET: async ({ serveOptions }) =>
+          json(stateView(await gateway.serve(autopilotState, {}, serveOptions))),
+      },
+    },
+    {
+      path: '/v1/operator/autopilot/configuration',
+      summary: 'Reads or replaces the settings of autopilot.',
+      methods: {
+        GET: async ({ serveOptions }) =>
+          json(settingsView(await gateway.serve(autopilotSettings, {}, serveOptions))),
+        PUT: (request) => changeSettings(context, request),
+      },
+    },
+  ];
+}
+
+/**
+ * Translates the index of `?cas` into that of the stored settings, which is 0 until they are
+ * changed. The API shows `UNCHANGED_INDEX` for them, so `?cas=0` must match nothing.
+ */
+function storedIndexOf(shown: number): number {
+  if (shown === 0) return UNCHANGED_INDEX;
+  return shown === UNCHANGED_INDEX ? 0 : shown;
+}
+
+/** Replaces the settings. Fields that the body leaves out get their documented defaults. */
+async function changeSettings(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const isConditional = request.query.has('cas');
+  const expected = isConditional ? indexParameter(request, 'cas', 'Error parsing cas value') : 0;
+  const body = await request.json(settingsBody);
+  const defaults = defaultSettings.autopilot;
+  const isDone = await gateway.write(
+    autopilotApply,
+    {
+      type: 'autopilot-configure',
+      cleanupDeadServers: body.CleanupDeadServers ?? defaults.cleanupDeadServers,
+      lastContactThresholdMs: body.LastContactThreshold ?? defaults.lastContactThresholdMs,
+      trailingLogCountMax: body.MaxTrailingLogs ?? defaults.trailingLogCountMax,
+      minQuorum: body.MinQuorum ?? defaults.minQuorum,
+      serverStabilizationTimeMs: body.ServerStabilizationTime ?? defaults.serverStabilizationTimeMs,
+      isConditional,
+      expectedIndex: isConditional ? storedIndexOf(expected) : 0,
+    },
+    request.options,
+  );
+  return json(isDone);
+}

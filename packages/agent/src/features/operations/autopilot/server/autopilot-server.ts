@@ -1,0 +1,27 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { autopilotSettings, autopilotState } from '../endpoints.js';
+import { Autopilot } from './autopilot.js';
+
+/** The server half of autopilot: gives new servers a vote once they are stable, and removes dead ones. */
+export function autopilotServer(server: ServerParts): ServerHalf {
+  const { context, group, holder, lan, lanMembers } = server;
+  const autopilot = new Autopilot({
+    ...context,
+    raft: group.raft,
+    state: () => holder.state,
+    lanMembers,
+    forceLeave: (name) => lan.forceLeave(name),
+  });
+  return {
+    answers: [
+      bind(autopilotState, () => autopilot.report()),
+      bind(autopilotSettings, () => autopilot.settings),
+    ],
+    get isProbationWanted() {
+      return autopilot.isProbationWanted;
+    },
+    begin: () => autopilot.begin(),
+    end: () => autopilot.end(),
+    stop: () => autopilot.stop(),
+  };
+}

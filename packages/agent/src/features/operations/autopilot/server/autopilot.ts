@@ -1,0 +1,291 @@
+import { defaultConfig, type Raft } from '@konsul/raft';
+import {
+  type Cancel,
+  type Clock,
+  createOccasionalLog,
+  type Logger,
+  type Metrics,
+  type OccasionalLog,
+  type Rng,
+} from '@konsul/runtime';
+import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
+import type { AgentConfig } from '../../../../config/agent-config.js';
+import type { AutopilotSettings } from '../../../../config/server-settings.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import { sessionTable } from '../../../data/sessions/table.js';
+import type { AutopilotReport } from '../endpoints.js';
+import { type StoredSettings, settingsInForce } from '../settings.js';
+import {
+  type AutopilotPlan,
+  failureTolerance,
+  followHealth,
+  type HealthRecords,
+  type ObservedServer,
+  planAutopilot,
+  stabilizationMs,
+} from './autopilot-rule.js';
+import { ElectionCount } from './election-count.js';
+
+const LOOK_INTERVAL_MS = 2000;
+/** The shortest time between two looks while a server waits for its vote. */
+const PROBATION_LOOK_MS_MIN = 100;
+/** Dead servers are removed at this interval, which gives a restarting one time to return. */
+const CLEANUP_INTERVAL_MS = 10_000;
+
+export interface AutopilotOptions {
+  readonly config: Pick<AgentConfig, 'autopilot' | 'performance' | 'datacenter'>;
+  readonly raft: Raft<unknown>;
+  readonly state: () => State;
+  readonly lanMembers: () => readonly PoolMember[];
+  /** Declares that a failed member has left for good. */
+  readonly forceLeave: (name: string) => Promise<void>;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Looks after the Raft group while this server leads: gives new servers a vote once they are
+ * stable, and removes dead ones. `autopilot-rule.ts` decides; this class observes the servers and
+ * carries the decisions out.
+ */
+export class Autopilot {
+  readonly #options: AutopilotOptions;
+  readonly #looks: Repeater;
+  readonly #log: OccasionalLog;
+  readonly #elections = new ElectionCount();
+  #health: HealthRecords = new Map();
+  /** When this server began to lead; undefined while it does not. */
+  #beganAtMs: number | undefined;
+  #cleanupDueAtMs = 0;
+  #cancelEarlyLook: Cancel | undefined;
+
+  constructor(options: AutopilotOptions) {
+    this.#options = options;
+    const { clock, rng, logger } = options;
+    this.#looks = createRepeater({
+      intervalMs: LOOK_INTERVAL_MS,
+      clock,
+      rng,
+      task: () => this.#look(),
+      onError: (error) => {
+        if (this.#beganAtMs !== undefined) logger.warn('autopilot failed', { error });
+      },
+    });
+    this.#log = createOccasionalLog(options);
+    this.#countElections();
+    options.raft.on('configuration-changed', () => this.#looks.trigger());
+  }
+
+  begin(): void {
+    this.#beganAtMs = this.#options.clock.nowMs();
+    this.#cleanupDueAtMs = this.#beganAtMs + CLEANUP_INTERVAL_MS;
+    this.#health = new Map();
+    this.#looks.trigger();
+  }
+
+  end(): void {
+    this.#beganAtMs = undefined;
+    this.#cancelEarlyLook?.();
+    const { metrics } = this.#options;
+    metrics.gauge('autopilot.healthy', Number.NaN);
+    metrics.gauge('autopilot.failure_tolerance', Number.NaN);
+  }
+
+  /** Ends autopilot for good. */
+  stop(): void {
+    this.end();
+    this.#looks.stop();
+  }
+
+  /** The current settings, which operators see and change. */
+  get settings(): StoredSettings {
+    return settingsInForce(this.#options.state(), this.#options.config.autopilot);
+  }
+
+  get #settings(): AutopilotSettings {
+    const { settings } = this;
+    const { raftMultiplier } = this.#options.config.performance;
+    // Allow at least two heartbeat intervals, because a follower has contact with the leader only
+    // when the leader sends a heartbeat.
+    const heartbeatMs = defaultConfig.heartbeatIntervalMs * raftMultiplier;
+    const lastContactThresholdMs = Math.max(settings.lastContactThresholdMs, 2 * heartbeatMs);
+    const minQuorum = settings.minQuorum || this.#expectedCount();
+    return { ...settings, lastContactThresholdMs, minQuorum };
+  }
+
+  /**
+   * The number of servers that the datacenter is meant to have: the largest `bootstrap_expect` in
+   * the Raft group. The leader's own is not enough, since a replacement may run without one.
+   */
+  #expectedCount(): number {
+    const { raft, lanMembers } = this.#options;
+    const { voters, learners } = raft.status().configuration;
+    const ids = new Set([...voters, ...learners].map(({ id }) => id));
+    const servers = lanMembers().flatMap(({ tags }) => decodeServerTags(tags) ?? []);
+    return Math.max(0, ...servers.filter(({ id }) => ids.has(id)).map((one) => one.expectCount));
+  }
+
+  /** Whether a server that joins must prove stable before it gets a vote. */
+  get isProbationWanted(): boolean {
+    const beganAtMs = this.#beganAtMs;
+    if (beganAtMs === undefined) return false;
+    return stabilizationMs(this.#settings, { nowMs: this.#options.clock.nowMs(), beganAtMs }) > 0;
+  }
+
+  /**
+   * The current health of the servers. Only the leader knows since when each has been healthy. A
+   * server that does not lead knows the others through gossip alone, and reports them as unhealthy.
+   */
+  report(): AutopilotReport {
+    const { clock, raft } = this.#options;
+    const servers = this.#observe();
+    const nowMs = clock.nowMs();
+    const health = followHealth(this.#health, servers, { settings: this.#settings, nowMs });
+    const { term } = raft.status();
+    const warning = this.#elections.warning(nowMs);
+    return {
+      warnings: warning === undefined ? [] : [warning],
+      isHealthy: [...health.values()].every((server) => server.isHealthy),
+      failureTolerance: failureTolerance(servers, health),
+      servers: servers.map(({ lastContactMs, ...server }) => {
+        const { isHealthy = false, sinceMs = nowMs } = health.get(server.id) ?? {};
+        return {
+          ...server,
+          isHealthy,
+          lastContactMs: Number.isFinite(lastContactMs) ? lastContactMs : undefined,
+          lastTerm: term,
+          stableSince: new Date(clock.wallMs() - (nowMs - sinceMs)).toISOString(),
+        };
+      }),
+    };
+  }
+
+  /**
+   * Counts elections whether or not this server leads, so that it knows the recent ones when it
+   * becomes the leader.
+   */
+  #countElections(): void {
+    const { raft, clock } = this.#options;
+    raft.on('leader-changed', ({ leader }) => {
+      if (leader === undefined) return;
+      const nowMs = clock.nowMs();
+      this.#elections.note(nowMs);
+      const warning = this.#elections.warning(nowMs);
+      if (warning !== undefined) this.#log.warn('elections', warning);
+    });
+  }
+
+  async #look(): Promise<void> {
+    const beganAtMs = this.#beganAtMs;
+    if (beganAtMs === undefined) return;
+    const { clock, metrics, raft, logger } = this.#options;
+    const servers = this.#observe();
+    const nowMs = clock.nowMs();
+    const settings = this.#settings;
+    const health = followHealth(this.#health, servers, { settings, nowMs });
+    this.#health = health;
+    const isHealthy = [...health.values()].every((server) => server.isHealthy);
+    metrics.gauge('autopilot.healthy', isHealthy ? 1 : 0);
+    metrics.gauge('autopilot.failure_tolerance', failureTolerance(servers, health));
+    const plan = planAutopilot(servers, health, { settings, nowMs, beganAtMs });
+    this.#lookEarlyFor(servers, settings);
+    if (nowMs >= this.#cleanupDueAtMs) {
+      this.#cleanupDueAtMs = nowMs + CLEANUP_INTERVAL_MS;
+      await this.#cleanUp(plan, settings);
+    }
+    for (const { id, name, address } of plan.promoted) {
+      logger.info('server is stable and votes', { id, name, address });
+      await raft.promote(id);
+      // The new voter may replace a dead one, which raises the quorum until it is removed.
+      this.#cleanupDueAtMs = nowMs;
+    }
+  }
+
+  /** Schedules an extra look if a server may earn its vote before the next regular one. */
+  #lookEarlyFor(servers: readonly ObservedServer[], settings: AutopilotSettings): void {
+    const { clock } = this.#options;
+    this.#cancelEarlyLook?.();
+    const delayMs = Math.max(PROBATION_LOOK_MS_MIN, settings.serverStabilizationTimeMs);
+    const isWaiting = servers.some(
+      ({ isVoter, isVoteWanted, status }) => !isVoter && isVoteWanted && status === 'alive',
+    );
+    if (!isWaiting || delayMs >= LOOK_INTERVAL_MS) return;
+    this.#cancelEarlyLook = clock.schedule(clock.nowMs() + delayMs, () => this.#looks.trigger());
+  }
+
+  async #cleanUp(plan: AutopilotPlan, settings: AutopilotSettings): Promise<void> {
+    const { raft, logger, forceLeave } = this.#options;
+    if (plan.kept.length > 0) {
+      this.#log.warn('kept', 'dead servers keep their vote, since too few would be left', {
+        servers: plan.kept.map(({ id, name }) => name || id).join(' '),
+        minQuorum: settings.minQuorum,
+        advice: 'start a replacement, or remove them with "konsul operator raft remove-peer"',
+      });
+    }
+    for (const { id, name, address } of plan.removed) {
+      logger.info('removing dead server from raft', { id, name, address });
+      await raft.removeServer(id);
+    }
+    if (!settings.cleanupDeadServers) return;
+    for (const name of this.#forgottenServers()) await forceLeave(name);
+  }
+
+  /**
+   * Failed servers that are not in the Raft group and should be declared left. Servers with
+   * sessions are excluded: the catalogue deletes the sessions of a node that has left, but a server
+   * that was only suspended still needs them when it resumes.
+   */
+  #forgottenServers(): readonly string[] {
+    const { raft, lanMembers, state, config } = this.#options;
+    const { voters, votersOutgoing, learners } = raft.status().configuration;
+    const inRaft = new Set([...voters, ...votersOutgoing, ...learners].map(({ id }) => id));
+    const sessions = treeOf(state(), sessionTable, 'node');
+    return withoutFormerNames(lanMembers())
+      .filter(({ status, name, tags }) => {
+        const server = status === 'failed' ? decodeServerTags(tags) : undefined;
+        const isOurs = server !== undefined && server.datacenter === config.datacenter;
+        return isOurs && !inRaft.has(server.id) && sessions.count(tableKey(name)) === 0;
+      })
+      .map(({ name }) => name);
+  }
+
+  #observe(): ObservedServer[] {
+    const { raft, lanMembers, config } = this.#options;
+    const { configuration, peers, lastIndex, role, leaderContactMs } = raft.status();
+    const members = new Map(
+      withoutFormerNames(lanMembers()).flatMap((member) => {
+        const tags = decodeServerTags(member.tags);
+        const isOurs = tags !== undefined && tags.datacenter === config.datacenter;
+        return isOurs ? [[tags.id, { member, tags }] as const] : [];
+      }),
+    );
+    const voters = [...configuration.voters, ...configuration.votersOutgoing];
+    const voterIds = new Set(voters.map(({ id }) => id));
+    const addresses = new Map(
+      [...configuration.learners, ...voters].map(({ id, address }) => [id, address]),
+    );
+    return [...addresses].map(([id, address]) => {
+      const known = members.get(id);
+      const peer = peers.find((one) => one.id === id);
+      const isOwn = id === raft.id;
+      return {
+        id,
+        address,
+        name: known?.member.name ?? '',
+        status: known?.member.status ?? 'unknown',
+        version: known?.tags.build ?? '',
+        isLeader: isOwn && role === 'leader',
+        isVoter: voterIds.has(id),
+        isVoteWanted: known?.tags.isNonVoter !== true,
+        lastContactMs: (isOwn ? leaderContactMs : peer?.lastContactMs) ?? Number.POSITIVE_INFINITY,
+        lastIndex: isOwn ? lastIndex : (peer?.matchIndex ?? 0),
+      };
+    });
+  }
+}

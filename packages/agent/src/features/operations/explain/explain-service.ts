@@ -1,0 +1,96 @@
+import type { AclVerdict } from '../../../request/access-rule.js';
+import { allOf } from '../../../store/sifted.js';
+import type { State } from '../../../store/state.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
+import { isVisibleInstance } from '../../data/catalog/instance-query.js';
+import { CONNECT_PROXY } from '../../data/catalog/mesh.js';
+import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
+import type { FailoverTarget } from '../../data/catalog/model.js';
+import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
+import { instancesOfService, withChecks } from '../../data/catalog/services.js';
+import type { Cause } from './causes.js';
+import { checkCauses } from './check-causes.js';
+import type { Verdict } from './explain-datacenter.js';
+
+/** The most instances that are described. */
+const SHOWN_COUNT_MAX = 20;
+
+/** The verdict on the local instances of a service. */
+export interface ServiceVerdict extends Verdict {
+  /** The datacenters of the service's `failover` block. */
+  readonly failover: readonly FailoverTarget[];
+  /** Whether all instances are critical, which sends callers to those datacenters. */
+  readonly isAllCritical: boolean;
+}
+
+/**
+ * Tells whether a service works, and why its unhealthy instances and proxies fail. It works if one
+ * instance is not critical; if it has proxies, the service mesh must reach one, too. Returns
+ * undefined if the catalogue has neither an instance nor a proxy of the service, or if the caller
+ * may not read the service. Instances that the caller may not read do not count.
+ */
+export function explainService(
+  state: State,
+  service: string,
+  may: AclVerdict,
+): ServiceVerdict | undefined {
+  if (!may({ resource: 'service', name: service, access: 'read' })) return undefined;
+  let isAnyHidden = false;
+  const healthOf = (find: typeof instancesOfService): readonly ServiceHealth[] => {
+    const all = allOf(withChecks(state, find(state, { service }, ignoredWatches).value));
+    const visible = all.filter((instance) => isVisibleInstance(instance, may));
+    isAnyHidden ||= visible.length < all.length;
+    return visible;
+  };
+  const instances = healthOf(instancesOfService);
+  const inMesh = healthOf(meshInstancesOf);
+  const groups = [instances, inMesh].filter((group) => group.length > 0);
+  if (groups.length === 0 && !isAnyHidden) return undefined;
+  const ill = instances.filter(isIll);
+  const illProxies = inMesh.filter((one) => one.service.kind === CONNECT_PROXY && isIll(one));
+  return {
+    failover: instances.find((one) => one.service.failover !== undefined)?.service.failover ?? [],
+    isAllCritical: !isAnyHidden && instances.every(({ checks }) => worstOf(checks) === 'critical'),
+    isWorking:
+      groups.length > 0 &&
+      groups.every((group) => group.some(({ checks }) => worstOf(checks) !== 'critical')),
+    causes: [
+      ...ill.slice(0, SHOWN_COUNT_MAX).flatMap(causesOf),
+      ...illProxies.slice(0, SHOWN_COUNT_MAX).flatMap((proxy) => causesOfProxy(proxy, ill)),
+      ...(isAnyHidden
+        ? [
+            {
+              cause: 'instances-hidden',
+              subject: service,
+              evidence: ['access control hides them'],
+            } as const,
+          ]
+        : []),
+    ],
+  };
+}
+
+function isIll({ checks }: ServiceHealth): boolean {
+  return worstOf(checks) !== 'passing';
+}
+
+function causesOf({ node, service, checks }: ServiceHealth): readonly Cause[] {
+  return checkCauses(`${service.id} on ${node.node}`, checks);
+}
+
+/**
+ * Explains an unhealthy proxy. If the instance behind it is unhealthy, too, the proxy's alias check
+ * and the checks of the node are left out, because they repeat the causes of that instance.
+ */
+function causesOfProxy(proxy: ServiceHealth, ill: readonly ServiceHealth[]): readonly Cause[] {
+  const servedId = proxy.service.proxy?.destinationServiceId;
+  const isRepeating = ill.some(
+    ({ node, service }) => node.node === proxy.node.node && service.id === servedId,
+  );
+  const checks = proxy.checks.filter(
+    ({ serviceId, type }) => !isRepeating || (serviceId !== '' && type !== 'alias'),
+  );
+  return causesOf({ ...proxy, checks }).map((one) =>
+    one.cause === 'checks-failing' ? { ...one, cause: 'proxy-failing' } : one,
+  );
+}

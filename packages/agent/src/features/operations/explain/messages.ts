@@ -1,0 +1,100 @@
+import type { Codec } from '../../../store/codec.js';
+import { count, flag, many, maybe, messageCodec, text, texts } from '../../../store/message.js';
+import type { ServerCondition } from './findings.js';
+
+/** Asks a server for its condition. */
+export interface ConditionRequest {
+  /**
+   * The name and the datacenter of a server that the receiver should dial back, to test the reverse
+   * direction. The receiver only dials servers that it knows. Empty: no test.
+   */
+  readonly backNode: string;
+  readonly backDatacenter: string;
+}
+
+/** Codec of {@link ConditionRequest}. */
+export const conditionRequestCodec: Codec<ConditionRequest> = messageCodec<ConditionRequest>({
+  backNode: text(1),
+  backDatacenter: text(2),
+});
+
+/** Codec of {@link ServerCondition}. */
+export const serverConditionCodec: Codec<ServerCondition> = messageCodec<ServerCondition>({
+  node: text(1),
+  datacenter: text(2),
+  version: text(3),
+  wallMs: count(4),
+  leader: text(5),
+  voterCount: count(6),
+  isDiskFull: flag(7),
+  backCause: text(8),
+  backDetail: text(9),
+  tokensProblem: maybe(text(10)),
+});
+
+/** Asks why something does not work. */
+export interface ExplainRequest {
+  /** The name of a datacenter, a service or a node. */
+  readonly name: string;
+}
+
+/** Codec of {@link ExplainRequest}. */
+export const explainRequestCodec: Codec<ExplainRequest> = messageCodec<ExplainRequest>({
+  name: text(1),
+});
+
+/** Asks a neighbour why it relays no calls to a datacenter. */
+export interface RelayRequest {
+  readonly datacenter: string;
+  /**
+   * The datacenters that have already been asked. The receiver does not forward the request to
+   * them.
+   */
+  readonly asked: readonly string[];
+}
+
+/** Codec of {@link RelayRequest}. */
+export const relayRequestCodec: Codec<RelayRequest> = messageCodec<RelayRequest>({
+  datacenter: text(1),
+  asked: texts(2),
+});
+
+/**
+ * A cause as it is sent between agents. A newer release may send names that this one does not know.
+ */
+export interface SentCause {
+  readonly cause: string;
+  readonly subject: string;
+  readonly text: string;
+  readonly cure: string;
+  readonly evidence: readonly string[];
+}
+
+/** Everything that is wrong with the named thing. */
+export interface Explanation {
+  readonly name: string;
+  /**
+   * The kinds of object that have the requested name: `datacenter`, `service` or `node`. Empty if
+   * nothing has that name.
+   */
+  readonly kinds: readonly string[];
+  readonly isWorking: boolean;
+  readonly causes: readonly SentCause[];
+}
+
+/** Codec of {@link Explanation}. */
+export const explanationCodec: Codec<Explanation> = messageCodec<Explanation>({
+  name: text(1),
+  kinds: texts(2),
+  isWorking: flag(3),
+  causes: many(
+    4,
+    messageCodec<SentCause>({
+      cause: text(1),
+      subject: text(2),
+      text: text(3),
+      cure: text(4),
+      evidence: texts(5),
+    }),
+  ),
+});

@@ -1,0 +1,21 @@
+import type { WayFailure } from '../../../../request/way-failure.js';
+import { causeTable } from '../causes.js';
+import { linkFailure } from './link-cause.js';
+
+/**
+ * Returns advice for a request that got no answer, with the same wording as `konsul explain`.
+ *
+ * @param lasting the ongoing failures of the target datacenter's servers. If there are any, the
+ * first one supplies the cause instead of `error`.
+ */
+export function adviceFor(
+  datacenter: string,
+  error: unknown,
+  lasting: readonly WayFailure[],
+): string {
+  const [last] = lasting;
+  const { cause } = linkFailure(last === undefined ? error : last.reason);
+  const more = `"konsul explain ${datacenter}" tells more`;
+  if (cause === 'interrupted') return more;
+  return `${cause}: ${causeTable[cause].cure} ${more}`;
+}

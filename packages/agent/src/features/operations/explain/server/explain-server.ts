@@ -1,0 +1,92 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { dialsWithTls } from '../../../../config/tls-material.js';
+import { VERSION } from '../../../../version.js';
+import { isAwaitingTokens } from '../../../access/acl/authorizer.js';
+import { federationServer } from '../../../global/federation/server/federation-server.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { explainName, explainRelay, statusCondition } from '../endpoints.js';
+import type { ServerCondition } from '../findings.js';
+import type { ConditionRequest } from '../messages.js';
+import { isDiskFull } from './disk-space.js';
+import { Explainer } from './explainer.js';
+import { Prober } from './prober.js';
+import { watchSelf } from './self-watch.js';
+
+const NO_DIAL_BACK: ConditionRequest = { backNode: '', backDatacenter: '' };
+
+/**
+ * Diagnoses why datacenters, services and nodes do not work, and reports this server's own status.
+ */
+export function explainServer(server: ServerParts): ServerHalf {
+  const prober = new Prober({ ...server, usesTls: dialsWithTls(server.context.config) });
+  const explainer = new Explainer(server, prober);
+  let stopWatching = (): void => undefined;
+  return {
+    start() {
+      stopWatching = watchSelf(server);
+    },
+    stop: () => stopWatching(),
+    answers: [
+      bind(statusCondition, async (request, { neighbour }) => {
+        const isVisible = server.use(reachServer).mayLearn(neighbour, request.backDatacenter);
+        const condition = await conditionOf(server, prober, isVisible ? request : NO_DIAL_BACK);
+        return { ...condition, tokensProblem: tokensProblem(server, neighbour) };
+      }),
+      bind(explainName, ({ name }, asker) => explainer.explain(name, asker)),
+      bind(explainRelay, (request, asker) => explainer.explainRelay(request, asker)),
+    ],
+  };
+}
+
+function tokensProblem(
+  { context, holder, use }: ServerParts,
+  neighbour: string | undefined,
+): string | undefined {
+  const { acl, datacenter } = context.config;
+  if (acl.isEnabled !== true || !isAwaitingTokens(holder.state, datacenter)) return undefined;
+  // The reason can name datacenters that are hidden from the caller's datacenter.
+  const reason = neighbour === undefined ? use(federationServer).federation.hindrance : undefined;
+  return reason ?? 'its servers have yet to receive or create the first tokens';
+}
+
+async function conditionOf(
+  server: ServerParts,
+  prober: Prober,
+  request: ConditionRequest,
+): Promise<ServerCondition> {
+  const { context, group } = server;
+  const { config, clock } = context;
+  const { leader, configuration } = group.raft.status();
+  const [isFull, back] = await Promise.all([
+    isDiskFull(server.dataDirectory),
+    wayBack(server, prober, request),
+  ]);
+  return {
+    node: config.nodeName,
+    datacenter: config.datacenter,
+    version: VERSION,
+    wallMs: Math.max(0, Math.round(clock.wallMs())),
+    leader: leader?.address ?? '',
+    voterCount: configuration.voters.length,
+    isDiskFull: isFull,
+    ...back,
+  };
+}
+
+/**
+ * Dials back to the requesting server to test the reverse direction, and returns the cause of a
+ * failure. The cause is empty if the dial worked or this server does not know the requesting one.
+ */
+async function wayBack(
+  { router }: ServerParts,
+  prober: Prober,
+  { backNode, backDatacenter }: ConditionRequest,
+): Promise<Pick<ServerCondition, 'backCause' | 'backDetail'>> {
+  const known = router
+    .datacenters()
+    .filter(({ datacenter }) => datacenter === backDatacenter)
+    .flatMap(({ servers }) => servers)
+    .find(({ name }) => name === backNode || name === `${backNode}.${backDatacenter}`);
+  const failure = known && (await prober.dialBack(known));
+  return { backCause: failure?.cause ?? '', backDetail: failure?.detail ?? '' };
+}

@@ -1,0 +1,269 @@
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import type { ServerParts } from '../../../../cluster/server-half.js';
+import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
+import type { Asker } from '../../../../request/server-role.js';
+import { readValues } from '../../../../store/read-table.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { summaryServer } from '../../../data/summary/server/summary-server.js';
+import { roleOf } from '../../../global/federation/table.js';
+import { areaServer } from '../../../links/areas/server/area-server.js';
+import { areaTable } from '../../../links/areas/table.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type { Cause } from '../causes.js';
+import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
+import { ownGatewayCauses } from '../explain-own-gateways.js';
+import { explainService } from '../explain-service.js';
+import { explanationOf } from '../explanation.js';
+import type { ServerFinding } from '../findings.js';
+import type { Explanation, RelayRequest } from '../messages.js';
+import { leftServers, serverlessCauses } from './left-servers.js';
+import { NodeInquiry } from './node-inquiry.js';
+import type { Door, Prober } from './prober.js';
+import { RelayInquiry } from './relay-inquiry.js';
+import { probeRelayed } from './relayed-probe.js';
+import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
+import { lastAnswerText, serviceElsewhere } from './service-elsewhere.js';
+import { withFailover } from './service-failover.js';
+
+/** Finds out whether a name is a datacenter, a service or a node, and what is wrong with it. */
+export class Explainer {
+  readonly #server: ServerParts;
+  readonly #prober: Prober;
+  readonly #nodes: NodeInquiry;
+  readonly #relays: RelayInquiry;
+
+  constructor(server: ServerParts, prober: Prober) {
+    this.#server = server;
+    this.#prober = prober;
+    this.#nodes = new NodeInquiry(server, prober);
+    this.#relays = new RelayInquiry(server, (datacenter, asker) =>
+      this.#knownDatacenter(datacenter, asker),
+    );
+  }
+
+  /**
+   * Explains what is wrong with the object that has the name `asked`.
+   *
+   * @param asked a datacenter, a service or a node; empty: the datacenter of this server.
+   * @param asker the caller. Neighbouring datacenters are asked with its token. A caller in another
+   * datacenter learns nothing of the datacenters that are hidden from it.
+   */
+  async explain(asked: string, asker: Asker): Promise<Explanation> {
+    const { holder, context } = this.#server;
+    const name = asked === '' ? context.config.datacenter : asked;
+    const datacenter = name.toLowerCase();
+    const local = explainService(holder.state, name, asker.may);
+    const needsPrimary = [context.config.datacenter, GLOBAL_DATA_SERVICE].includes(datacenter);
+    const [service, node, place, ofPrimary, ofLeader] = await Promise.all([
+      local && withFailover(this.#server, name, asker, local),
+      this.#nodes.explain(name, asker),
+      this.#mayLearn(asker, datacenter) ? this.#knownOrMoved(datacenter, asker) : undefined,
+      needsPrimary ? this.#primaryCauses(asker) : [],
+      local === undefined ? [] : this.#leaderCauses(asker),
+    ]);
+    const found = { datacenter: place, service, node };
+    const kinds = Object.entries(found).filter(([, verdict]) => verdict !== undefined);
+    if (kinds.length === 0 && ofPrimary.length === 0) return await this.#notHere(name, asker);
+    const verdicts = kinds.flatMap(([, verdict]) => verdict ?? []);
+    // A datacenter serves its local data without the primary, so it still counts as working.
+    const primary = { isWorking: place !== undefined || ofPrimary.length === 0, causes: ofPrimary };
+    return explanationOf(
+      name,
+      kinds.map(([kind]) => kind),
+      [...verdicts, primary, { isWorking: true, causes: ofLeader }],
+    );
+  }
+
+  /** Explains to a neighbour why its calls are not relayed to a datacenter. */
+  explainRelay(request: RelayRequest, asker: Asker): Promise<Explanation> {
+    return this.#relays.answer(request, asker);
+  }
+
+  /** Explains a name that is neither a known datacenter, nor a service or node of this one. */
+  async #notHere(name: string, asker: Asker): Promise<Explanation> {
+    const [{ isDatacenter, ...verdict }, service] = await Promise.all([
+      this.#unknown(name, asker),
+      serviceElsewhere(this.#server, name, asker, (datacenter) =>
+        this.#anyDatacenter(datacenter, asker),
+      ),
+    ]);
+    const kinds = isDatacenter ? ['datacenter'] : [];
+    if (service === undefined) {
+      return explanationOf(name, kinds, [
+        verdict,
+        ...(isDatacenter ? [] : hiddenName(name, asker)),
+      ]);
+    }
+    return explanationOf(
+      name,
+      [...kinds, 'service'],
+      isDatacenter ? [verdict, service] : [service],
+    );
+  }
+
+  #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
+    return this.#server.use(reachServer).mayLearn(neighbour, datacenter);
+  }
+
+  /**
+   * Explains why this datacenter cannot send writes to the federation's primary. Returns an empty
+   * list if the primary works, or if this datacenter is the primary.
+   */
+  async #primaryCauses(asker: Asker): Promise<readonly Cause[]> {
+    const { holder, context } = this.#server;
+    const own = context.config.datacenter;
+    const primary = roleOf(holder.state).record?.primary ?? own;
+    if (primary === own) return [];
+    const verdict = await this.#anyDatacenter(primary, asker);
+    if (verdict.isWorking) return [];
+    if (!this.#mayLearn(asker, primary)) {
+      const evidence = [`an agent of ${own} tells more`];
+      return [{ cause: 'primary-unreachable', subject: 'another datacenter', evidence }];
+    }
+    const evidence = [`${own} is a secondary of ${primary}`];
+    return [...verdict.causes, { cause: 'primary-unreachable', subject: primary, evidence }];
+  }
+
+  /**
+   * Explains why this datacenter has no leader. DNS still finds its services then, but their health
+   * is not updated, and reads without `?stale` fail.
+   */
+  async #leaderCauses(asker: Asker): Promise<readonly Cause[]> {
+    const { consensus, context } = this.#server;
+    if (consensus.isLeaderKnown) return [];
+    return (await this.#datacenter(context.config.datacenter, [], asker)).causes;
+  }
+
+  async #anyDatacenter(datacenter: string, asker: Asker): Promise<Verdict> {
+    const known = await this.#knownOrMoved(datacenter, asker);
+    return known ?? (await this.#unknown(datacenter, asker));
+  }
+
+  /**
+   * Probes a known datacenter. If its servers have left, it may have moved behind a hub, so the
+   * neighbours are asked, too.
+   */
+  async #knownOrMoved(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
+    const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
+    const mayHaveMoved = !isListed && this.#leftOf(datacenter).length > 0;
+    const [verdict, relays] = await Promise.all([
+      this.#knownDatacenter(datacenter, asker),
+      mayHaveMoved ? this.#relays.ask({ datacenter, asked: [datacenter] }, asker) : undefined,
+    ]);
+    if (verdict === undefined || relays?.isConfirmed !== true) return verdict;
+    return { ...verdict, causes: [...verdict.causes, ...relays.causes] };
+  }
+
+  /**
+   * Probes a datacenter. Returns undefined if there is neither a link nor a route to it, and none
+   * of its servers is known to have left.
+   */
+  async #knownDatacenter(datacenter: string, asker: Asker): Promise<Verdict | undefined> {
+    const doors = this.#doorsTo(datacenter);
+    const isListed = this.#server.use(reachServer).datacenters().includes(datacenter);
+    const isKnown = isListed || doors.length > 0 || this.#leftOf(datacenter).length > 0;
+    return isKnown ? await this.#datacenter(datacenter, doors, asker) : undefined;
+  }
+
+  #leftOf(datacenter: string): readonly PoolMember[] {
+    return leftServers(this.#server).filter(({ tags }) => tags['dc'] === datacenter);
+  }
+
+  /** The network areas that lead to a datacenter, with the addresses to join there. */
+  #doorsTo(datacenter: string): readonly Door[] {
+    const { holder, use } = this.#server;
+    const { pools } = use(areaServer);
+    return readValues(holder.state, areaTable, ignoredWatches)
+      .value.filter(({ peerDatacenter }) => peerDatacenter === datacenter)
+      .map(({ id, retryJoin }) => ({ pool: pools.byId.get(id), addresses: retryJoin }));
+  }
+
+  async #datacenter(datacenter: string, doors: readonly Door[], { may }: Asker): Promise<Verdict> {
+    const way = this.#server
+      .use(reachServer)
+      .reach.ways.find((one) => one.datacenter === datacenter);
+    if (way !== undefined && way.path.length > 1)
+      return await probeRelayed(this.#server, datacenter, way.path);
+    const looked = await this.#prober.lookAt(datacenter, doors);
+    const findings = { ...looked, servers: looked.servers.map((one) => this.#withWords(one)) };
+    const verdict = explainDatacenter(findings);
+    const { context, holder } = this.#server;
+    if (datacenter === context.config.datacenter && context.config.wanGateways.length > 0) {
+      const causes = [...verdict.causes, ...ownGatewayCauses(holder.state, datacenter, may)];
+      return { ...verdict, causes };
+    }
+    if (findings.servers.length > 0) return verdict;
+    const more = serverlessCauses(datacenter, this.#leftOf(datacenter), findings.joins);
+    return { ...verdict, causes: [...more, ...verdict.causes] };
+  }
+
+  /**
+   * Sets `hasToldFullDisk` in the finding about an unresponsive server if that server has announced
+   * a full disk by gossip.
+   */
+  #withWords(finding: ServerFinding): ServerFinding {
+    const { lan, widePools } = this.#server;
+    const members = [lan, ...widePools()].flatMap((pool) => pool.member(finding.name) ?? []);
+    const isFull = members.some(({ tags }) => tags[DISK_TAG] === DISK_IS_FULL);
+    return isFull && finding.condition === undefined
+      ? { ...finding, hasToldFullDisk: true }
+      : finding;
+  }
+
+  /**
+   * Explains an unknown name: it may belong to a datacenter that cannot be joined, or to which
+   * there is no route.
+   */
+  async #unknown(
+    name: string,
+    asker: Asker,
+  ): Promise<Verdict & { readonly isDatacenter: boolean }> {
+    const datacenter = name.toLowerCase();
+    if (!this.#mayLearn(asker, datacenter)) {
+      // Probe nothing, so that a hidden datacenter looks like one that does not exist.
+      const evidence = [this.#reachedText(asker)];
+      const causes = [{ cause: 'unknown', subject: name, evidence }] as const;
+      return { isWorking: false, causes, isDatacenter: false };
+    }
+    const { holder, use } = this.#server;
+    const [findings, relays] = await Promise.all([
+      this.#prober.lookAt(datacenter),
+      this.#relays.ask({ datacenter, asked: [] }, asker),
+    ]);
+    const verdict = explainDatacenter(findings);
+    if (findings.servers.length > 0) return { ...verdict, isDatacenter: true };
+    const isMember = roleOf(holder.state).record?.members.includes(datacenter) === true;
+    const silenceMs = use(summaryServer).silenceMsOf(datacenter);
+    const isConfirmed = isMember || relays.isConfirmed;
+    const isDatacenter = isConfirmed || silenceMs !== undefined;
+    const causes = [...verdict.causes, ...relays.causes];
+    if (isConfirmed && relays.causes.length > 0) return { isWorking: false, causes, isDatacenter };
+    const evidence = [this.#reachedText(asker), ...relays.notes];
+    const cause: Cause =
+      silenceMs === undefined
+        ? { cause: isMember ? 'no-way' : 'unknown', subject: name, evidence }
+        : {
+            cause: 'route-lost',
+            subject: name,
+            evidence: [lastAnswerText(datacenter, silenceMs), ...evidence],
+          };
+    return { isWorking: false, causes: [...causes, cause], isDatacenter };
+  }
+
+  /** Lists the reachable datacenters that the caller may learn of. */
+  #reachedText(asker: Asker): string {
+    const { context, use } = this.#server;
+    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const shown = reached.filter((datacenter) => this.#mayLearn(asker, datacenter));
+    return `datacenters with a way from here: ${[context.config.datacenter, ...shown].join(', ')}`;
+  }
+}
+
+/** Says that a service or a node would be hidden from the caller, whether or not there is one. */
+function hiddenName(name: string, { may }: Asker): readonly Verdict[] {
+  const evidence = (['service', 'node'] as const)
+    .filter((resource) => !may({ resource, name, access: 'read' }))
+    .map((resource) => `the token lacks ${resource}:read for this name`);
+  if (evidence.length === 0) return [];
+  return [{ isWorking: false, causes: [{ cause: 'name-hidden', subject: name, evidence }] }];
+}

@@ -1,0 +1,80 @@
+import type { RouterServer } from '@konsul/federation-router';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { Asker } from '../../../../request/server-role.js';
+import { tableKey } from '../../../../store/byte-string.js';
+import { allOf } from '../../../../store/sifted.js';
+import { treeOf } from '../../../../store/state.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { checksOfNode } from '../../../data/catalog/checks.js';
+import { nodeTable } from '../../../data/catalog/table.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { causesOfServer, type Verdict } from '../explain-datacenter.js';
+import { explainNode } from '../explain-node.js';
+import { leftServers } from './left-servers.js';
+import type { Prober } from './prober.js';
+import { DISK_IS_FULL, DISK_TAG } from './self-watch.js';
+
+/** Examines a node of this datacenter, or a server of another one. */
+export class NodeInquiry {
+  readonly #server: ServerParts;
+  readonly #prober: Prober;
+
+  constructor(server: ServerParts, prober: Prober) {
+    this.#server = server;
+    this.#prober = prober;
+  }
+
+  /** Returns undefined if no node that the caller may learn of has this name. */
+  async explain(name: string, asker: Asker): Promise<Verdict | undefined> {
+    const { holder, lanMembers, router } = this.#server;
+    const { state } = holder;
+    const key = tableKey(name);
+    const member = lanMembers().find((one) => tableKey(one.name) === key);
+    const far = router
+      .datacenters()
+      .filter(({ datacenter }) => this.#mayLearn(asker, datacenter))
+      .flatMap(({ servers }) => servers)
+      .find((server) => tableKey(server.name) === key);
+    const known = treeOf(state, nodeTable).get(key);
+    const ownName = member?.name ?? known?.node;
+    if (ownName === undefined || !asker.may({ resource: 'node', name: ownName, access: 'read' }))
+      return far === undefined ? this.#leftServer(key, asker) : await this.#farServer(far);
+    const checks = allOf(checksOfNode(state, name, ignoredWatches).value);
+    return explainNode({
+      name: ownName,
+      status: member?.status,
+      isDiskFull: member?.tags[DISK_TAG] === DISK_IS_FULL,
+      failure: member && (await this.#touch(member)),
+      checks: checks.filter(({ serviceId }) => serviceId === ''),
+    });
+  }
+
+  /** Explains a server of another datacenter that has left. Returns undefined if there is none. */
+  #leftServer(key: string, asker: Asker): Verdict | undefined {
+    const left = leftServers(this.#server).find(
+      ({ name, tags }) => tableKey(name) === key && this.#mayLearn(asker, tags['dc'] ?? ''),
+    );
+    return left && explainNode({ name: left.name, status: 'left', isDiskFull: false, checks: [] });
+  }
+
+  async #farServer(server: RouterServer): Promise<Verdict> {
+    const finding = await this.#prober.look(server);
+    return { isWorking: finding.condition !== undefined, causes: causesOfServer(finding) };
+  }
+
+  /**
+   * Tests whether a member accepts connections: on its server port if it is a server, or on its
+   * gossip port if it is a client.
+   */
+  #touch({ endpoint, status, tags }: PoolMember): ReturnType<Prober['touch']> {
+    if (status === 'left') return Promise.resolve(undefined);
+    const port = decodeServerTags(tags)?.rpcPort ?? endpoint.port;
+    return this.#prober.touch({ host: endpoint.host, port });
+  }
+
+  #mayLearn({ neighbour }: Asker, datacenter: string): boolean {
+    return this.#server.use(reachServer).mayLearn(neighbour, datacenter);
+  }
+}

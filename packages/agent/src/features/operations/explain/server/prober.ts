@@ -1,0 +1,281 @@
+import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import type { FederationRouter, RouterServer } from '@konsul/federation-router';
+import type { ConnectionPool, Peer } from '@konsul/rpc';
+import { type Endpoint, formatEndpoint, parseEndpoint, timeoutSignal } from '@konsul/runtime';
+import type { Serf } from '@konsul/serf';
+import { answerWithin } from '../../../../cluster/answer-within.js';
+import { findingPool } from '../../../../cluster/finding-pool.js';
+import { withGatewayHint } from '../../../../cluster/gossip/join-reason.js';
+import type { PoolContext } from '../../../../cluster/gossip/pools.js';
+import { isJoinQuery, withoutSecrets } from '../../../../config/join-query.js';
+import { askServer } from '../../../../request/ask-server.js';
+import { statusCondition } from '../endpoints.js';
+import { isOfAddress } from '../explain-gateways.js';
+import type {
+  DatacenterFindings,
+  GatewayFinding,
+  JoinFinding,
+  LinkFailure,
+  ServerFinding,
+} from '../findings.js';
+import { linkFailure } from './link-cause.js';
+import { touch } from './touch.js';
+
+const DIAL_TIMEOUT_MS = 2000;
+/**
+ * The timeout of a dial-back. It is shorter than the normal dial timeout, because the server that
+ * requested the dial-back is waiting for the result.
+ */
+const DIAL_BACK_TIMEOUT_MS = 1500;
+const TOUCH_TIMEOUT_MS = 500;
+const ANSWER_TIMEOUT_MS = 2500;
+const JOIN_TIMEOUT_MS = 3000;
+/** The time limit for probing one server. */
+const LOOK_TIMEOUT_MS = 4500;
+/** The most servers and addresses of a datacenter that are tried. */
+const TRIED_COUNT_MAX = 9;
+
+/**
+ * Finds the cause when a server closes the connection right after TLS has begun. A server does
+ * this, without giving a reason, when it refuses our certificate.
+ */
+async function certificateFailure(
+  { cause, detail }: LinkFailure,
+  { config, clock }: ProberParts['context'],
+): Promise<LinkFailure> {
+  const { certFile } = config.tls.internalRpc;
+  if (!/hello/.test(detail)) return { cause, detail };
+  if (certFile === undefined) return { cause: 'certificate-refused', detail };
+  try {
+    const { validTo } = new X509Certificate(await readFile(certFile));
+    const isExpired = Date.parse(validTo) < clock.wallMs();
+    const end = `${detail}; ${certFile} is valid until ${validTo}`;
+    return { cause: isExpired ? 'own-certificate-expired' : 'certificate-refused', detail: end };
+  } catch {
+    return { cause: 'certificate-refused', detail };
+  }
+}
+
+/**
+ * A gossip pool and the addresses through which a datacenter can be joined. `pool` is undefined
+ * while the pool is not running yet.
+ */
+export interface Door {
+  readonly pool: Pick<Serf, 'join'> | undefined;
+  readonly addresses: readonly string[];
+}
+
+/** The parts of an agent that the prober uses to test other agents. */
+export interface ProberParts {
+  readonly context: Pick<PoolContext, 'config' | 'clock' | 'rng' | 'logger'>;
+  readonly connections: ConnectionPool;
+  readonly router: FederationRouter;
+  readonly lan: Serf;
+  readonly wan: Serf | undefined;
+  readonly usesTls: boolean;
+}
+
+/**
+ * Probes the servers of datacenters over new connections, since a pooled connection can hide a
+ * fault.
+ */
+export class Prober {
+  readonly #parts: ProberParts;
+
+  constructor(parts: ProberParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Probes a datacenter's known servers. If no other server is known, first tries to join through
+   * the configured addresses. Never rejects, and takes a few seconds at most.
+   *
+   * @param doors pools and addresses through which to join it, besides the configured addresses.
+   */
+  async lookAt(datacenter: string, doors: readonly Door[] = []): Promise<DatacenterFindings> {
+    const known = this.#serversOf(datacenter);
+    const others = known.filter(({ name }) => !this.#isSelf(name));
+    const joins = others.length === 0 ? await this.#tryJoins(datacenter, doors) : [];
+    // List the servers again: a successful join has added them.
+    const servers = others.length === 0 ? this.#serversOf(datacenter) : known;
+    const [findings, gateways] = await Promise.all([
+      Promise.all(servers.map((one) => this.look(one))),
+      this.#tryGateways(servers),
+    ]);
+    const isLost = findings.length > 0 && findings.every(({ failure }) => isOfAddress(failure));
+    const inside = isLost ? await this.#otherAddress(servers, doors) : undefined;
+    return { datacenter, joins, gateways, servers: [...findings, ...(inside ?? [])] };
+  }
+
+  /**
+   * Dials every server through each of its gateways separately, since a working gateway would
+   * otherwise hide a broken one.
+   */
+  #tryGateways(servers: readonly RouterServer[]): Promise<readonly GatewayFinding[]> {
+    const { connections } = this.#parts;
+    const tries = new Map<string, Promise<LinkFailure | undefined>[]>();
+    for (const server of servers) {
+      for (const gateway of connections.gateways.of(server.name).slice(0, TRIED_COUNT_MAX)) {
+        const peer = { ...this.#peerOf(server), gateways: [gateway] };
+        const tried = connections
+          .open(peer, 'rpc', { dialTimeoutMs: DIAL_TIMEOUT_MS })
+          .then(({ stream }) => void stream.destroy(), linkFailure);
+        const address = formatEndpoint(gateway);
+        tries.set(address, [...(tries.get(address) ?? []), tried]);
+      }
+    }
+    return Promise.all(
+      Array.from(tries, async ([address, all]) => ({ address, outcomes: await Promise.all(all) })),
+    );
+  }
+
+  /**
+   * Tries the configured addresses of a datacenter whose servers cannot be reached at their
+   * advertised addresses. A server behind a NAT often advertises its private address.
+   */
+  async #otherAddress(
+    servers: readonly RouterServer[],
+    doors: readonly Door[],
+  ): Promise<readonly ServerFinding[]> {
+    const { connections, usesTls, context } = this.#parts;
+    const { config } = context;
+    const [first] = servers;
+    if (first === undefined || first.datacenter === config.datacenter) return [];
+    const { datacenter, endpoint } = first;
+    const announced = new Set(servers.map((server) => server.endpoint.host));
+    const configured = [...config.startJoinWan, ...config.retryJoinWan];
+    const hosts = [...configured, ...doors.flatMap(({ addresses }) => addresses)]
+      .filter((address) => !isJoinQuery(address))
+      .flatMap((address) => parseEndpoint(address, 0)?.host ?? [])
+      .filter((host) => !announced.has(host))
+      .slice(0, TRIED_COUNT_MAX);
+    const tries = hosts.map(async (host): Promise<readonly ServerFinding[]> => {
+      const peer = { host, port: endpoint.port, datacenter, useTls: first.useTls ?? usesTls };
+      const limits = { dialTimeoutMs: DIAL_BACK_TIMEOUT_MS };
+      try {
+        const { stream, identity } = await connections.open(peer, 'rpc', limits);
+        stream.destroy();
+        const detail = `it announces ${[...announced].join(', ')}, and answers at ${host}`;
+        const name = `${identity.nodeName}.${datacenter}`;
+        return [{ name, address: host, failure: { cause: 'address-private', detail } }];
+      } catch {
+        return [];
+      }
+    });
+    return (await Promise.all(tries)).flat();
+  }
+
+  /**
+   * Dials a server that requested a dial-back.
+   * @returns why the connection failed; undefined: it succeeded.
+   */
+  dialBack(server: RouterServer): Promise<LinkFailure | undefined> {
+    return this.#dial(server, DIAL_BACK_TIMEOUT_MS);
+  }
+
+  /** Opens a new connection to a server and closes it again. @returns the reason if that fails. */
+  async #dial(server: RouterServer, dialTimeoutMs: number): Promise<LinkFailure | undefined> {
+    const { connections, context } = this.#parts;
+    try {
+      const { stream } = await connections.open(this.#peerOf(server), 'rpc', { dialTimeoutMs });
+      stream.destroy();
+      return undefined;
+    } catch (error) {
+      const failure = linkFailure(error);
+      if (failure.cause === 'interrupted' && this.#parts.usesTls)
+        return await certificateFailure(failure, context);
+      const isSilent = failure.cause === 'no-answer' && server.endpoint.name === undefined;
+      if (!isSilent || (await touch(server.endpoint, context, TOUCH_TIMEOUT_MS))) return failure;
+      return { cause: 'overloaded', detail: `${failure.detail}, though the port is open` };
+    }
+  }
+
+  /** Known servers of a datacenter, each once, although several areas may lead to it. */
+  #serversOf(datacenter: string): readonly RouterServer[] {
+    const places = this.#parts.router.datacenters().filter((one) => one.datacenter === datacenter);
+    const servers = places.flatMap((place) => place.servers);
+    const byAddress = new Map(servers.map((server) => [formatEndpoint(server.endpoint), server]));
+    return [...byAddress.values()].slice(0, TRIED_COUNT_MAX);
+  }
+
+  #isSelf(name: string): boolean {
+    const { nodeName, datacenter } = this.#parts.context.config;
+    return name === nodeName || name === `${nodeName}.${datacenter}`;
+  }
+
+  /** Tries the port of an agent. @returns the reason if nothing accepts a connection there. */
+  touch(endpoint: Endpoint): Promise<LinkFailure | undefined> {
+    return touch(endpoint, this.#parts.context, DIAL_TIMEOUT_MS);
+  }
+
+  /** Connects to a server and asks for its condition. */
+  async look(server: RouterServer): Promise<ServerFinding> {
+    const { context, connections } = this.#parts;
+    const { config, clock } = context;
+    const place = { name: server.name, address: formatEndpoint(server.endpoint) };
+    const failure = await this.#dial(server, DIAL_TIMEOUT_MS);
+    if (failure !== undefined) return { ...place, failure };
+    const peer = this.#peerOf(server);
+    const back = config.isServer
+      ? { backNode: config.nodeName, backDatacenter: config.datacenter }
+      : { backNode: '', backDatacenter: '' };
+    const ask = async (): Promise<ServerFinding> => {
+      const askedAtMs = clock.nowMs();
+      const question = { request: back, deadlineMs: ANSWER_TIMEOUT_MS };
+      const condition = await askServer(connections, peer, statusCondition, question);
+      const tookMs = clock.nowMs() - askedAtMs;
+      const aheadMs = condition.wallMs + tookMs / 2 - clock.wallMs();
+      return { ...place, condition, aheadMs };
+    };
+    try {
+      // If the call fails, renew the pooled connection and retry. The pool may still be backing off
+      // after an earlier failure, although the probe has just connected successfully.
+      return await answerWithin(LOOK_TIMEOUT_MS, clock, () =>
+        ask().catch(async (error) => {
+          if (linkFailure(error).cause === 'overloaded') throw error;
+          await connections.renew(peer);
+          return await ask();
+        }),
+      );
+    } catch (error) {
+      return { ...place, failure: linkFailure(error) };
+    }
+  }
+
+  #peerOf({ endpoint, datacenter, useTls }: RouterServer): Peer {
+    return { ...endpoint, datacenter, useTls: useTls ?? this.#parts.usesTls };
+  }
+
+  /**
+   * Tries to join through the configured addresses, as the agent's own retry loop does. Returns a
+   * finding for each address that failed.
+   */
+  async #tryJoins(datacenter: string, doors: readonly Door[]): Promise<readonly JoinFinding[]> {
+    const { context, lan, wan } = this.#parts;
+    const { config, clock } = context;
+    const isOwn = datacenter === config.datacenter;
+    const pool = isOwn ? lan : wan;
+    const addresses = isOwn
+      ? [...config.startJoin, ...config.retryJoin]
+      : [...config.startJoinWan, ...config.retryJoinWan];
+    const tries = [{ pool, addresses }, ...doors]
+      .flatMap((door) => [...new Set(door.addresses)].map((address) => [door, address] as const))
+      .slice(0, TRIED_COUNT_MAX);
+    const joins = tries.map(async ([door, address]) => {
+      const through = door.pool;
+      try {
+        const finding =
+          through && findingPool(through, context, timeoutSignal(clock, JOIN_TIMEOUT_MS));
+        await answerWithin(JOIN_TIMEOUT_MS, clock, async () => finding?.join([address]));
+        return [];
+      } catch (error) {
+        const failure = linkFailure(error);
+        const mayBeGateway = doors.includes(door) && isOfAddress(failure) && !isJoinQuery(address);
+        const detail = mayBeGateway ? withGatewayHint(failure.detail, address) : failure.detail;
+        return [{ address: withoutSecrets(address), ...failure, detail }];
+      }
+    });
+    return (await Promise.all(joins)).flat();
+  }
+}

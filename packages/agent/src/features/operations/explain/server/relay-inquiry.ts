@@ -1,0 +1,134 @@
+import { timeoutSignal } from '@konsul/runtime';
+import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { Asker } from '../../../../request/server-role.js';
+import { readValues } from '../../../../store/read-table.js';
+import { ignoredWatches } from '../../../../store/watch-set.js';
+import { roleOf } from '../../../global/federation/table.js';
+import { type Area, areaTable } from '../../../links/areas/table.js';
+import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { type Cause, isCauseName } from '../causes.js';
+import { explainRelay } from '../endpoints.js';
+import type { Verdict } from '../explain-datacenter.js';
+import { type RelayFinding, relayCauses } from '../explain-relays.js';
+import { explanationOf } from '../explanation.js';
+import type { Explanation, RelayRequest, SentCause } from '../messages.js';
+import { linkFailure } from './link-cause.js';
+
+/** The longest wait for a neighbour, which probes the datacenter before it answers. */
+const NEIGHBOUR_TIMEOUT_MS = 6000;
+
+/** The causes that the neighbours gave, and a note for each one that could not be asked. */
+export interface RelayOutcome {
+  readonly causes: readonly Cause[];
+  readonly notes: readonly string[];
+  /** Whether a neighbour knows a datacenter of that name. */
+  readonly isConfirmed: boolean;
+}
+
+/**
+ * Probes a datacenter. Resolves to undefined if there is neither a link nor a route to it from
+ * here.
+ */
+type Probe = (datacenter: string, asker: Asker) => Promise<Verdict | undefined>;
+
+/**
+ * Asks the neighbouring datacenters (the peers of the network areas) why they do not relay calls to
+ * a datacenter. Also answers that question when a neighbour asks.
+ */
+export class RelayInquiry {
+  readonly #server: ServerParts;
+  readonly #probe: Probe;
+
+  constructor(server: ServerParts, probe: Probe) {
+    this.#server = server;
+    this.#probe = probe;
+  }
+
+  /** Finds out why no neighbour offers a route to a datacenter. */
+  async ask({ datacenter, asked }: RelayRequest, asker: Asker): Promise<RelayOutcome> {
+    const { context, gateway, use } = this.#server;
+    const peers = this.#areas().map(({ peerDatacenter }) => peerDatacenter);
+    const neighbours = peers.filter((peer) => !asked.includes(peer));
+    const request = { datacenter, asked: [...asked, context.config.datacenter, ...neighbours] };
+    const reached = use(reachServer).reach.ways.map((way) => way.datacenter);
+    const notes: string[] = [];
+    let isConfirmed = false;
+    const findings = neighbours.map(async (neighbour): Promise<RelayFinding> => {
+      const isVisible = use(reachServer).mayLearn(asker.neighbour, neighbour);
+      if (!reached.includes(neighbour)) {
+        const verdict = isVisible ? await this.#probe(neighbour, asker) : undefined;
+        // A new link can carry calls before it is listed as reachable, which needs an answered
+        // heartbeat. So the neighbour counts as down only if the probe fails, too.
+        if (verdict?.isWorking !== true) {
+          return { neighbour, state: 'down', causes: verdict?.causes ?? [] };
+        }
+      }
+      const signal = timeoutSignal(context.clock, NEIGHBOUR_TIMEOUT_MS);
+      try {
+        const options = { datacenter: neighbour, token: asker.token, signal };
+        const { kinds, causes } = await gateway().serve(explainRelay, request, options);
+        isConfirmed ||= kinds.includes('datacenter');
+        // If this neighbour is hidden from the caller, leave out its refusal to relay, which would
+        // reveal it. Its other causes are shown, since it is then part of the caller's route.
+        const shown = causes.filter(({ cause }) => isVisible || cause !== 'relay-denied');
+        return { neighbour, state: 'answered', causes: shown.map(receivedCause) };
+      } catch (error) {
+        if (isVisible) notes.push(`${neighbour} could not be asked: ${linkFailure(error).detail}`);
+        return { neighbour, state: 'answered', causes: [] };
+      }
+    });
+    const found = await Promise.all(findings);
+    return { causes: relayCauses(datacenter, found), notes, isConfirmed };
+  }
+
+  /** Tells a neighbour why its calls to a datacenter do not pass through this one. */
+  async answer(request: RelayRequest, asker: Asker): Promise<Explanation> {
+    const { datacenter } = request;
+    const { neighbour } = asker;
+    const reply = (causes: readonly Cause[], isKnown = causes.length > 0): Explanation =>
+      explanationOf(datacenter, isKnown ? ['datacenter'] : [], [{ isWorking: false, causes }]);
+    if (neighbour === undefined) return reply([]);
+    if (!this.#server.use(reachServer).reach.mayRelay(neighbour, datacenter)) {
+      return reply(this.#denial(neighbour, datacenter));
+    }
+    const verdict = await this.#probe(datacenter, asker);
+    if (verdict !== undefined) return reply(verdict.isWorking ? [] : verdict.causes);
+    const { causes, isConfirmed } = await this.ask(request, asker);
+    return reply(causes, isConfirmed);
+  }
+
+  /**
+   * Returns the cause `relay-denied`, or nothing if the neighbour must not learn of it. That cause
+   * reveals that the target datacenter exists, which a hub hides from unrelated neighbours. So it
+   * is returned only in two cases: the neighbour and the target both belong to the federation, or
+   * the neighbour's relay list has a name that is unknown here and thus probably mistyped.
+   */
+  #denial(neighbour: string, datacenter: string): readonly Cause[] {
+    const { holder, use } = this.#server;
+    const areas = this.#areas();
+    const known = [...use(reachServer).datacenters(), ...areas.map((one) => one.peerDatacenter)];
+    const { relayTo = [] } = areas.find((one) => one.peerDatacenter === neighbour) ?? {};
+    const mistyped = relayTo.filter((name) => !known.includes(name));
+    const members = roleOf(holder.state).record?.members ?? [];
+    const areMembers = members.includes(neighbour) && members.includes(datacenter);
+    if (!known.includes(datacenter) || (!areMembers && mistyped.length === 0)) return [];
+    const setting = relayTo.length === 0 ? 'no -relay-to' : `-relay-to=${relayTo.join(',')}`;
+    const evidence = [
+      `the area with ${neighbour} has ${setting}`,
+      ...mistyped.map((name) => `no datacenter ${name} is known`),
+      `to relay: konsul operator area update -peer-datacenter=${neighbour} -relay-to=${[...relayTo, datacenter].join(',')}`,
+    ];
+    return [{ cause: 'relay-denied', subject: datacenter, evidence }];
+  }
+
+  #areas(): readonly Area[] {
+    return readValues(this.#server.holder.state, areaTable, ignoredWatches).value;
+  }
+}
+
+/** A newer release may send a cause that is unknown here; its text is kept as evidence. */
+function receivedCause({ cause, subject, text, evidence }: SentCause): Cause {
+  return isCauseName(cause)
+    ? { cause, subject, evidence }
+    : { cause: 'no-way', subject, evidence: [text, ...evidence] };
+}

@@ -1,0 +1,9 @@
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { keyringOperate } from '../endpoints.js';
+import { operateKeyring } from './operate-keyring.js';
+
+/** Lists and changes the keys of all gossip pools that this server reaches. */
+export function keyringServer({ context, lan, segments, wan }: ServerParts): ServerHalf {
+  const pools = { datacenter: context.config.datacenter, lan, segments, wan };
+  return { answers: [bind(keyringOperate, (request) => operateKeyring(pools, request))] };
+}

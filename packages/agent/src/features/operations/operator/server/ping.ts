@@ -1,0 +1,73 @@
+import type { RouterServer } from '@konsul/federation-router';
+import type { ConnectionPool, Peer } from '@konsul/rpc';
+import type { Clock } from '@konsul/runtime';
+import { askServer } from '../../../../request/ask-server.js';
+import { isCertificateRefused } from '../../../../request/call-verdict.js';
+import { statusPeers, statusPing } from '../endpoints.js';
+import type { PingAnswer } from '../messages.js';
+
+const PING_TIMEOUT_MS = 10_000;
+
+const PEERS_TIMEOUT_MS = 5000;
+
+/**
+ * The longest round trip of a ping from which the clock skew is still estimated. After a longer
+ * one, it is too uncertain when the server read its clock.
+ */
+const CLOCK_ANSWER_MS_MAX = 2000;
+
+interface PingOptions {
+  readonly usesTls: boolean;
+}
+
+function ping(
+  connections: ConnectionPool,
+  { endpoint, datacenter, useTls }: RouterServer,
+  { usesTls }: PingOptions,
+): Promise<PingAnswer> {
+  const peer = { ...endpoint, datacenter, useTls: useTls ?? usesTls };
+  return askServer(connections, peer, statusPing, { request: {}, deadlineMs: PING_TIMEOUT_MS });
+}
+
+/**
+ * How far a server's clock is ahead of this machine's; undefined if the server does not send its
+ * time or answers too slowly. Rejects if the server does not answer.
+ */
+export async function askAheadMs(
+  connections: ConnectionPool,
+  server: RouterServer,
+  { usesTls, clock }: PingOptions & { readonly clock: Clock },
+): Promise<number | undefined> {
+  const startedMs = clock.nowMs();
+  const told = await ping(connections, server, { usesTls });
+  const tookMs = clock.nowMs() - startedMs;
+  // Give no estimate if the server sent no time, as older releases do, or if it answered too
+  // slowly.
+  if (told.wallMs === 0 || tookMs > CLOCK_ANSWER_MS_MAX) return undefined;
+  return told.wallMs + tookMs / 2 - clock.wallMs();
+}
+
+/**
+ * Checks that a server is alive. A server that refuses this agent's certificate counts as alive.
+ * Rejects if the server does not answer.
+ */
+export async function pingServer(
+  connections: ConnectionPool,
+  server: RouterServer,
+  options: PingOptions,
+): Promise<boolean> {
+  try {
+    await ping(connections, server, options);
+  } catch (error) {
+    // A server that refuses this agent's certificate is alive; the next real call reports the
+    // refusal.
+    if (!isCertificateRefused(error)) throw error;
+  }
+  return true;
+}
+
+/** The number of members of a server's Raft group. Rejects if the server does not answer. */
+export async function countPeers(connections: ConnectionPool, peer: Peer): Promise<number> {
+  const question = { request: {}, deadlineMs: PEERS_TIMEOUT_MS };
+  return (await askServer(connections, peer, statusPeers, question)).length;
+}

@@ -1,0 +1,62 @@
+import type { Configuration, ServerAddress } from '@konsul/raft';
+import { withoutFormerNames } from '../../../../cluster/gossip/former-names.js';
+import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
+import type { RecoveryPlan, RecoveryServer } from '../recovery.js';
+
+/**
+ * The facts from which a server decides whether it may continue as the only voter after the quorum
+ * was lost.
+ */
+export interface RecoverySituation {
+  readonly id: string;
+  readonly configuration: Configuration;
+  readonly leader: ServerAddress | undefined;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly members: readonly PoolMember[];
+  /** Whether the log is on disk, and survives the end of the process. */
+  readonly isOnDisk: boolean;
+}
+
+/**
+ * Decides whether a server may continue as the only voter, and describes the consequences. Only a
+ * lost quorum justifies this, because every other problem can be solved without losing data.
+ */
+export function planRecovery(situation: RecoverySituation): RecoveryPlan {
+  const { id: ownId, configuration, members, lastIndex, commitIndex } = situation;
+  const byId = new Map(
+    withoutFormerNames(members).map((member) => [decodeServerTags(member.tags)?.id, member]),
+  );
+  const servers = configuration.voters.map(({ id, address }): RecoveryServer => {
+    const member = byId.get(id);
+    const isAlive = id === ownId || member?.status === 'alive';
+    return { id, address, node: member?.name ?? '(unknown)', isAlive };
+  });
+  const others = servers
+    .filter(({ id }) => id !== ownId)
+    .sort((one, other) => (one.address < other.address ? -1 : 1));
+  return {
+    lastIndex,
+    uncertainCount: Math.max(0, lastIndex - commitIndex),
+    lost: others.filter(({ isAlive }) => !isAlive),
+    alive: others.filter(({ isAlive }) => isAlive),
+    refusal: refusalOf(situation, servers),
+  };
+}
+
+function refusalOf(
+  { id: ownId, leader, isOnDisk }: RecoverySituation,
+  voters: readonly RecoveryServer[],
+): string {
+  const aliveCount = voters.filter(({ isAlive }) => isAlive).length;
+  if (leader !== undefined) {
+    return 'there is a leader: dead servers are removed with "operator raft remove-peer"';
+  }
+  if (!voters.some(({ id }) => id === ownId)) return 'this server has no vote: ask one that had';
+  if (aliveCount * 2 > voters.length) {
+    const listed = `gossip lists ${aliveCount} of ${voters.length} voters as alive, which is enough for an election`;
+    return `${listed}. A server that has just died is still listed for some seconds: then try again`;
+  }
+  return isOnDisk ? '' : 'this server keeps nothing on disk to go on from';
+}

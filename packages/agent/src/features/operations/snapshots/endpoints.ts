@@ -1,0 +1,97 @@
+import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import { demandGlobally } from '../../../request/access-rule.js';
+import type { ServerEndpoint } from '../../../request/endpoint.js';
+import type { Codec } from '../../../store/codec.js';
+import { count, listCodec, messageCodec, nested, text } from '../../../store/message.js';
+import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
+
+/**
+ * Maximum size of an image (a backup of the state) that can be restored. It is limited because
+ * every server holds the image in memory until its last part has arrived.
+ */
+export const IMAGE_BYTES_MAX: number = 1024 * 1024 * 1024;
+
+/** A part of an image. The first part also names the cluster that the image comes from. */
+export interface ImagePiece {
+  readonly datacenter: string;
+  readonly clusterId: string;
+  readonly index: number;
+  readonly term: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Codec of {@link ImagePiece}s, which are sent in as many messages as necessary. */
+export const imagePiecesCodec: Codec<readonly ImagePiece[]> = listCodec(
+  messageCodec({
+    datacenter: text(1),
+    clusterId: text(2),
+    index: count(3),
+    term: count(4),
+    bytes: nested(5, ownBytesCodec),
+  }),
+);
+
+/** A part of an image that is sent to the leader, which joins the parts. */
+export interface RestorePiece {
+  /** A random id that all parts of one image share. */
+  readonly id: string;
+  /** The position of this part in the image, in bytes. */
+  readonly offset: number;
+  /** Size of the whole image. Once this many bytes have arrived, the image replaces the state. */
+  readonly sizeBytes: number;
+  /** The index at which the image was saved; 0 from an agent that does not send it. */
+  readonly index: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Codec of {@link RestorePiece}. */
+export const restorePieceCodec: Codec<RestorePiece> = messageCodec({
+  id: text(1),
+  offset: count(2),
+  sizeBytes: count(3),
+  bytes: nested(4, ownBytesCodec),
+  index: count(5),
+});
+
+/**
+ * The state contains all tokens, including those that are valid in all datacenters. So saving or
+ * restoring it needs the right to manage access control everywhere.
+ */
+const everything = demandGlobally(() => [{ resource: 'acl', name: '', access: 'write' }]);
+
+/**
+ * Saves an image of the replicated state. With `?stale`, a server that is not the leader may
+ * answer, too.
+ */
+export const snapshotSave: ServerEndpoint<NoRequest, readonly ImagePiece[]> = {
+  name: 'Snapshot.Save',
+  kind: 'server',
+  rule: everything,
+  request: noRequestCodec,
+  response: imagePiecesCodec,
+  isLeaderOnly: true,
+  standsIn: 'stale',
+  isRepeatable: true,
+};
+
+/** Checks whether the caller may restore an image, before the caller sends it. */
+export const snapshotCheck: ServerEndpoint<NoRequest, NoRequest> = {
+  name: 'Snapshot.Check',
+  kind: 'server',
+  rule: everything,
+  request: noRequestCodec,
+  response: noRequestCodec,
+  isLeaderOnly: true,
+  isRepeatable: true,
+};
+
+/** Receives a part of an image. The last part replaces the replicated state. */
+export const snapshotRestore: ServerEndpoint<RestorePiece, NoRequest> = {
+  name: 'Snapshot.Restore',
+  kind: 'server',
+  rule: everything,
+  request: restorePieceCodec,
+  response: noRequestCodec,
+  isLeaderOnly: true,
+  isRepeatable: false,
+};

@@ -1,0 +1,111 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, done } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { Route } from '../../../kit/http/route.js';
+import { hasTrailer } from '../../../store/snapshot-contents.js';
+import { decidedDatacenter } from '../../decided-datacenter.js';
+import type { RouteContext } from '../../route-context.js';
+import { ArchiveError, type Image, openImage, packImage } from './archive.js';
+import { snapshotCheck, snapshotRestore, snapshotSave } from './endpoints.js';
+
+/** Maximum size of an archive that is accepted. */
+const ARCHIVE_BYTES_MAX = 1024 * 1024 * 1024;
+/** Size of the parts that are sent to the leader, well below the limit of a message. */
+const PIECE_BYTES = 4 * 1024 * 1024;
+
+/** Routes for backups of everything that is replicated. */
+export function snapshotRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/snapshot',
+      summary:
+        'GET returns the replicated state of the datacenter as an archive; PUT replaces the state by such an archive.',
+      methods: {
+        GET: (request) => save(context, request),
+        PUT: (request) => restore(context, request),
+      },
+      rights: { PUT: ['acl:write'] },
+    },
+    {
+      path: '/v1/snapshot/check',
+      summary: 'Checks whether the caller may restore a snapshot. Changes nothing.',
+      methods: { GET: (request) => check(context, request) },
+    },
+  ];
+}
+
+async function save(
+  { gateway, clock, turns }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
+  const pieces = await gateway.serve(snapshotSave, {}, request.serveOptions);
+  const last = pieces.at(-1);
+  // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
+  if (last === undefined || !hasTrailer(last.bytes)) {
+    throw new HttpError(500, 'the server sent a state that is cut off; upgrade the servers');
+  }
+  const { datacenter, clusterId, index, term } = last;
+  const madeAt = new Date(clock.wallMs()).toISOString();
+  const state = pieces.map(({ bytes }) => bytes);
+  const origin = { datacenter, clusterId, index, term, madeAt };
+  return {
+    type: 'bytes',
+    bytes: await turns.offload(() => packImage({ origin, state })),
+    contentType: 'application/x-gzip',
+    headers: { 'X-Consul-Index': String(index) },
+  };
+}
+
+async function restore(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const { gateway, rng } = context;
+  await requireRight(context, request);
+  const archive = await request.bytes({
+    bytesMax: ARCHIVE_BYTES_MAX,
+    advice: 'Larger states are restored from the files of a server.',
+  });
+  const { origin, state } = await openOrRefuse(context, archive);
+  const index = Number.isSafeInteger(origin.index) ? Math.max(0, origin.index) : 0;
+  const id = [0, 1, 2, 3].map(() => rng.uint32().toString(16)).join('');
+  for (let offset = 0; offset === 0 || offset < state.length; offset += PIECE_BYTES) {
+    const bytes = state.subarray(offset, offset + PIECE_BYTES);
+    const piece = { id, offset, sizeBytes: state.length, index, bytes };
+    await gateway.serve(snapshotRestore, piece, request.options);
+  }
+  return done();
+}
+
+/**
+ * Checks the caller's right before the body is read, although the servers check it again. Otherwise
+ * an unauthorised caller could make this agent buffer a gigabyte.
+ */
+async function requireRight(context: RouteContext, request: ApiRequest): Promise<void> {
+  const askServers = (): Promise<unknown> =>
+    context.gateway.serve(snapshotCheck, {}, request.options);
+  const isElsewhere = (await decidedDatacenter(context, request)) !== context.config.datacenter;
+  if (isElsewhere) return void (await askServers());
+  try {
+    await request.demand({ resource: 'acl', name: '', access: 'write' });
+  } catch (refusal) {
+    // Only the servers know the token that may restore a datacenter which has no tokens yet.
+    await askServers().catch(() => Promise.reject(refusal));
+  }
+}
+
+/**
+ * Checks the caller's right. @throws if the caller may not restore a snapshot in the datacenter
+ * that the request names.
+ */
+async function check(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  await decidedDatacenter(context, request);
+  await context.gateway.serve(snapshotCheck, {}, request.options);
+  return done();
+}
+
+async function openOrRefuse({ turns }: RouteContext, archive: Uint8Array): Promise<Image> {
+  try {
+    return await turns.offload(() => openImage(archive));
+  } catch (error) {
+    if (error instanceof ArchiveError) throw new HttpError(500, error.message);
+    throw error;
+  }
+}

@@ -1,0 +1,68 @@
+import { emptyRoleState } from '@konsul/replicator/core';
+import { tableKey } from '../../../../store/byte-string.js';
+import { type State, treeOf } from '../../../../store/state.js';
+import type { StateTransaction } from '../../../../store/state-transaction.js';
+import { nodeTable } from '../../../data/catalog/table.js';
+import { federationRoleTable, otherPrimary, roleOf } from '../../../global/federation/table.js';
+import { type Area, areaTable } from '../../../links/areas/table.js';
+
+/**
+ * Moves the nodes of a backup from another datacenter into this one. DNS builds the names of nodes
+ * from their datacenter. Yields after each node, so that the caller can pause.
+ */
+export function* moveNodes(
+  transaction: StateTransaction,
+  backup: State,
+  datacenter: string,
+): Generator<undefined> {
+  for (const { value: node } of treeOf(backup, nodeTable).entries()) {
+    if (node.datacenter !== '' && node.datacenter.toLowerCase() !== datacenter) {
+      transaction.table(nodeTable).put({ ...node, datacenter });
+    }
+    yield;
+  }
+}
+
+/**
+ * Keeps the running areas connected, since the restore and the global data may come over them. An
+ * area that the backup has, too, gets the backup's relay list. It keeps its id, under which its
+ * pool runs and its members are remembered.
+ */
+export function keepAreas(
+  transaction: StateTransaction,
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+): void {
+  const areas = transaction.table(areaTable);
+  const savedWith = (peer: string): Area | undefined =>
+    treeOf(backup, areaTable, 'peer').get(tableKey(peer));
+  const withItself = savedWith(datacenter);
+  if (withItself !== undefined) areas.delete(tableKey(withItself.id));
+  for (const { value: area } of treeOf(running, areaTable).entries()) {
+    const saved = savedWith(area.peerDatacenter);
+    if (saved?.id === area.id) continue;
+    if (saved !== undefined) areas.delete(tableKey(saved.id));
+    areas.put({
+      ...area,
+      retryJoin: area.retryJoin.length > 0 ? area.retryJoin : (saved?.retryJoin ?? []),
+      ...(saved?.relayTo === undefined ? {} : { relayTo: saved.relayTo }),
+    });
+  }
+}
+
+/**
+ * Drops the history of runs from another federation's backup at a secondary, as a join does. The
+ * primary would take these runs for writes that it has lost, and merge them. Without them, the
+ * secondary copies the primary's data and sets the backup's items aside. A primary keeps the runs,
+ * since its restore is the way to move global data into a new federation.
+ */
+export function dropForeignRuns(
+  transaction: StateTransaction,
+  { backup, running }: { readonly backup: State; readonly running: State },
+  datacenter: string,
+): void {
+  if (otherPrimary(running, datacenter) === undefined) return;
+  const { record, removal, revision } = roleOf(backup);
+  if (record === undefined || record.id === roleOf(running).record?.id) return;
+  transaction.table(federationRoleTable).put({ ...emptyRoleState, record, removal, revision });
+}

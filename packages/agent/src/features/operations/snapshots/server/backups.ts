@@ -1,0 +1,204 @@
+import {
+  type Clock,
+  type Disk,
+  type Logger,
+  type Metrics,
+  type Rng,
+  writeFileAtomically,
+} from '@konsul/runtime';
+import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
+import type { BackupSettings } from '../../../../config/server-settings.js';
+import type { Turns } from '../../../../request/turns.js';
+import type { TtlReport } from '../../agent/local-agent.js';
+import { type ImageOrigin, openImage, packImage } from '../archive.js';
+import {
+  type BackupOwner,
+  backupName,
+  backupStatus,
+  backupsAmong,
+  isBackupDue,
+  obsoleteBackups,
+  unfinishedBackups,
+} from './backup-rule.js';
+
+/** Maximum time between two checks of the newest backup's age. */
+const LOOK_INTERVAL_MS_MAX = 60_000;
+const LOOKS_PER_INTERVAL = 4;
+
+/** A replicated state and its origin. */
+export interface BackupContent {
+  readonly origin: Omit<ImageOrigin, 'madeAt'>;
+  readonly data: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+}
+
+/**
+ * The error for a backup that is skipped because no leader is known. That is usually temporary, so
+ * it counts as a fault only once the newest backup is too old.
+ */
+class NoLeaderError extends Error {}
+
+/** The state to back up, and the test of a finished backup. */
+export interface BackupSource {
+  /**
+   * Returns the current state; undefined if no leader is known, since the state may then be
+   * outdated.
+   */
+  readonly take: () => BackupContent | undefined;
+  /** Restores a backup in memory as a test, and drops the result. Rejects if that fails. */
+  readonly rehearse: (data: AsyncIterable<Uint8Array>) => Promise<void>;
+}
+
+export interface BackupsOptions {
+  readonly settings: Omit<BackupSettings, 'directory'> & { readonly directory: string };
+  readonly owner: BackupOwner;
+  readonly source: BackupSource;
+  /** Reports the status of the backups as a health check. */
+  readonly report: (report: TtlReport) => Promise<void>;
+  readonly disk: Disk;
+  readonly turns: Pick<Turns, 'offload'>;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+/**
+ * Makes backups from a server's own copy of the state. Each backup is read back from the disk and
+ * restored in memory as a test. Older backups are deleted only after the new one has passed that
+ * test.
+ */
+export class Backups {
+  readonly #options: BackupsOptions;
+  readonly #repeater: Repeater;
+  #hasLooked = false;
+  /**
+   * When the newest good backup was made. A backup is good if it passed the test restore in memory.
+   */
+  #newestAtMs: number | undefined;
+  #failure = '';
+
+  constructor(options: BackupsOptions) {
+    this.#options = options;
+    const { clock, rng, settings } = options;
+    this.#repeater = createRepeater({
+      intervalMs: Math.min(LOOK_INTERVAL_MS_MAX, settings.intervalMs / LOOKS_PER_INTERVAL),
+      clock,
+      rng,
+      task: () => this.#look(),
+      onError: (error) => this.#failed(error),
+    });
+  }
+
+  start(): void {
+    this.#repeater.trigger();
+  }
+
+  stop(): void {
+    this.#repeater.stop();
+  }
+
+  async #look(): Promise<void> {
+    const { clock, settings } = this.#options;
+    if (!this.#hasLooked) await this.#findNewest();
+    const nowMs = clock.wallMs();
+    if (isBackupDue(this.#newestAtMs, { nowMs, intervalMs: settings.intervalMs })) {
+      await this.#make(nowMs);
+    }
+    await this.#tell();
+  }
+
+  /**
+   * Removes unfinished backup files, and finds the newest restorable backup among those that were
+   * made before this server started.
+   */
+  async #findNewest(): Promise<void> {
+    const { disk, settings, owner, clock, logger, metrics } = this.#options;
+    await disk.makeDirectory(settings.directory);
+    const names = await disk.list(settings.directory);
+    for (const name of unfinishedBackups(names, owner)) {
+      await disk.remove(`${settings.directory}/${name}`);
+    }
+    for (const { name, madeAtMs } of backupsAmong(names, owner)) {
+      if (madeAtMs > clock.wallMs()) continue;
+      try {
+        await this.#rehearse(name);
+        this.#newestAtMs = madeAtMs;
+        break;
+      } catch (error) {
+        metrics.increment('backup.failures');
+        logger.error('a backup cannot be restored', { file: name, error });
+      }
+    }
+    this.#hasLooked = true;
+  }
+
+  async #make(nowMs: number): Promise<void> {
+    const { disk, settings, owner, source, logger } = this.#options;
+    const { directory, retainCount } = settings;
+    const content = source.take();
+    if (content === undefined) throw new NoLeaderError('no leader is known');
+    const { origin, data } = content;
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of data) chunks.push(chunk);
+    const madeAt = new Date(nowMs).toISOString();
+    const image = { origin: { ...origin, madeAt }, state: chunks };
+    const archive = await this.#options.turns.offload(() => packImage(image));
+    const name = backupName(owner, nowMs);
+    await disk.makeDirectory(directory);
+    await writeFileAtomically(disk, directory, name, archive, { isSecret: true });
+    try {
+      await this.#rehearse(name);
+    } catch (error) {
+      // Remove a file that cannot be restored, so that nobody relies on it.
+      await disk.remove(`${directory}/${name}`);
+      throw error;
+    }
+    this.#newestAtMs = nowMs;
+    this.#failure = '';
+    const files = backupsAmong(await disk.list(directory), owner);
+    for (const old of obsoleteBackups(files, { good: name, retainCount })) {
+      await disk.remove(`${directory}/${old.name}`);
+    }
+    const { index } = origin;
+    logger.info('backup made and restored in memory', { file: name, index, bytes: archive.length });
+  }
+
+  async #rehearse(name: string): Promise<void> {
+    const { disk, settings, source } = this.#options;
+    const archive = await disk.readFile(`${settings.directory}/${name}`);
+    const { state } = await this.#options.turns.offload(() => openImage(archive));
+    await source.rehearse(only(state));
+  }
+
+  #failed(error: unknown): void {
+    const { logger, metrics } = this.#options;
+    this.#failure = error instanceof Error ? error.message : String(error);
+    if (!(error instanceof NoLeaderError)) {
+      metrics.increment('backup.failures');
+      logger.error('no backup could be made', { error });
+    }
+    this.#tell().catch((cause: unknown) => {
+      logger.warn('how the backups are cannot be told', { error: cause });
+    });
+  }
+
+  async #tell(): Promise<void> {
+    const { clock, settings, metrics, report } = this.#options;
+    const nowMs = clock.wallMs();
+    const newestAtMs = this.#newestAtMs;
+    if (newestAtMs !== undefined) {
+      metrics.gauge('backup.age_seconds', Math.max(0, nowMs - newestAtMs) / 1000);
+    }
+    const newest =
+      newestAtMs === undefined
+        ? 'There is no good backup.'
+        : `The newest good backup is of ${new Date(newestAtMs).toISOString()}.`;
+    const failure = this.#failure === '' ? '' : ` The last attempt failed: ${this.#failure}`;
+    const status = backupStatus(newestAtMs, { nowMs, intervalMs: settings.intervalMs });
+    await report({ status, output: newest + failure });
+  }
+}
+
+async function* only(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  yield bytes;
+}

@@ -1,0 +1,36 @@
+import { drawId } from '@konsul/replicator/core';
+import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { RequestError } from '../../../../request/request-error.js';
+import { type ImagePiece, snapshotCheck, snapshotRestore, snapshotSave } from '../endpoints.js';
+import { StateImages } from './state-images.js';
+
+/** Creates images of the whole replicated state, and restores them. */
+export function snapshotServer(server: ServerParts): ServerHalf {
+  const { context, group, holder, clusterId, objectionToFormat } = server;
+  const images = new StateImages({
+    datacenter: context.config.datacenter,
+    clusterId,
+    objectionToFormat,
+    schema: group.replicated.schema,
+    raft: group.raft,
+    holder,
+    turns: context.turns,
+    clock: context.clock,
+    logger: context.logger,
+    drawId: () => drawId(context.rng),
+  });
+  return {
+    answers: [
+      // The cast is safe: the server streams the iterable in parts, and the caller receives the
+      // list that the endpoint's type describes.
+      bind(snapshotSave, () => images.save() as unknown as readonly ImagePiece[]),
+      bind(snapshotCheck, () => ({})),
+      bind(snapshotRestore, (piece) => {
+        // A backup goes through the log, where it would use up the space that is left for elections.
+        const reason = server.whyNoSpace();
+        if (reason !== undefined) throw new RequestError('INTERNAL', reason);
+        return images.take(piece);
+      }),
+    ],
+  };
+}

@@ -1,0 +1,201 @@
+import type { Raft } from '@konsul/raft';
+import { type Cancel, type Clock, crc32, type Logger, paceOf } from '@konsul/runtime';
+import { RequestError } from '../../../../request/request-error.js';
+import type { Turns } from '../../../../request/turns.js';
+import type { CommandResult } from '../../../../store/command-result.js';
+import {
+  INDEX_OFFSET_FORMAT,
+  indexOffset,
+  setIndexOffset,
+} from '../../../../store/index-offset.js';
+import { noteFormat, writtenFormat } from '../../../../store/log-format.js';
+import { encodeSnapshot } from '../../../../store/snapshot.js';
+import { SnapshotReader } from '../../../../store/snapshot-reader.js';
+import type { State } from '../../../../store/state.js';
+import type { StateHolder } from '../../../../store/state-holder.js';
+import type { StateSchema } from '../../../../store/state-schema.js';
+import { StateTransaction } from '../../../../store/state-transaction.js';
+import { globalKinds } from '../../../global/federation/kinds.js';
+import { reduceFederation } from '../../../global/federation/reduce.js';
+import { roleOf } from '../../../global/federation/table.js';
+import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
+import { dropForeignRuns, keepAreas, moveNodes } from './adapt-backup.js';
+
+/** If no further part of an image arrives within this time, the restore is cancelled. */
+const PIECE_TIMEOUT_MS = 60_000;
+const CHUNK_BYTES = 65_536;
+/** The highest index that a restore keeps. It leaves 2^52 exact integers for later changes. */
+const INDEX_MAX = 2 ** 52;
+
+export interface StateImagesOptions {
+  readonly datacenter: string;
+  readonly clusterId: () => string | undefined;
+  /**
+   * Returns why data in this log format must not be written yet, or undefined if it may be written.
+   */
+  readonly objectionToFormat: (format: number) => string | undefined;
+  readonly schema: StateSchema;
+  readonly raft: Raft<CommandResult>;
+  readonly holder: StateHolder;
+  readonly turns: Turns;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Returns 64 random bits as 16 hexadecimal digits. */
+  readonly drawId: () => string;
+}
+
+interface Incoming {
+  readonly id: string;
+  readonly pieces: Uint8Array[];
+  bytes: number;
+}
+
+/**
+ * Makes images of a server's replicated state. On the leader, it also replaces the state by
+ * restored images.
+ */
+export class StateImages {
+  readonly #options: StateImagesOptions;
+  /**
+   * The image that is being received. Only one at a time: the first part of another image replaces
+   * it.
+   */
+  #incoming: Incoming | undefined;
+  #cancelTimeout: Cancel = () => undefined;
+
+  constructor(options: StateImagesOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the current state in parts. It is encoded while the caller reads it. */
+  *save(): Generator<ImagePiece> {
+    const { datacenter, clusterId, raft, holder } = this.#options;
+    const origin = {
+      datacenter,
+      clusterId: clusterId() ?? '',
+      index: holder.appliedIndex,
+      term: raft.status().term,
+    };
+    for (const bytes of encodeSnapshot(this.#options.schema, holder.state))
+      yield { ...origin, bytes };
+  }
+
+  /** Receives a part of an image. The last part replaces the state of every server. */
+  async take({
+    id,
+    offset,
+    sizeBytes,
+    index,
+    bytes,
+  }: RestorePiece): Promise<Record<string, never>> {
+    const { clock } = this.#options;
+    if (sizeBytes > IMAGE_BYTES_MAX) throw new RequestError('TOO_LARGE', 'the image is too large');
+    if (offset === 0) this.#incoming = { id, pieces: [], bytes: 0 };
+    const incoming = this.#incoming;
+    if (incoming?.id !== id || incoming.bytes !== offset) {
+      throw new RequestError('INVALID', 'another image came in between, or a piece is missing');
+    }
+    incoming.pieces.push(bytes);
+    incoming.bytes += bytes.length;
+    this.#cancelTimeout();
+    if (incoming.bytes < sizeBytes) {
+      this.#cancelTimeout = clock.schedule(clock.nowMs() + PIECE_TIMEOUT_MS, () => {
+        this.#incoming = undefined;
+      });
+      return {};
+    }
+    this.#incoming = undefined;
+    await this.#restore(incoming.pieces, index);
+    return {};
+  }
+
+  async #restore(pieces: readonly Uint8Array[], savedAtIndex: number): Promise<void> {
+    const { raft, holder, objectionToFormat, turns, logger } = this.#options;
+    // Lower the indexes while an older server cannot continue above them. A refusal would leave the
+    // operator without the data.
+    const reason = objectionToFormat(INDEX_OFFSET_FORMAT);
+    const indexMax = reason === undefined ? INDEX_MAX : holder.appliedIndex;
+    const restored = await this.#read(pieces, indexMax);
+    const highestIndex = Math.max(restored.highestIndex, savedAtIndex);
+    const index = Math.min(highestIndex, indexMax);
+    const state = this.#continued(await this.#moved(restored.state, index), index);
+    const objection = objectionToFormat(writtenFormat(state));
+    if (objection !== undefined) throw new RequestError('INVALID', objection);
+    const chunks: Uint8Array[] = [];
+    let sizeBytes = 0;
+    let checksum = 0;
+    for (const chunk of encodeSnapshot(this.#options.schema, state)) {
+      chunks.push(chunk);
+      sizeBytes += chunk.length;
+      checksum = crc32(chunk, checksum);
+      await turns.next();
+    }
+    const metadata = { index: holder.appliedIndex, term: raft.status().term, sizeBytes, checksum };
+    try {
+      await raft.restore(metadata, inOrder(chunks));
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new RequestError('INTERNAL', `the snapshot was not restored: ${reason}`, {
+        cause: error,
+      });
+    }
+    if (highestIndex > indexMax) {
+      logger.warn('the restore has lowered indexes', { from: highestIndex, to: indexMax, reason });
+    }
+  }
+
+  async #read(
+    pieces: readonly Uint8Array[],
+    indexMax: number,
+  ): Promise<{ readonly state: State; readonly highestIndex: number }> {
+    const { turns } = this.#options;
+    const reader = new SnapshotReader(this.#options.schema, { indexMax });
+    for (const piece of pieces) {
+      for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
+        const failure = reader.push(piece.subarray(at, at + CHUNK_BYTES));
+        if (failure !== undefined) throw new RequestError('INVALID', failure.message);
+        await turns.next();
+      }
+    }
+    const state = reader.finish();
+    if ('message' in state) throw new RequestError('INVALID', state.message);
+    return { state, highestIndex: reader.highestIndex };
+  }
+
+  async #moved(backup: State, index: number): Promise<State> {
+    const { datacenter, clock } = this.#options;
+    const transaction = new StateTransaction(backup, index);
+    const pace = paceOf(clock);
+    for (const _ of moveNodes(transaction, backup, datacenter)) await pace.spend();
+    return transaction.commit().state;
+  }
+
+  /**
+   * Adapts a restored state to the running cluster. The state keeps the cluster's current log
+   * format, because the log continues in that format. It also keeps the datacenter's current role
+   * in its federation: a backup must not decide which datacenter is the primary. Later changes
+   * get indexes above both `highestIndex` and those of the running cluster.
+   */
+  #continued(restored: State, highestIndex: number): State {
+    const { datacenter, holder, drawId } = this.#options;
+    const { record, revision } = roleOf(holder.state);
+    const gap = Math.max(0, highestIndex - holder.appliedIndex);
+    const transaction = new StateTransaction(restored, holder.appliedIndex + gap);
+    setIndexOffset(transaction, indexOffset(holder.state) + gap);
+    noteFormat(transaction, writtenFormat(holder.state));
+    const states = { backup: restored, running: holder.state };
+    keepAreas(transaction, states, datacenter);
+    dropForeignRuns(transaction, states, datacenter);
+    if (record === undefined && roleOf(restored).record === undefined) {
+      return transaction.commit().state;
+    }
+    const action = { type: 'restore', record, revision } as const;
+    const command = { action, random: drawId(), pool: [] };
+    reduceFederation(transaction, globalKinds, { datacenter, command });
+    return transaction.commit().state;
+  }
+}
+
+async function* inOrder(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}

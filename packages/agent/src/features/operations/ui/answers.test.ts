@@ -1,0 +1,198 @@
+import { expect, test } from 'vitest';
+import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
+import { StateLog } from '../../../../test/support/state-log.js';
+import type { AclVerdict } from '../../../request/access-rule.js';
+import { tableKey } from '../../../store/byte-string.js';
+import { allOf } from '../../../store/sifted.js';
+import { ignoredWatches } from '../../../store/watch-set.js';
+import { certificateHealth } from '../../mesh/authority/server/certificate-health.js';
+import { countServices } from './counted-services.js';
+import { uiCauses, uiChanges } from './endpoints.js';
+import { CERTIFICATE_CHECK_ID, certificatesOf } from './expiring-certificates.js';
+import type { CriticalCause } from './messages.js';
+import { uiNode, uiNodes } from './nodes.js';
+import {
+  changeOf,
+  changesOfEntry,
+  changesOfWays,
+  historyOfService,
+  RecentChanges,
+  sinceOf,
+} from './recent-changes.js';
+
+const mayReadWeb: AclVerdict = ({ resource, name }) =>
+  resource === 'node' || (resource === 'service' && name === 'web');
+
+/**
+ * Three nodes, each with an instance of `web` and of `api`. Node `c` is down, `api` fails on `a`
+ * and `b`, and `web` is degraded on `a`.
+ */
+function troubledState(): StateLog {
+  const log = new StateLog();
+  for (const node of ['a', 'b', 'c']) {
+    const definition = { node, id: '', address: '10.0.0.1', datacenter: '' };
+    for (const service of ['web', 'api']) {
+      const isApiDown = service === 'api' && node !== 'c';
+      const isWebPoor = service === 'web' && node === 'a';
+      log.apply({
+        type: 'register',
+        node: { ...definition, taggedAddresses: {}, meta: {} },
+        skipNodeUpdate: false,
+        service: serviceWith({ id: service, service }),
+        checks: [
+          checkWith({ checkId: 'host', status: node === 'c' ? 'critical' : 'passing' }),
+          checkWith({
+            checkId: service,
+            name: 'HTTP',
+            serviceId: service,
+            output: 'no route to the database',
+            status: isApiDown ? 'critical' : isWebPoor ? 'warning' : 'passing',
+          }),
+        ],
+      });
+    }
+  }
+  return log;
+}
+
+function causesIn({ state }: StateLog, may: AclVerdict = () => true): readonly CriticalCause[] {
+  return uiCauses.rule.show(uiCauses.read(state, {}, ignoredWatches).value, may).value.causes;
+}
+
+test('a dead node is one cause with all its services, and instances that fail alike share one', () => {
+  expect(causesIn(troubledState())).toMatchObject([
+    { service: '', nodes: ['c'], services: ['api', 'web'], instanceCount: 2 },
+    { service: 'api', nodes: ['a', 'b'], checkName: 'HTTP', instanceCount: 2 },
+    { service: 'web', nodes: ['a'], status: 'warning' },
+  ]);
+});
+
+test('a cause shows all of the failures that the caller may read, and nothing of the others', () => {
+  const log = new StateLog();
+  for (const node of 'abcdefghij') {
+    log.apply({
+      type: 'register',
+      node: { node, id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+      skipNodeUpdate: false,
+      service: serviceWith({ id: 'web', service: 'web' }),
+      checks: ['one', 'two'].map((checkId) =>
+        checkWith({ checkId, name: 'HTTP', serviceId: 'web', status: 'critical', output: node }),
+      ),
+    });
+  }
+  for (const own of ['b', 'j']) {
+    const may: AclVerdict = ({ resource, name }) => resource === 'service' || name === own;
+    expect(causesIn(log, may)).toMatchObject([{ nodes: [own], output: own, instanceCount: 1 }]);
+  }
+  expect(causesIn(troubledState(), mayReadWeb)).toMatchObject([
+    { nodes: ['c'], services: ['web'], instanceCount: 1 },
+    { service: 'web', status: 'warning' },
+  ]);
+});
+
+test('a check that turns critical is remembered once, and one that begins well is not', () => {
+  const log = troubledState();
+  const before = log.state;
+  const checks = [checkWith({ checkId: 'host', status: 'critical', output: 'gone' })];
+  const node = { node: 'a', id: '', address: '10.0.0.1', datacenter: '' };
+  const command = { type: 'register', skipNodeUpdate: true, checks } as const;
+  log.apply({ ...command, node: { ...node, taggedAddresses: {}, meta: {} } });
+  const touched = [{ table: 'checks', keys: [tableKey('a', 'host'), tableKey('b', 'host')] }];
+  const found = changesOfEntry(before, log.state, touched);
+  expect(found).toMatchObject([
+    { node: 'a', before: 'passing', after: 'critical', detail: 'gone' },
+  ]);
+});
+
+test('a flapping check does not push an election out of the memory', () => {
+  const recent = new RecentChanges();
+  recent.add([changeOf('leader', 'a', 'elected')], 0);
+  for (let at = 1; at <= 600; at += 1) recent.add([changeOf('check', 'HTTP', 'critical')], at);
+  expect(recent.newestFirst).toHaveLength(201);
+  expect(recent.newestFirst[0]).toMatchObject({ atMs: 600 });
+  expect(recent.newestFirst.at(-1)).toMatchObject({ kind: 'leader' });
+});
+
+test('links that break, return or take a detour are changes, and unchanged ones are not', () => {
+  const way = (...path: string[]) => ({ datacenter: path.at(-1) ?? '', path });
+  const before = [way('hub'), way('dc2'), way('dc3')];
+  const after = [way('hub'), way('hub', 'dc3'), way('dc4')];
+  expect(changesOfWays(before, after, (lost) => `${lost} refuses`)).toMatchObject([
+    { subject: 'dc2', after: 'lost', detail: 'dc2 refuses' },
+    { subject: 'dc3', after: 'reached', detail: 'through hub' },
+    { subject: 'dc4', after: 'reached', detail: '' },
+  ]);
+});
+
+test('a failure begins with its first node, and a global key just before it is a suspect', () => {
+  const check = (node: string, after: string, atMs: number) => ({
+    ...changeOf('check', 'HTTP', after),
+    ...{ node, service: 'web', atMs },
+  });
+  const key = (name: string, atMs: number) => ({ ...changeOf('key', name, 'changed'), atMs });
+  const changes = [
+    key('global/later', 103_000),
+    check('b', 'critical', 102_000),
+    check('a', 'critical', 101_000),
+    key('global/suspect', 100_000),
+    check('a', 'passing', 90_000),
+    check('a', 'critical', 80_000),
+    key('global/old', 1000),
+  ];
+  const cause = { status: 'critical', service: 'web', checkName: 'HTTP', nodes: ['a', 'b'] };
+  expect(sinceOf(changes, cause)).toBe(101_000);
+  expect(sinceOf(changes, { ...cause, nodes: ['c'] })).toBeUndefined();
+  const keys = historyOfService(changes, 'Web').filter(({ kind }) => kind === 'key');
+  expect(keys).toMatchObject([{ subject: 'global/suspect' }]);
+});
+
+test('callers learn only of changes whose subject they may read', () => {
+  const changes = [
+    { ...changeOf('check', 'HTTP', 'critical'), node: 'a', service: 'web' },
+    { ...changeOf('check', 'HTTP', 'critical'), node: 'a', service: 'db' },
+    { ...changeOf('entry', 'service-defaults', 'changed'), service: 'web' },
+    { ...changeOf('entry', 'service-intentions', 'changed'), service: 'web' },
+    changeOf('key', 'global/secret', 'changed'),
+    changeOf('link', 'dc2', 'lost'),
+  ].map((change) => ({ ...change, atMs: 1 }));
+  expect(uiChanges.rule.show(changes, mayReadWeb).value).toEqual([changes[0], changes[2]]);
+});
+
+test('a node shows its own health, and only the instances that the caller may read', () => {
+  const { state } = troubledState();
+  expect(allOf(uiNodes.read(state, {}, ignoredWatches).value)).toMatchObject([
+    { node: 'a', status: 'passing', instanceCount: 2 },
+    { node: 'b', status: 'passing' },
+    { node: 'c', status: 'critical' },
+  ]);
+  const { value } = uiNode.read(state, { name: 'C' }, ignoredWatches);
+  expect(uiNode.rule.show(value, mayReadWeb)).toMatchObject({
+    isTrimmed: true,
+    value: { checks: [{ id: 'host' }], instances: [{ service: 'web', isOfNode: true }] },
+  });
+});
+
+test('expiring certificates are found in the output of their check, behind many valid ones', () => {
+  const valid = { name: 'certificate of service web', notBeforeMs: 0, notAfterMs: 1e9 };
+  const late = { name: 'tls.https.cert_file', notBeforeMs: 0, notAfterMs: 100_000 };
+  const expired = { name: 'root of services', notBeforeMs: 0, notAfterMs: 1000 };
+  const report = certificateHealth([...Array(20).fill(valid), late, expired], 90_000);
+  const log = new StateLog();
+  log.apply({
+    type: 'register',
+    node: { node: 'a', id: '', address: '10.0.0.1', datacenter: '', taggedAddresses: {}, meta: {} },
+    skipNodeUpdate: false,
+    checks: [checkWith({ checkId: CERTIFICATE_CHECK_ID, ...report })],
+  });
+  expect(causesIn(log).flatMap(certificatesOf)).toEqual([
+    { name: late.name, expires: '1970-01-01T00:01:40.000Z', nodes: ['a'] },
+    { name: expired.name, expires: '1970-01-01T00:00:01.000Z', nodes: ['a'] },
+  ]);
+});
+
+test('instances are counted by the worst check of them and of their node', () => {
+  expect(countServices(troubledState().state, ignoredWatches).value).toEqual([
+    { service: 'api', passing: 0, warning: 0, critical: 3 },
+    { service: 'web', passing: 1, warning: 1, critical: 1 },
+  ]);
+});

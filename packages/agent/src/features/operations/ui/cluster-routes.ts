@@ -1,0 +1,94 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import type { Route } from '../../../kit/http/route.js';
+import { federationStatus } from '../../global/federation/endpoints.js';
+import { reachList } from '../../links/reach/endpoints.js';
+import type { RouteContext } from '../../route-context.js';
+import { autopilotState } from '../autopilot/endpoints.js';
+import { statusLeader } from '../operator/endpoints.js';
+import { uiChanges } from './endpoints.js';
+import { nowView } from './now-view.js';
+import { uiOpinions } from './opinions.js';
+import { part, partOptions } from './part-views.js';
+import { historyOfNode, historyOfService } from './recent-changes.js';
+import {
+  changeView,
+  globalDataView,
+  opinionView,
+  serversView,
+  suspectView,
+  wayView,
+} from './views.js';
+import { answerView } from './wait-views.js';
+
+type MakeView = (context: RouteContext, request: ApiRequest) => Promise<object>;
+
+/** The routes that tell whether the cluster works. They need no leader. */
+export function clusterRoutes(context: RouteContext): readonly Route[] {
+  const answering = (make: MakeView): Route['methods'] => ({
+    GET: (request) => answerView(context, request, () => make(context, request)),
+  });
+  return [
+    {
+      path: '/v1/internal/ui/now',
+      summary:
+        'The state of the cluster in one short answer: servers, failed members, causes of failing checks, expiring certificates and links. It also answers without a leader.',
+      rights: { GET: ['node:read'] },
+      methods: answering(nowView),
+    },
+    {
+      path: '/v1/internal/ui/servers',
+      summary: 'The servers with their health, and how each of them sees the others.',
+      methods: answering(serversAndOpinions),
+    },
+    {
+      path: '/v1/internal/ui/map',
+      summary: 'This datacenter, and how it reaches the others.',
+      methods: answering(mapView),
+    },
+    {
+      path: '/v1/internal/ui/changes',
+      summary:
+        'The last changes of checks, members, leaders, links, global keys, config entries and rollouts, the newest first.',
+      methods: answering(changesView),
+    },
+  ];
+}
+
+async function serversAndOpinions(
+  { gateway, clock }: RouteContext,
+  request: ApiRequest,
+): Promise<object> {
+  const options = partOptions(request, clock);
+  const [opinions, leader, servers] = await Promise.all([
+    gateway.serve(uiOpinions, {}, request.options),
+    part(gateway.serve(statusLeader, {}, options)),
+    part(gateway.serve(autopilotState, {}, options).then(serversView)),
+  ]);
+  return { Leader: leader, Raft: servers, Opinions: opinions.map(opinionView) };
+}
+
+async function mapView(
+  { gateway, config, clock }: RouteContext,
+  request: ApiRequest,
+): Promise<object> {
+  const [reached, globalData] = await Promise.all([
+    gateway.serve(reachList, {}, request.options),
+    part(gateway.serve(federationStatus, {}, partOptions(request, clock)).then(globalDataView)),
+  ]);
+  return {
+    Datacenter: request.datacenter || config.datacenter,
+    Reached: reached.map(wayView),
+    GlobalData: globalData,
+  };
+}
+
+async function changesView({ gateway }: RouteContext, request: ApiRequest): Promise<object> {
+  const [service, node] = [request.text('of-service'), request.text('of-node')];
+  const all = await gateway.serve(uiChanges, {}, request.options);
+  const changes = node === '' ? all : historyOfNode(all, node);
+  if (service === '') return changes.map(changeView);
+  return historyOfService(changes, service).map((change) => ({
+    ...changeView(change),
+    JustBefore: change.after === 'critical' ? suspectView(changes, change.atMs) : null,
+  }));
+}

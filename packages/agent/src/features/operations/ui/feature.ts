@@ -1,0 +1,26 @@
+import { defineFeature, type Feature } from '../../feature.js';
+import { clusterRoutes } from './cluster-routes.js';
+import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
+import { uiKeys } from './key-search.js';
+import { listRoutes } from './list-routes.js';
+import { uiNode, uiNodes } from './nodes.js';
+import { statusOpinion, uiOpinions } from './opinions.js';
+import { pageRoutes } from './page-routes.js';
+import { uiServer } from './server/ui-server.js';
+
+/** The web interface: its pages, and the compact API responses that they use. */
+export const ui: Feature = defineFeature({
+  endpoints: [
+    uiServices,
+    uiInstances,
+    uiNodes,
+    uiNode,
+    uiKeys,
+    uiCauses,
+    uiChanges,
+    statusOpinion,
+    uiOpinions,
+  ],
+  server: uiServer,
+  routes: (context) => [...pageRoutes(context), ...clusterRoutes(context), ...listRoutes(context)],
+});

@@ -1,0 +1,101 @@
+import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { Route } from '../../../kit/http/route.js';
+import type { RouteContext } from '../../route-context.js';
+import { uiInstances, uiServices } from './endpoints.js';
+import { type FoundKey, uiKeys } from './key-search.js';
+import { uiNode, uiNodes } from './nodes.js';
+import {
+  countedServiceView,
+  foundKeyView,
+  nodeDetailView,
+  shortInstanceView,
+  shortNodeView,
+} from './views.js';
+
+/** A search answers with at most this many keys, and with the number of all that match. */
+const FOUND_COUNT_MAX = 1000;
+const SEARCH_LENGTH_MAX = 1000;
+
+/** The routes that list services, nodes and keys with only the fields that a table shows. */
+export function listRoutes(context: RouteContext): readonly Route[] {
+  return [
+    {
+      path: '/v1/internal/ui/services',
+      summary: 'Every service with the number of its instances by health.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: uiServices,
+            query: {},
+            answer: (services) => json(services.map(countedServiceView)),
+          }),
+      },
+    },
+    {
+      path: '/v1/internal/ui/instances/*',
+      summary: 'The instances of a service, each with the check that decides its health.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: uiInstances,
+            query: { name: request.requiredTail('Missing service name') },
+            answer: (instances) => json(instances.map(shortInstanceView)),
+          }),
+      },
+    },
+    {
+      path: '/v1/internal/ui/short-nodes',
+      summary: 'Every node with its health and the number of its instances.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: uiNodes,
+            query: {},
+            answer: (nodes) => json(nodes.map(shortNodeView)),
+          }),
+      },
+    },
+    {
+      path: '/v1/internal/ui/short-node/*',
+      summary: 'A node with its own checks and its instances; null if there is no such node.',
+      methods: {
+        GET: (request) =>
+          answerRead(context, request, {
+            endpoint: uiNode,
+            query: { name: request.requiredTail('Missing node name') },
+            answer: (node) => json(node === undefined ? null : nodeDetailView(node)),
+          }),
+      },
+    },
+    {
+      path: '/v1/internal/ui/keys',
+      summary:
+        'Searches all keys. Answers with the first 1000 matches and the total number of matches.',
+      methods: { GET: (request) => searchKeys(context, request) },
+    },
+  ];
+}
+
+function searchKeys(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+  const text = request.text('search');
+  if (text.length > SEARCH_LENGTH_MAX) {
+    throw new HttpError(
+      400,
+      `search has ${text.length} characters; at most ${SEARCH_LENGTH_MAX} are allowed`,
+    );
+  }
+  const first: FoundKey[] = [];
+  let count = 0;
+  return answerGathered(context, request, {
+    endpoint: uiKeys,
+    query: { text, isInValues: request.isOn('values') },
+    gather(found) {
+      first.push(...found.slice(0, FOUND_COUNT_MAX - first.length));
+      count += found.length;
+    },
+    answer: () => json({ Count: count, Keys: first.map(foundKeyView) }),
+  });
+}

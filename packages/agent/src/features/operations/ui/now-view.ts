@@ -1,0 +1,108 @@
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { federationStatus } from '../../global/federation/endpoints.js';
+import { rolloutList } from '../../governance/rollouts/endpoints.js';
+import { isActive, type Rollout } from '../../governance/rollouts/model.js';
+import { rolloutView } from '../../governance/rollouts/views.js';
+import { reachList } from '../../links/reach/endpoints.js';
+import type { RouteContext } from '../../route-context.js';
+import { autopilotState } from '../autopilot/endpoints.js';
+import { statusLeader } from '../operator/endpoints.js';
+import { uiCauses, uiChanges, uiServices } from './endpoints.js';
+import { certificatesOf } from './expiring-certificates.js';
+import { uiOpinions } from './opinions.js';
+import { mapPart, part, partOptions } from './part-views.js';
+import {
+  causeView,
+  certificateView,
+  changeView,
+  globalDataView,
+  opinionView,
+  serversView,
+  wayView,
+} from './views.js';
+
+/** The maximum length of the lists of failed members and of services that are down. */
+const FAILED_COUNT_MAX = 50;
+const CHANGE_COUNT_MAX = 6;
+/** How long a halted rollout is shown on the web interface's start page. */
+const HALT_SHOWN_MS = 3_600_000;
+
+/**
+ * Collects everything that the web interface's start page shows. Each part comes from its own
+ * request, and may be missing.
+ */
+export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
+  const { gateway, config, local, clock } = context;
+  const options = partOptions(request, context.clock);
+  const datacenter = request.datacenter || config.datacenter;
+  const [leader, servers, causes, changes, reached, globalData, rollouts, services, members] =
+    await Promise.all([
+      part(gateway.serve(statusLeader, {}, options)),
+      part(gateway.serve(autopilotState, {}, options)),
+      part(gateway.read(uiCauses, {}, { ...options, consistency: 'stale' })),
+      part(gateway.serve(uiChanges, {}, options)),
+      part(gateway.serve(reachList, {}, options)),
+      part(gateway.serve(federationStatus, {}, options).then(globalDataView)),
+      part(gateway.read(rolloutList, {}, { ...options, consistency: 'stale' })),
+      part(gateway.read(uiServices, {}, { ...options, consistency: 'stale' })),
+      // List members only for the local datacenter: this agent does not gossip with the members of
+      // others.
+      datacenter === config.datacenter ? part(membersView(context, request)) : null,
+    ]);
+  // Ask the servers to ping each other only if one of them is alive but unhealthy, since a broken
+  // link between servers may be the reason.
+  const isPuzzling = servers.Value?.servers.some(
+    ({ status, isHealthy }) => status === 'alive' && !isHealthy,
+  );
+  const opinions = isPuzzling
+    ? await part(gateway.serve(uiOpinions, {}, partOptions(request, context.clock)))
+    : undefined;
+  return {
+    Datacenter: datacenter,
+    Node: config.nodeName,
+    Version: local.control.self().version,
+    Leader: leader,
+    Raft: mapPart(servers, serversView),
+    Opinions: opinions?.Value?.map(opinionView) ?? [],
+    DownServices: (services.Value?.value ?? [])
+      .filter(({ passing, warning }) => passing + warning === 0)
+      .slice(0, FAILED_COUNT_MAX)
+      .map(({ service }) => service),
+    Members: members,
+    Causes: mapPart(causes, ({ value }) =>
+      value.causes
+        .filter((cause) => certificatesOf(cause).length === 0)
+        .map((cause) => causeView(cause, changes.Value ?? [])),
+    ),
+    Certificates: (causes.Value?.value.causes ?? []).flatMap(certificatesOf).map(certificateView),
+    Reached: mapPart(reached, (all) => all.map(wayView)),
+    GlobalData: globalData,
+    Rollouts: mapPart(rollouts, ({ value }) =>
+      value.filter((one) => isNews(one, clock.wallMs())).map(rolloutView),
+    ),
+    Changes: mapPart(changes, (all) => all.slice(0, CHANGE_COUNT_MAX).map(changeView)),
+  };
+}
+
+function isNews(rollout: Rollout, nowMs: number): boolean {
+  return (
+    isActive(rollout) || (rollout.state === 'halted' && nowMs - rollout.endedAtMs < HALT_SHOWN_MS)
+  );
+}
+
+async function membersView({ local }: RouteContext, request: ApiRequest): Promise<object> {
+  const members = local.control.members({ isWan: false }) ?? [];
+  const visible = await request.visible(members, ({ name }) => ({
+    resource: 'node',
+    name,
+    access: 'read',
+  }));
+  const failed = visible.filter(({ status }) => status === 'failed');
+  return {
+    Alive: visible.filter(({ status }) => status === 'alive').length,
+    FailedCount: failed.length,
+    Failed: failed
+      .slice(0, FAILED_COUNT_MAX)
+      .map(({ name, endpoint }) => ({ Name: name, Address: endpoint.host })),
+  };
+}

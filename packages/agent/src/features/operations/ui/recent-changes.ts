@@ -1,0 +1,230 @@
+import { type ByteString, foldCase, fromByteString, tableKey } from '../../../store/byte-string.js';
+import { type State, treeOf } from '../../../store/state.js';
+import type { TouchedKeys } from '../../../store/watch-set.js';
+import { checkTable, serviceTable } from '../../data/catalog/table.js';
+import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
+import { kvTable } from '../../data/kv/table.js';
+import { rolloutTable } from '../../governance/rollouts/table.js';
+import { configTable } from '../../mesh/config-entries/table.js';
+import type { Change } from './messages.js';
+import { outputOf } from './short-instances.js';
+
+/** A change without its time. */
+export type Untimed = Omit<Change, 'atMs'>;
+
+/**
+ * The number of changes that a server remembers for each kind. The limit is per kind, so that a
+ * flapping check cannot push an election out of the list.
+ */
+const KIND_COUNT_MAX = 200;
+/** One log entry adds at most this many changes, since it may change thousands of checks. */
+const PER_ENTRY_MAX = 50;
+const OUTPUT_LENGTH_MAX = 200;
+const SUSPECT_MS = 60_000;
+
+/** The last changes that matter to operators, in the memory of one server. */
+export class RecentChanges {
+  readonly #byKind = new Map<string, { readonly number: number; readonly change: Change }[]>();
+  #count = 0;
+
+  add(changes: readonly Untimed[], atMs: number): void {
+    for (const change of changes) {
+      const ring = this.#byKind.get(change.kind) ?? [];
+      this.#byKind.set(change.kind, ring);
+      this.#count += 1;
+      ring.push({ number: this.#count, change: { atMs: Math.round(atMs), ...change } });
+      if (ring.length > KIND_COUNT_MAX) ring.shift();
+    }
+  }
+
+  /** The changes, the newest first. */
+  get newestFirst(): readonly Change[] {
+    const all = [...this.#byKind.values()].flat();
+    return all.sort((left, right) => right.number - left.number).map(({ change }) => change);
+  }
+}
+
+/** Creates a change whose other fields are empty. */
+export function changeOf(kind: string, subject: string, after: string): Untimed {
+  return { kind, subject, node: '', service: '', before: '', after, detail: '' };
+}
+
+/**
+ * Describes the change of one row. Returns undefined if the change does not matter to operators.
+ */
+type Describe = (before: State, after: State, key: ByteString) => Untimed | undefined;
+
+const describers: ReadonlyMap<string, Describe> = new Map([
+  [checkTable.name, checkChange],
+  [serviceTable.name, serviceChange],
+  [kvTable.name, keyChange],
+  [configTable.name, entryChange],
+  [rolloutTable.name, rolloutChange],
+]);
+
+/** The changes of a log entry: checks, services that are gone, global keys, config entries and rollouts. */
+export function changesOfEntry(
+  before: State,
+  after: State,
+  touched: readonly TouchedKeys[],
+): readonly Untimed[] {
+  const found: Untimed[] = [];
+  for (const { table, keys } of touched) {
+    const describe = describers.get(table);
+    if (describe === undefined) continue;
+    for (const key of keys) {
+      if (found.length === PER_ENTRY_MAX) return found;
+      const change = describe(before, after, key);
+      if (change !== undefined) found.push(change);
+    }
+  }
+  return found;
+}
+
+/** Describes a change of a check's status. A new check is reported only if it is not passing. */
+function checkChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const was = treeOf(before, checkTable).get(key);
+  const is = treeOf(after, checkTable).get(key);
+  if (is === undefined) {
+    // Report a removed check only if it was not passing. This happens, for example, when
+    // maintenance ends.
+    if (was === undefined || was.status === 'passing') return undefined;
+    const { name, node, serviceName: service, status } = was;
+    return { ...changeOf('check', name, 'removed'), node, service, before: status };
+  }
+  if (is.status === (was?.status ?? 'passing')) return undefined;
+  return {
+    ...changeOf('check', is.name, is.status),
+    node: is.node,
+    service: is.serviceName,
+    before: was?.status ?? '',
+    detail: outputOf(is).slice(0, OUTPUT_LENGTH_MAX),
+  };
+}
+
+/**
+ * Describes the removal of a service's last instance. No check turns critical in that case, so no
+ * other change would reveal it.
+ */
+function serviceChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const was = treeOf(before, serviceTable).get(key);
+  if (was === undefined) return undefined;
+  const { node, service } = was;
+  if (treeOf(after, serviceTable, 'service').count(tableKey(service)) > 0) return undefined;
+  return { ...changeOf('service', service, 'gone'), node, service };
+}
+
+function keyChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  if (!key.startsWith(GLOBAL_PREFIX)) return undefined;
+  const [was, is] = [before, after].map((state) => treeOf(state, kvTable).get(key));
+  return was === is ? undefined : changeOf('key', fromByteString(key), verbOf(was, is));
+}
+
+function entryChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const [was, is] = [before, after].map((state) => treeOf(state, configTable).get(key));
+  const entry = is ?? was;
+  if (entry === undefined || was === is) return undefined;
+  return { ...changeOf('entry', entry.kind, verbOf(was, is)), service: entry.name };
+}
+
+/** Describes a rollout that has changed its state or opened another wave. */
+function rolloutChange(before: State, after: State, key: ByteString): Untimed | undefined {
+  const [was, is] = [before, after].map((state) => treeOf(state, rolloutTable).get(key));
+  if (is === undefined) return undefined;
+  if (is.state === was?.state && is.openWaveCount === was.openWaveCount) return undefined;
+  const detail = is.reason || `${is.openWaveCount} of ${is.waves.length} waves opened`;
+  return { ...changeOf('rollout', is.id, is.state), detail: detail.slice(0, OUTPUT_LENGTH_MAX) };
+}
+
+function verbOf(was: object | undefined, is: object | undefined): string {
+  if (is === undefined) return 'deleted';
+  return was === undefined ? 'created' : 'changed';
+}
+
+/**
+ * The best route to another datacenter: the datacenters that calls pass through, ending with the
+ * target.
+ */
+interface BestWay {
+  readonly datacenter: string;
+  readonly path: readonly string[];
+}
+
+/**
+ * Describes the datacenters that have become unreachable, have become reachable again, or are
+ * reached by a different route.
+ */
+export function changesOfWays(
+  before: readonly BestWay[],
+  after: readonly BestWay[],
+  reasonOf: (lost: string) => string,
+): readonly Untimed[] {
+  const pathIn = (ways: readonly BestWay[], name: string): string | undefined =>
+    ways.find(({ datacenter }) => datacenter === name)?.path.join(' ');
+  const lost = before.filter(({ datacenter }) => pathIn(after, datacenter) === undefined);
+  const found = after.filter(
+    ({ datacenter, path }) => pathIn(before, datacenter) !== path.join(' '),
+  );
+  return [
+    ...lost.map(({ datacenter }) => ({
+      ...changeOf('link', datacenter, 'lost'),
+      detail: reasonOf(datacenter),
+    })),
+    ...found.map(({ datacenter, path }) => ({
+      ...changeOf('link', datacenter, 'reached'),
+      detail: path.length > 1 ? `through ${path.slice(0, -1).join(', ')}` : '',
+    })),
+  ];
+}
+
+/**
+ * Returns the earliest time at which one of a cause's checks got its current status. Returns
+ * undefined if that was before the oldest remembered change.
+ */
+export function sinceOf(
+  changes: readonly Change[],
+  cause: {
+    readonly status: string;
+    readonly service: string;
+    readonly checkName: string;
+    readonly nodes: readonly string[];
+  },
+): number | undefined {
+  const ofCheck = changes.filter(
+    ({ kind, subject, service }) =>
+      kind === 'check' && subject === cause.checkName && service === cause.service,
+  );
+  const times = cause.nodes
+    .flatMap((name) => ofCheck.find(({ node }) => node === name) ?? [])
+    .filter(({ after }) => after === cause.status)
+    .map(({ atMs }) => atMs);
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+/**
+ * Finds a likely cause of a failure: the last change of a global key or a config entry in the
+ * minute before it.
+ */
+export function suspectBefore(changes: readonly Change[], failedAtMs: number): Change | undefined {
+  return changes.find(
+    ({ kind, atMs }) =>
+      (kind === 'key' || kind === 'entry') && atMs <= failedAtMs && failedAtMs - atMs <= SUSPECT_MS,
+  );
+}
+
+/** The changes of a service, with the changes of global data that came just before its failures. */
+export function historyOfService(changes: readonly Change[], name: string): readonly Change[] {
+  const own = changes.filter(({ service }) => foldCase(service) === foldCase(name));
+  const suspects = own
+    .filter(({ after }) => after === 'critical')
+    .map(({ atMs }) => suspectBefore(changes, atMs));
+  const wanted = new Set([...own, ...suspects]);
+  return changes.filter((change) => wanted.has(change));
+}
+
+/** The changes that concern a node: those of its gossip membership and those of its checks. */
+export function historyOfNode(changes: readonly Change[], name: string): readonly Change[] {
+  return changes.filter(
+    ({ kind, subject, node }) => foldCase(kind === 'member' ? subject : node) === foldCase(name),
+  );
+}

@@ -1,0 +1,65 @@
+import type { Sifted } from '../../../store/sifted.js';
+import { sift } from '../../../store/sifted.js';
+import type { QueryAnswer, State } from '../../../store/state.js';
+import type { WatchSet } from '../../../store/watch-set.js';
+import { ownChecks } from '../../data/catalog/checks.js';
+import type { HealthCheck } from '../../data/catalog/model.js';
+import { worstOf } from '../../data/catalog/service-health.js';
+import { instancesOfService, type ServiceInstance } from '../../data/catalog/services.js';
+import type { ShortInstance } from './messages.js';
+
+const OUTPUT_LENGTH_MAX = 400;
+
+/** The instances of a service, each with only the check that decides its health. */
+export function shortInstances(
+  state: State,
+  service: string,
+  watch: WatchSet,
+): QueryAnswer<Sifted<ShortInstance>> {
+  const { index, value } = instancesOfService(state, { service }, watch);
+  return { index, value: sift(value, instanceShortener(state)) };
+}
+
+/** The first check with the worst status; undefined if all pass. */
+export function decidingCheck(checks: readonly HealthCheck[]): HealthCheck | undefined {
+  const status = worstOf(checks);
+  return status === 'passing' ? undefined : checks.find((check) => check.status === status);
+}
+
+/** The beginning of a check's output. Maintenance has no output: its reason is in the notes. */
+export function outputOf({ output, notes }: HealthCheck): string {
+  return (output || notes).slice(0, OUTPUT_LENGTH_MAX);
+}
+
+/**
+ * Returns a function that gives an instance with only the check that decides its health. It reads the
+ * checks of a node once for consecutive instances on that node.
+ */
+export function instanceShortener(state: State): (instance: ServiceInstance) => ShortInstance {
+  let last: { readonly node: string; readonly checks: readonly HealthCheck[] } | undefined;
+  return (instance) => {
+    const { node, id } = instance.service;
+    if (last?.node !== node) {
+      const worst = decidingCheck(ownChecks(state, node));
+      last = { node, checks: worst ? [worst] : [] };
+    }
+    return shortInstance(instance, decidingCheck([...last.checks, ...ownChecks(state, node, id)]));
+  };
+}
+
+function shortInstance(
+  { node, service }: ServiceInstance,
+  worst: HealthCheck | undefined,
+): ShortInstance {
+  return {
+    service: service.service,
+    node: node.node,
+    id: service.id,
+    address: service.address || node.address,
+    port: service.port,
+    status: worst?.status ?? 'passing',
+    checkName: worst?.name ?? '',
+    output: worst === undefined ? '' : outputOf(worst),
+    isOfNode: worst?.serviceId === '',
+  };
+}

@@ -1,0 +1,172 @@
+import { fromByteString } from '../../../store/byte-string.js';
+import type { FederationReport } from '../../global/federation/messages.js';
+import type { ReachedDatacenter } from '../../links/reach/messages.js';
+import { reachedDatacenterView } from '../../links/reach/views.js';
+import type { AutopilotReport } from '../autopilot/endpoints.js';
+import type { ExpiringCertificate } from './expiring-certificates.js';
+import type { FoundKey } from './key-search.js';
+import type { Change, CountedService, CriticalCause, ShortInstance } from './messages.js';
+import type { NodeDetail, ShortNode } from './nodes.js';
+import type { Opinion } from './opinions.js';
+import { sinceOf, suspectBefore } from './recent-changes.js';
+
+type View = Readonly<Record<string, unknown>>;
+
+/**
+ * JSON of a service's instance counts, with the field names that Consul's API uses for its own web
+ * interface.
+ */
+export function countedServiceView({ service, passing, warning, critical }: CountedService): View {
+  return {
+    Name: service,
+    InstanceCount: passing + warning + critical,
+    InstancesPassing: passing,
+    InstancesWarning: warning,
+    InstancesCritical: critical,
+  };
+}
+
+/** An instance of a service. */
+export function shortInstanceView(instance: ShortInstance): View {
+  return {
+    Service: instance.service,
+    Node: instance.node,
+    ID: instance.id,
+    Address: instance.address,
+    Port: instance.port,
+    Status: instance.status,
+    CheckName: instance.checkName,
+    Output: instance.output,
+    IsOfNode: instance.isOfNode,
+  };
+}
+
+/** A node in the list of all nodes. */
+export function shortNodeView(node: ShortNode): View {
+  return {
+    Node: node.node,
+    Address: node.address,
+    Status: node.status,
+    CheckName: node.checkName,
+    InstanceCount: node.instanceCount,
+  };
+}
+
+/** A node on its own page. */
+export function nodeDetailView({ node, address, checks, instances }: NodeDetail): View {
+  return {
+    Node: node,
+    Address: address,
+    Checks: checks.map(({ id, name, status, output }) => ({
+      CheckID: id,
+      Name: name,
+      Status: status,
+      Output: output,
+    })),
+    Instances: instances.map(shortInstanceView),
+  };
+}
+
+/** A key that matches a search. */
+export function foundKeyView({ key, valueBytes, isLocked, excerpt }: FoundKey): View {
+  return { Key: fromByteString(key), Size: valueBytes, Locked: isLocked, Excerpt: excerpt };
+}
+
+/** A certificate that expires soon. */
+export function certificateView({ name, expires, nodes }: ExpiringCertificate): View {
+  return { Name: name, Expires: expires, Nodes: nodes };
+}
+
+/** JSON of the route to another datacenter, with the time since the last answer over that route. */
+export function wayView(reached: ReachedDatacenter): View {
+  const { silenceMs } = reached;
+  const AgeMs = silenceMs === undefined ? null : Math.round(silenceMs);
+  return { ...reachedDatacenterView(reached), AgeMs };
+}
+
+/** One server's view of the others. */
+export function opinionView({ observer, error, leader, others }: Opinion): View {
+  return {
+    Observer: observer,
+    Error: error,
+    Leader: leader,
+    Others: others.map(({ name, gossip, callMs, failure }) => ({
+      Name: name,
+      Gossip: gossip,
+      Failure: failure,
+      CallMs: callMs ?? null,
+    })),
+  };
+}
+
+/** The state of the data that all datacenters share. */
+export function globalDataView(report: FederationReport): View {
+  return {
+    Primary: report.primary,
+    State: report.state,
+    Reason: report.reason || report.lastError,
+    LagSeconds: report.lagSeconds ?? null,
+  };
+}
+
+/** Something that happened in the cluster. */
+export function changeView({ atMs, ...change }: Change): View {
+  return {
+    Time: new Date(atMs).toISOString(),
+    Kind: change.kind,
+    Subject: change.subject,
+    Node: change.node,
+    Service: change.service,
+    Before: change.before,
+    After: change.after,
+    Detail: change.detail,
+  };
+}
+
+/** The change of global data that came just before a failure; null if there was none. */
+export function suspectView(changes: readonly Change[], failedAtMs: number): View | null {
+  const suspect = suspectBefore(changes, failedAtMs);
+  return suspect === undefined ? null : changeView(suspect);
+}
+
+/**
+ * JSON of a reason why checks are critical or have a warning. Its start time is looked up in the
+ * recent changes.
+ */
+export function causeView(cause: CriticalCause, changes: readonly Change[]): View {
+  const sinceMs = sinceOf(changes, cause);
+  // Suggest a recent data change as the likely cause only for service failures, since a data change
+  // cannot bring down a node.
+  const hasSuspect = sinceMs !== undefined && cause.service !== '';
+  return {
+    JustBefore: hasSuspect ? suspectView(changes, sinceMs) : null,
+    Since: sinceMs === undefined ? null : new Date(sinceMs).toISOString(),
+    Status: cause.status,
+    Service: cause.service,
+    CheckID: cause.checkId,
+    CheckName: cause.checkName,
+    Output: cause.output,
+    Nodes: cause.nodes,
+    Services: cause.services,
+    InstanceCount: cause.instanceCount,
+  };
+}
+
+/** The servers as their leader sees them, or as one of them does if there is no leader. */
+export function serversView({ servers, warnings }: AutopilotReport): View {
+  return {
+    Warnings: warnings,
+    Servers: servers.map((server) => ({
+      Name: server.name,
+      Address: server.address,
+      Version: server.version,
+      Status: server.status,
+      Leader: server.isLeader,
+      Voter: server.isVoter,
+      Healthy: server.isHealthy,
+      LastContactMs: server.lastContactMs === undefined ? null : Math.round(server.lastContactMs),
+      LastIndex: server.lastIndex,
+      StableSince: server.stableSince,
+    })),
+  };
+}

@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { parseWait } from '../../../kit/http/read-options.js';
+import type { RouteContext } from '../../route-context.js';
+
+/**
+ * The polling interval of a blocking request. Servers and pools do not announce their changes, so
+ * the request must poll.
+ */
+const LOOK_INTERVAL_MS = 1000;
+
+/** Fields that change all the time. A change in these alone does not end a blocking request. */
+const VOLATILE: ReadonlySet<string> = new Set([
+  'LastContactMs',
+  'LastIndex',
+  'StableSince',
+  'RTT',
+  'AgeMs',
+  'CallMs',
+  'LagSeconds',
+  'Since',
+]);
+
+/**
+ * Answers with a view. If the request's `hash` equals that of the current view, first waits until
+ * the view changes or the wait time is over.
+ */
+export async function answerView(
+  context: RouteContext,
+  request: ApiRequest,
+  make: () => Promise<object>,
+): Promise<ApiResponse> {
+  const { clock, config } = context;
+  const known = request.text('hash');
+  const untilMs = clock.nowMs() + parseWait(request.text('wait'), config);
+  for (;;) {
+    const view = await make();
+    const hash = hashOf(view);
+    if (hash !== known || clock.nowMs() >= untilMs || request.signal.aborted) {
+      return json(view, { 'X-Consul-Contenthash': hash, 'Cache-Control': 'no-store' });
+    }
+    await pause(context, request.signal);
+  }
+}
+
+function hashOf(view: object): string {
+  const text = JSON.stringify(view, (name, value) => (VOLATILE.has(name) ? undefined : value));
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
+function pause({ clock }: RouteContext, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = (): void => {
+      cancel();
+      signal.removeEventListener('abort', finish);
+      resolve();
+    };
+    const cancel = clock.schedule(clock.nowMs() + LOOK_INTERVAL_MS, finish);
+    signal.addEventListener('abort', finish);
+  });
+}
