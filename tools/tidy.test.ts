@@ -23,8 +23,9 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
   'area-transport': ['runtime', 'swim', 'rpc'],
   'federation-router': ['runtime', 'serf', 'rpc'],
   replicator: ['runtime', 'rpc'],
-  discovery: ['runtime'],
-  mesh: ['runtime', 'discovery'],
+  client: ['runtime'],
+  discovery: ['runtime', 'client'],
+  mesh: ['runtime', 'client', 'discovery'],
   agent: [
     'runtime',
     'swim',
@@ -34,6 +35,7 @@ const ALLOWED_ARROWS: Record<string, readonly string[]> = {
     'area-transport',
     'federation-router',
     'replicator',
+    'client',
     'discovery',
     'mesh',
     'simulation',
@@ -88,6 +90,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'own-certificate',
   ],
   cli: [
+    'control',
     'store',
     'request',
     'kit',

@@ -1,5 +1,6 @@
+import { isApiError } from '@konsul/client/fetch';
 import { AgentError } from '../errors.js';
-import type { ApiCall, ApiClient } from './http-client.js';
+import type { ApiCall, CommandClient } from './http-client.js';
 import { JsonView } from './json-view.js';
 
 /**
@@ -10,13 +11,16 @@ export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
+    if (isApiError(error, 'UNEXPECTED_RESPONSE')) {
+      throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${error.detail}`, { cause: error });
+    }
     if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
     throw new AgentError(error.code, `${words}: ${error.detail}`, { cause: error });
   }
 }
 
 /** Sends a call and returns its JSON answer. @throws AgentError whose text begins with `words`. */
-export async function view(words: string, client: ApiClient, call: ApiCall): Promise<JsonView> {
+export async function view(words: string, client: CommandClient, call: ApiCall): Promise<JsonView> {
   return new JsonView(await attempt(words, client.json(call)));
 }
 

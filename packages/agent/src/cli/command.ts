@@ -2,7 +2,7 @@ import type { Rng } from '@konsul/runtime';
 import type { Command, CommandCall, CommandProcess } from '@konsul/runtime/command-line';
 import type { AgentConfig } from '../config/agent-config.js';
 import type { ConfigHost } from '../config/config-host.js';
-import type { ApiClient } from './http-client.js';
+import type { CommandClient } from './http-client.js';
 import type { HttpTransport } from './http-transport.js';
 import type { ProgramCall, RunningProgram } from './run-program.js';
 
@@ -88,7 +88,7 @@ export interface CliHost extends CommandProcess {
 /** The input of a command, and the functions that it may use. */
 export interface CommandContext extends CommandCall {
   readonly host: CliHost;
-  readonly client: ApiClient;
+  readonly client: CommandClient;
   /** Runs another command line, with the functions of `host`. @returns its exit code. */
   readonly runCommandLine: (argv: readonly string[], host: CliHost) => Promise<number>;
 }

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { FlagValues } from '@konsul/runtime/command-line';
 import { expect, test } from 'vitest';
-import { ApiClient } from './http-client.js';
+import { CommandClient } from './http-client.js';
 import { nodeHttpTransport } from './http-transport.js';
 
 test('dots in the name of a key are not treated as steps in a path', async () => {
@@ -15,14 +15,14 @@ test('dots in the name of a key are not treated as steps in a path', async () =>
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
-  const client = new ApiClient(new FlagValues(new Map()), {
+  const client = new CommandClient(new FlagValues(new Map()), {
     env: { KONSUL_HTTP_ADDR: `http://127.0.0.1:${port}/below` },
     readFile: () => Promise.reject(new Error('no files')),
     http: nodeHttpTransport,
   });
   try {
     for (const path of ['kv/a/../b', 'kv/.', 'kv/..a/b.']) {
-      await client.send({ method: 'PUT', path, query: { flags: '7' } });
+      await client.sendUntyped({ method: 'PUT', path, query: { flags: '7' } });
     }
   } finally {
     server.close();

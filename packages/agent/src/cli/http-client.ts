@@ -1,4 +1,11 @@
 import { Buffer } from 'node:buffer';
+import {
+  type Answer,
+  ApiClient,
+  type HttpRequest as ApiRequest,
+  isApiError,
+  type UntypedOptions,
+} from '@konsul/client/fetch';
 import type { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../errors.js';
 import { asksForList, type HiddenParts, hiddenParts, hiddenPartsWarning } from './hidden-parts.js';
@@ -51,15 +58,73 @@ export function unexpected({ status, body }: HttpResponse): AgentError {
 }
 
 /** Sends calls to the agent that flags or environment variables name. */
-export class ApiClient {
+export class CommandClient extends ApiClient {
   readonly #flags: FlagValues;
   readonly #environment: ClientEnvironment;
   #isEmptinessTold = false;
   #areHiddenPartsTold = false;
 
   constructor(flags: FlagValues, environment: ClientEnvironment) {
+    super((request) => this.#exchange(request));
     this.#flags = flags;
     this.#environment = environment;
+  }
+
+  /**
+   * @throws AgentError `UNREACHABLE` if there is no answer, or `UNEXPECTED_RESPONSE` if its status
+   * is not accepted. The cause of the latter is the `ApiError` with the agent's code.
+   */
+  protected override async send<Body>(
+    name: string,
+    options: UntypedOptions,
+  ): Promise<Answer<Body>> {
+    try {
+      return await super.send<Body>(name, options);
+    } catch (cause) {
+      if (!isApiError(cause)) throw cause;
+      if (cause.status === undefined)
+        throw new AgentError('INVALID_USAGE', cause.detail, { cause });
+      const isPasted =
+        cause.status === 403 && PASTED_ALONG.test(options.token ?? (await this.#token()) ?? '');
+      const hint = isPasted ? '; the token has quotes or spaces in it' : '';
+      const detail = `Unexpected response code: ${cause.status} (${cause.detail})${hint}`;
+      throw new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
+    }
+  }
+
+  /** Whether access control has removed something from an answer to this client. */
+  async hiddenPartsOf(answer: HttpResponse): Promise<HiddenParts> {
+    return hiddenParts(answer, await this.#token());
+  }
+
+  async #exchange(request: ApiRequest): Promise<HttpResponse> {
+    const { method, target, body, timeoutMs, onData, signal } = request;
+    const token = request.token === '' ? undefined : (request.token ?? (await this.#token()));
+    const auth = this.#setting('http-auth', 'HTTP_AUTH');
+    const [path = '', search] = target.slice('/v1/'.length).split('?');
+    const given = new URLSearchParams(search);
+    const query = Object.fromEntries([...given.keys()].map((name) => [name, given.getAll(name)]));
+    const url = this.#url({ path, query });
+    const response = await this.#environment.http({
+      method,
+      url,
+      socketPath: this.#socketPath(),
+      ...(DOTS.test(path) ? { target: this.#target(path) + url.search } : {}),
+      headers: {
+        ...request.headers,
+        ...(token === undefined ? {} : { 'X-Consul-Token': token }),
+        ...(auth === undefined ? {} : { Authorization: `Basic ${base64(auth)}` }),
+      },
+      body,
+      tls: this.#tls(),
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+      ...(onData === undefined ? {} : { onData }),
+      ...(signal === undefined ? {} : { signal }),
+    });
+    if (response.status === 200 || response.status === 404) {
+      this.#tellOfHiddenParts({ path, query }, hiddenParts(response, token));
+    }
+    return response;
   }
 
   /**
@@ -68,7 +133,7 @@ export class ApiClient {
    * @throws AgentError `UNREACHABLE` if there is no answer, or `UNEXPECTED_RESPONSE` if its status
    * is neither 200 nor in `call.accepts`.
    */
-  async send(call: ApiCall): Promise<ApiAnswer> {
+  async sendUntyped(call: ApiCall): Promise<ApiAnswer> {
     const token = call.isAnonymous === true ? undefined : await this.#token();
     const auth = this.#setting('http-auth', 'HTTP_AUTH');
     const url = this.#url(call);
@@ -111,7 +176,7 @@ export class ApiClient {
 
   /** Sends a call and reads its JSON answer. @throws the same errors as {@link send}. */
   async json(call: ApiCall): Promise<unknown> {
-    return readJson(await this.send(call));
+    return readJson(await this.sendUntyped(call));
   }
 
   /**

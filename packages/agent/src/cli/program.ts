@@ -3,7 +3,7 @@ import { AgentError, isAgentError } from '../errors.js';
 import type { CliHost, CommandContext } from './command.js';
 import { commandTree } from './command-tree.js';
 import { consulCommands } from './consul-commands.js';
-import { ApiClient } from './http-client.js';
+import { CommandClient } from './http-client.js';
 
 /**
  * Runs a command line.
@@ -21,7 +21,7 @@ export function runCli(argv: readonly string[], host: CliHost): Promise<number> 
     stdout: host.stdout,
     stderr: host.stderr,
     contextOf: (call) => {
-      return { ...call, host, client: new ApiClient(call.flags, host), runCommandLine: runCli };
+      return { ...call, host, client: new CommandClient(call.flags, host), runCommandLine: runCli };
     },
     fail: (problem) => {
       throw new AgentError('INVALID_USAGE', problem);
@@ -40,8 +40,8 @@ function explain(error: unknown, command: string): string | undefined {
   if (error instanceof Error && 'syscall' in error && 'path' in error) return `${error.message}\n`;
   // Print the system's message for a port that is in use, since it contains the port.
   if (error instanceof Error && 'syscall' in error && 'port' in error) return `${error.message}\n`;
-  // Errors of the discovery and mesh libraries begin with their code in brackets. Remove it.
-  if (error instanceof Error && /^(Discovery|Mesh)Error$/.test(error.name)) {
+  // Errors of the libraries begin with their code in brackets. Remove it.
+  if (error instanceof Error && /^(Api|Discovery|Mesh)Error$/.test(error.name)) {
     return `${error.message.replace(/^\[\w+\] /, '')}\n`;
   }
   if (!isAgentError(error)) return undefined;

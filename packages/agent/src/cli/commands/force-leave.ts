@@ -25,7 +25,7 @@ export const forceLeave: CliCommand = {
       wan: flags.isOn('wan') ? '1' : undefined,
     };
     const path = `agent/force-leave/${encodeURIComponent(name)}`;
-    await attempt('Error force leaving', client.send({ method: 'PUT', path, query }));
+    await attempt('Error force leaving', client.sendUntyped({ method: 'PUT', path, query }));
     return 0;
   },
 };

@@ -45,7 +45,7 @@ export const gateway: CliCommand = {
     const port = await withPortAdvice(running.start(), () => '-address');
     const registration = registrationOf({ ...listen, port }, wan);
     const body = JSON.stringify(registration);
-    const call = client.send({ method: 'PUT', path: 'agent/service/register', body });
+    const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
     await attempt('Failed registering the gateway', call).catch((error: unknown) => {
       running.stop();
       throw error;
@@ -62,7 +62,7 @@ export const gateway: CliCommand = {
       // must not connect to this gateway again.
       void drain();
       const path = `agent/service/deregister/${encodeURIComponent(registration.ID)}`;
-      await client.send({ method: 'PUT', path }).catch(() => undefined);
+      await client.sendUntyped({ method: 'PUT', path }).catch(() => undefined);
     });
   },
 };

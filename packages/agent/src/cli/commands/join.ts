@@ -18,7 +18,7 @@ export const join: CliCommand = {
       try {
         const query = { wan: flags.isOn('wan') ? '1' : undefined };
         const path = `agent/join/${encodeURIComponent(address)}`;
-        const { body } = await client.send({ method: 'PUT', path, query });
+        const { body } = await client.sendUntyped({ method: 'PUT', path, query });
         if (body.length > 0) complain(`Joined '${address}', but ${Buffer.from(body).toString()}`);
         joinedCount += 1;
       } catch (error) {

@@ -48,7 +48,7 @@ export const keyring: CliCommand = {
     say(`==> ${change.says}`);
     const body = JSON.stringify({ Key: flags.text(change.flag) });
     const call = { method: change.method, path: 'operator/keyring', query: queryOf(context), body };
-    await attempt(WORDS, client.send(call));
+    await attempt(WORDS, client.sendUntyped(call));
     return 0;
   },
 };

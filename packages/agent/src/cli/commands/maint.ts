@@ -40,7 +40,7 @@ export const maint: CliCommand = {
     const subject = service === undefined ? 'node' : 'service';
     const query = { enable: String(isEnabled), reason };
     const words = `Error ${isEnabled ? 'enabling' : 'disabling'} ${subject} maintenance`;
-    await attempt(words, client.send({ method: 'PUT', path, query }));
+    await attempt(words, client.sendUntyped({ method: 'PUT', path, query }));
     const outcome = isEnabled ? 'enabled' : 'disabled';
     say(
       service === undefined

@@ -20,7 +20,7 @@ export const monitor: CliCommand = {
     const ended = new AbortController();
     const stopListening = host.onSignal(() => ended.abort());
     try {
-      const call = client.send({
+      const call = client.sendUntyped({
         path: 'agent/monitor',
         query: {
           loglevel: flags.text('log-level'),

@@ -16,7 +16,10 @@ export const reload: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const query = { force: flags.isOn('force') ? (true as const) : undefined };
-    await attempt('Error reloading', client.send({ method: 'PUT', path: 'agent/reload', query }));
+    await attempt(
+      'Error reloading',
+      client.sendUntyped({ method: 'PUT', path: 'agent/reload', query }),
+    );
     say('Configuration reload triggered');
     return 0;
   },

@@ -11,7 +11,7 @@ import {
 import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
-import type { ApiClient } from '../http-client.js';
+import type { CommandClient } from '../http-client.js';
 
 const WORDS = 'Error querying Konsul agent';
 
@@ -47,7 +47,7 @@ export const watch: CliCommand = {
     if (positionals.length === 0) return await printOnce(context, plan);
     // Send one request before the watch begins, so that a wrong address or token is reported at
     // once. Later failures are tried again, because an agent may be unreachable for a while.
-    await attempt(WORDS, client.send({ path: 'agent/self' }));
+    await attempt(WORDS, client.sendUntyped({ path: 'agent/self' }));
     return await runOnChanges(context, plan);
   },
 };
@@ -121,9 +121,9 @@ function reasonOf(exitCode: number | string): string {
   return typeof exitCode === 'number' ? `exit status ${exitCode}` : exitCode;
 }
 
-async function ask(client: ApiClient, { path, query }: WatchRequest): Promise<WatchAnswer> {
+async function ask(client: CommandClient, { path, query }: WatchRequest): Promise<WatchAnswer> {
   const isKey = path.startsWith('kv/');
-  const { status, headers, body } = await client.send({
+  const { status, headers, body } = await client.sendUntyped({
     path,
     query,
     accepts: isKey ? [404] : [],

@@ -26,7 +26,7 @@ interface StateRead<Request, Response> {
 }
 
 /** A read, and the conversion of its result into an answer. */
-export interface ReadRoute<Request, Response> extends StateRead<Request, Response> {
+export interface ReadRoute<Request, Response, Body = unknown> extends StateRead<Request, Response> {
   /**
    * Converts the result into a response. A long list arrives in parts, and this function is called
    * for each part. A list must therefore become a JSON list, with each item converted
@@ -34,18 +34,19 @@ export interface ReadRoute<Request, Response> extends StateRead<Request, Respons
    *
    * @param read says how fresh the result is; absent for later parts.
    */
-  answer(value: Response, read?: ReadAnswer<Response>): ApiResponse;
+  answer(value: Response, read?: ReadAnswer<Response>): ApiResponse<Body>;
 }
 
 /** A read whose result is a list, but whose response has another form, such as a map. */
-export interface GatheringRoute<Request, Response> extends StateRead<Request, Response> {
+export interface GatheringRoute<Request, Response, Body = unknown>
+  extends StateRead<Request, Response> {
   /**
    * Receives a part of the list. A long list has many parts, each in its own turn of the event
    * loop.
    */
   gather(part: Response): void;
   /** Makes the answer from all parts. */
-  answer(): ApiResponse;
+  answer(): ApiResponse<Body>;
 }
 
 /** Headers of a failed read. */
@@ -56,11 +57,11 @@ const FAILED: HttpHeaders = {
 };
 
 /** Answers a read from the replicated state. A blocking query waits for a change first. */
-export async function answerRead<Request, Response>(
+export async function answerRead<Request, Response, Body>(
   context: AnswerContext,
   request: ApiRequest,
-  route: ReadRoute<Request, Response>,
-): Promise<ApiResponse> {
+  route: ReadRoute<Request, Response, Body>,
+): Promise<ApiResponse<Body>> {
   return await answerWith(context, request, {
     ...route,
     async show(read) {
@@ -74,11 +75,11 @@ export async function answerRead<Request, Response>(
 }
 
 /** Like {@link answerRead}, for a list that is answered in another form. */
-export async function answerGathered<Request, Response>(
+export async function answerGathered<Request, Response, Body>(
   context: AnswerContext,
   request: ApiRequest,
-  route: GatheringRoute<Request, Response>,
-): Promise<ApiResponse> {
+  route: GatheringRoute<Request, Response, Body>,
+): Promise<ApiResponse<Body>> {
   return await answerWith(context, request, {
     ...route,
     async show({ value, rest }) {
@@ -89,13 +90,13 @@ export async function answerGathered<Request, Response>(
   });
 }
 
-async function answerWith<Request, Response>(
+async function answerWith<Request, Response, Body>(
   context: AnswerContext,
   request: ApiRequest,
   route: StateRead<Request, Response> & {
-    readonly show: (read: ReadAnswer<Response>) => Promise<ApiResponse>;
+    readonly show: (read: ReadAnswer<Response>) => Promise<ApiResponse<Body>>;
   },
-): Promise<ApiResponse> {
+): Promise<ApiResponse<Body>> {
   const { endpoint, query, isDiscovery = false } = route;
   if (request.datacenter === '*') {
     const routes = '/v1/health/service/NAME, /v1/catalog/service/NAME and /v1/catalog/services';
@@ -123,7 +124,7 @@ async function answerWith<Request, Response>(
   const read = found.answer;
   const isOfPeer = route.ofPeer !== undefined && request.text('peer') !== '';
   if (isOfPeer) await forgoRest(read);
-  const response = isOfPeer ? json(route.ofPeer) : await route.show(read);
+  const response = isOfPeer ? json(route.ofPeer as Body) : await route.show(read);
   return withHeaders(response, { ...readHeaders(read, isDiscovery), ...cacheHeaders(found) });
 }
 
@@ -170,7 +171,7 @@ function ageBoundsOf(request: ApiRequest): AgeBounds {
  * Prepares a short response to be sent in one piece, by wrapping its list in the surrounding JSON
  * (`frame`).
  */
-function whole(response: ApiResponse): ApiResponse {
+function whole<Body>(response: ApiResponse<Body>): ApiResponse<Body> {
   if (response.type !== 'json' || response.frame === undefined) return response;
   const { frame, value, ...others } = response;
   return { ...others, value: framed(value as readonly unknown[], frame) };
@@ -183,13 +184,15 @@ async function* partsOf<Request, Response>(
   for await (const part of rest) yield listIn(route.answer(part), route).value;
 }
 
-type JsonList = Extract<ApiResponse, { type: 'json' }> & { readonly value: readonly unknown[] };
+type JsonList<Body> = Extract<ApiResponse<Body>, { type: 'json' }> & {
+  readonly value: readonly unknown[];
+};
 
-function listIn(
-  response: ApiResponse,
+function listIn<Body>(
+  response: ApiResponse<Body>,
   { endpoint }: { readonly endpoint: { readonly name: string } },
-): JsonList {
-  if (response.type === 'json' && Array.isArray(response.value)) return response as JsonList;
+): JsonList<Body> {
+  if (response.type === 'json' && Array.isArray(response.value)) return response as JsonList<Body>;
   throw new TypeError(`the list of ${endpoint.name} is not shown as one`);
 }
 

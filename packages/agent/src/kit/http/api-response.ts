@@ -30,11 +30,14 @@ export interface JsonFrame {
   };
 }
 
-/** The answer of a route, which a separate function converts to HTTP. */
-export type ApiResponse =
+/** The answer of a route, which a separate function converts to HTTP. `Body` is its JSON. */
+export type ApiResponse<Body = unknown> =
   | {
       readonly type: 'json';
+      /** The whole body, or the first items of a long list. */
       readonly value: unknown;
+      /** Never set. It lets the compiler compare the whole body with the API's types. */
+      readonly body?: Body;
       /** For a long list: the items after those of `value`, in parts. */
       readonly rest?: (turns: Turns) => AsyncIterable<readonly unknown[]>;
       /** For a long list: the JSON around it. */
@@ -66,7 +69,7 @@ export const TEXT_CONTENT_TYPE = 'text/plain; charset=utf-8';
 const encoder = new TextEncoder();
 
 /** An answer with a value as JSON. */
-export function json(value: unknown, headers: HttpHeaders = {}): ApiResponse {
+export function json<const Body>(value: Body, headers: HttpHeaders = {}): ApiResponse<Body> {
   return { type: 'json', value, headers };
 }
 
@@ -85,9 +88,9 @@ export function framed(
  * only a part of the list. If the list was read with the option `inParts`, `rest` supplies its
  * remaining parts.
  */
-export function jsonList<Item>(
+export function jsonList<Item, View>(
   items: Sifted<Item>,
-  view: (item: Item) => unknown,
+  view: (item: Item) => View,
   {
     rest = [],
     frame,
@@ -95,11 +98,11 @@ export function jsonList<Item>(
     readonly rest?: AsyncIterable<readonly Item[]> | readonly (readonly Item[])[] | undefined;
     readonly frame?: JsonFrame;
   } = {},
-): ApiResponse {
+): ApiResponse<readonly View[]> {
   const parts = new ListParts(items, PART_WEIGHT_MAX);
   const next = (): readonly unknown[] => (parts.take() as readonly Item[]).map(view);
   const value = next();
-  if (parts.isDone && Array.isArray(rest)) return json(framed(value, frame));
+  if (parts.isDone && Array.isArray(rest)) return { type: 'json', value: framed(value, frame) };
   const further = async function* (turns: Turns): AsyncGenerator<readonly unknown[]> {
     for (; !parts.isDone; await turns.next()) yield next();
     for await (const part of rest) yield part.map(view);
@@ -108,18 +111,21 @@ export function jsonList<Item>(
 }
 
 /** A success without a body. */
-export function done(headers: HttpHeaders = {}): ApiResponse {
+export function done(headers: HttpHeaders = {}): ApiResponse<never> {
   return { type: 'empty', headers };
 }
 
 /** An answer with a text. An empty text has no media type. */
-export function text(status: number, body: string, headers: HttpHeaders = {}): ApiResponse {
+export function text(status: number, body: string, headers: HttpHeaders = {}): ApiResponse<never> {
   if (body === '') return { type: 'empty', status, headers };
   const bytes = encoder.encode(body);
   return { type: 'bytes', bytes, contentType: TEXT_CONTENT_TYPE, status, headers };
 }
 
 /** The same answer with more headers. A header that the answer already has keeps its value. */
-export function withHeaders(response: ApiResponse, headers: HttpHeaders): ApiResponse {
+export function withHeaders<Body>(
+  response: ApiResponse<Body>,
+  headers: HttpHeaders,
+): ApiResponse<Body> {
   return { ...response, headers: { ...headers, ...response.headers } };
 }

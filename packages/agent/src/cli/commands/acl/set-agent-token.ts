@@ -30,7 +30,7 @@ export const setAgentToken: CliCommand = {
       throw usage(`Error! Too many arguments: expected 2 got ${positionals.length}`);
     }
     const body = JSON.stringify({ Token: textOf(await readData(given, host)).trim() });
-    const call = client.send({ method: 'PUT', path: `agent/token/${name}`, body });
+    const call = client.sendUntyped({ method: 'PUT', path: `agent/token/${name}`, body });
     await attempt(`Failed to set ACL token "${type}"`, call);
     say(`ACL token "${type}" set successfully`);
     return 0;

@@ -33,7 +33,7 @@ export async function restoreKeys(
     throw new AgentError('INVALID_USAGE', `The backup holds no key below "${prefix}"`);
   }
   const call = { path: kvPath(prefix), query: { recurse: true }, accepts: [404] } as const;
-  const response = await attempt('Error reading the keys that are there', client.send(call));
+  const response = await attempt('Error reading the keys that are there', client.sendUntyped(call));
   const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();
   const present = new Map(pairs.map(readPair).map((pair) => [pair.key, pair]));
   const changes = changesTo(present, saved);

@@ -4,7 +4,7 @@ import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { readImage } from '../snapshot/read-image.js';
 import { snapshotRestore } from '../snapshot/restore.js';
 import { filesOf } from './create.js';
@@ -50,8 +50,8 @@ export const backupRestore: CliCommand = {
  * Fails if the servers would refuse the restore. Servers of older releases do not support this
  * check; they only refuse when the restore is attempted.
  */
-async function checkRestore(client: ApiClient): Promise<void> {
-  const call = client.send({ path: 'snapshot/check', accepts: [404] });
+async function checkRestore(client: CommandClient): Promise<void> {
+  const call = client.sendUntyped({ path: 'snapshot/check', accepts: [404] });
   await attempt('Error restoring snapshot', call).catch((error: unknown) => {
     if (!(error instanceof AgentError) || !error.detail.includes("can't find method")) throw error;
   });

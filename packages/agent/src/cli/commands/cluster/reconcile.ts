@@ -3,7 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { refuseMore, view } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { change, changeFlags, silentState, standingOf } from '../datacenter/standing.js';
 import {
   adviceOf,
@@ -47,7 +47,7 @@ export const clusterReconcile: CliCommand = {
   },
 };
 
-async function lookAround(client: ApiClient): Promise<FederationView> {
+async function lookAround(client: CommandClient): Promise<FederationView> {
   const standing = await standingOf(client);
   const own = memberOf(standing);
   if (own.primary === '') {
@@ -63,7 +63,7 @@ async function lookAround(client: ApiClient): Promise<FederationView> {
   ]);
 }
 
-async function askMember(client: ApiClient, name: string): Promise<Member> {
+async function askMember(client: CommandClient, name: string): Promise<Member> {
   try {
     return memberOf(await standingOf(client, name));
   } catch (error) {
@@ -95,7 +95,7 @@ function ignoreRefusal(error: unknown): string {
   return error.cause instanceof AgentError ? error.cause.detail : error.detail;
 }
 
-async function goOn(client: ApiClient, before: FederationView): Promise<void> {
+async function goOn(client: CommandClient, before: FederationView): Promise<void> {
   const closed = waitingMember(before);
   if (closed === undefined) return;
   await change(client, 'promote', {

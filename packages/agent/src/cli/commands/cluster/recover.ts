@@ -31,7 +31,10 @@ export const clusterRecover: CliCommand = {
     const refusal = plan.field('Refusal').text();
     if (refusal !== '') throw new AgentError('INVALID_USAGE', `Nothing to recover: ${refusal}`);
     if (!(await isConfirmed(context, wordsOf(plan)))) return 2;
-    await attempt('Error: the recovery was refused', client.send({ method: 'PUT', path: PATH }));
+    await attempt(
+      'Error: the recovery was refused',
+      client.sendUntyped({ method: 'PUT', path: PATH }),
+    );
     const leader = await leaderAfter(context);
     if (flags.text('format') === 'json') say(JSON.stringify({ Leader: leader }));
     else if (leader !== '')

@@ -3,7 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { refuseMore, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
@@ -44,12 +44,12 @@ export const clusterStatus: CliCommand = {
   },
 };
 
-async function allDatacenters(client: ApiClient): Promise<readonly string[]> {
+async function allDatacenters(client: CommandClient): Promise<readonly string[]> {
   const answer = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
   return answer.items().map((name) => name.text());
 }
 
-async function standingOf(client: ApiClient, name: string | undefined): Promise<Standing> {
+async function standingOf(client: CommandClient, name: string | undefined): Promise<Standing> {
   const query = name === undefined ? {} : { dc: name };
   const ask = async (path: string, accepts: readonly number[] = []): Promise<JsonView> =>
     new JsonView(await client.json({ path, accepts, query }));

@@ -70,7 +70,12 @@ export const configWrite: CliCommand = {
     }
     const entry = await readEntryFile(path, host);
     const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
-    const call = client.send({ method: 'PUT', path: 'config', query, body: JSON.stringify(entry) });
+    const call = client.sendUntyped({
+      method: 'PUT',
+      path: 'config',
+      query,
+      body: JSON.stringify(entry),
+    });
     const { body, headers } = await attempt('Error writing config entry', call);
     const kind = String(entry['Kind'] ?? entry['kind']);
     const name = `${kind}/${String(entry['Name'] ?? entry['name'] ?? '')}`.replace(/\/$/, '');

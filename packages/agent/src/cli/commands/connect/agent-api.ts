@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { AgentApi } from '@konsul/discovery';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 
 /** Statuses that the callers of {@link agentApi} handle themselves. */
 const HANDLED = [400, 403, 404, 429, 500, 503];
@@ -9,12 +9,12 @@ const HANDLED = [400, 403, 404, 429, 500, 503];
  * Adapts the command line's API client to the interface by which proxies and gateways call the
  * agent.
  */
-export function agentApi(client: ApiClient, address: string): AgentApi {
+export function agentApi(client: CommandClient, address: string): AgentApi {
   return {
     address,
     async send({ method = 'GET', path, body, signal }) {
       const url = new URL(path, 'http://agent');
-      const { status, headers, ...answer } = await client.send({
+      const { status, headers, ...answer } = await client.sendUntyped({
         ...{ method, signal, accepts: HANDLED },
         path: url.pathname.replace(/^\/v1\//, ''),
         query: Object.fromEntries(url.searchParams),

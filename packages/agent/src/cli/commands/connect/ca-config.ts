@@ -38,7 +38,7 @@ export const caSetConfig: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'The -config-file flag is required');
     }
     const body = await readText(path, host);
-    const call = client.send({ method: 'PUT', path: PATH, body });
+    const call = client.sendUntyped({ method: 'PUT', path: PATH, body });
     await attempt('Error setting CA configuration', call);
     say('Configuration updated!');
     return 0;
@@ -58,7 +58,10 @@ export const caRotate: CliCommand = {
     const words = 'Error rotating the root certificate';
     const config = await attempt(words, client.json({ path: PATH }));
     const body = JSON.stringify(config);
-    await attempt(words, client.send({ method: 'PUT', path: PATH, query: { rotate: true }, body }));
+    await attempt(
+      words,
+      client.sendUntyped({ method: 'PUT', path: PATH, query: { rotate: true }, body }),
+    );
     say('A new root certificate signs.');
     return 0;
   },

@@ -143,11 +143,11 @@ async function register(
       ...(local && { LocalServiceAddress: local.host, LocalServicePort: local.port }),
     },
   });
-  const call = client.send({ method: 'PUT', path: 'agent/service/register', body });
+  const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
   await attempt('Failed registering the proxy', call);
   return async () => {
     const path = `agent/service/deregister/${encodeURIComponent(id)}`;
-    await client.send({ method: 'PUT', path, timeoutMs: LEAVE_MS_MAX });
+    await client.sendUntyped({ method: 'PUT', path, timeoutMs: LEAVE_MS_MAX });
   };
 }
 

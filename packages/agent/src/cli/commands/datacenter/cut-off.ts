@@ -1,4 +1,4 @@
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 const PATH = 'operator/reach';
@@ -9,7 +9,7 @@ const PATH = 'operator/reach';
  * runs a release that does not report routes.
  */
 export async function warnOfCutOff(
-  client: ApiClient,
+  client: CommandClient,
   { primary, others }: { readonly primary: string; readonly others: readonly string[] },
 ): Promise<readonly string[]> {
   const reached = await reachedFrom(client, primary);
@@ -29,7 +29,7 @@ export async function warnOfCutOff(
 }
 
 /** Returns the datacenters that `dc` can reach, or undefined if it does not report them. */
-async function reachedFrom(client: ApiClient, dc: string): Promise<Set<string> | undefined> {
+async function reachedFrom(client: CommandClient, dc: string): Promise<Set<string> | undefined> {
   try {
     const list = new JsonView(await client.json({ path: PATH, query: { dc } }));
     const reached = list.items().filter((one) => one.field('Route').items().length > 0);

@@ -3,7 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { refuseMore, view } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import type { JsonView } from '../../json-view.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
@@ -44,7 +44,7 @@ interface Federation {
  * The federation as the agent's own datacenter describes it. It also lists lost datacenters, which
  * gossip may have forgotten since a restart.
  */
-async function federationOf(client: ApiClient): Promise<Federation> {
+async function federationOf(client: CommandClient): Promise<Federation> {
   try {
     const standing = await lastKnownStandingOf(client);
     const members = standing.field('Members').items();
@@ -63,7 +63,7 @@ type Answer =
   | { readonly name: string; readonly standing: JsonView }
   | { readonly name: string; readonly standing?: undefined; readonly error: AgentError };
 
-async function ask(client: ApiClient, name: string): Promise<Answer> {
+async function ask(client: CommandClient, name: string): Promise<Answer> {
   try {
     return { name, standing: await lastKnownStandingOf(client, name) };
   } catch (error) {

@@ -5,7 +5,7 @@ import { attempt, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CommandContext } from '../../command.js';
 import { confirmFlags } from '../../confirm.js';
-import type { ApiCall, ApiClient } from '../../http-client.js';
+import type { ApiCall, CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 const PATH = 'operator/federation';
@@ -17,7 +17,7 @@ export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags
  * The state of a datacenter in its federation, as reported by its leader. Without a leader, the
  * request fails. Use this before changes, which also need a leader.
  */
-export async function standingOf(client: ApiClient, datacenter?: string): Promise<JsonView> {
+export async function standingOf(client: CommandClient, datacenter?: string): Promise<JsonView> {
   const standing = await lastKnownStandingOf(client, datacenter);
   if (standing.field('State').text() !== LEADERLESS) return standing;
   // Ask again with a consistent read, which waits for a leader: an election may be running.
@@ -28,12 +28,12 @@ export async function standingOf(client: ApiClient, datacenter?: string): Promis
  * The state of a datacenter in its federation. Without a leader, the remaining servers report the
  * last state that they know.
  */
-export function lastKnownStandingOf(client: ApiClient, datacenter?: string): Promise<JsonView> {
+export function lastKnownStandingOf(client: CommandClient, datacenter?: string): Promise<JsonView> {
   return ask(client, datacenter);
 }
 
 async function ask(
-  client: ApiClient,
+  client: CommandClient,
   datacenter: string | undefined,
   more: ApiCall['query'] = {},
 ): Promise<JsonView> {
@@ -59,7 +59,7 @@ export type ChangeQuery = Readonly<Record<string, string | undefined>>;
 
 /** Changes the federation. @returns the new state of the datacenter that executed the change. */
 export async function change(
-  client: ApiClient,
+  client: CommandClient,
   action: string,
   query: ChangeQuery = {},
 ): Promise<JsonView> {
@@ -83,7 +83,7 @@ const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
  * @throws AgentError with the reason.
  */
 export async function checkChange(
-  client: ApiClient,
+  client: CommandClient,
   action: string,
   query: ChangeQuery = {},
   isAboutRights: boolean = false,
@@ -110,7 +110,7 @@ export interface PrimaryStanding {
 }
 
 /** Asks the primary for its state. Only the primary can hand over its role and remove members. */
-export async function askPrimary(client: ApiClient, own: JsonView): Promise<PrimaryStanding> {
+export async function askPrimary(client: CommandClient, own: JsonView): Promise<PrimaryStanding> {
   const [datacenter, primary] = ['Datacenter', 'Primary'].map((name) => own.field(name).text());
   if (primary === undefined || primary === '') {
     throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);

@@ -99,7 +99,7 @@ export class Capture {
     };
     await this.#orTell('konsul.log', async () => {
       const query = { loglevel: 'trace' };
-      await this.#context.client.send({ path: 'agent/monitor', query, onData, signal });
+      await this.#context.client.sendUntyped({ path: 'agent/monitor', query, onData, signal });
     });
     const rest = droppedBytes === 0 ? '' : `... and ${droppedBytes} bytes more\n`;
     this.#files.set('konsul.log', Buffer.concat(chunks).toString() + rest);

@@ -8,7 +8,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import type { ApiCall, ApiClient } from '../../http-client.js';
+import type { ApiCall, CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { readEntryFile } from '../config/entry-text.js';
 
@@ -139,10 +139,10 @@ function wantedOf(ends: WantedIntention['ends'], body: WantedIntention['body']):
 }
 
 async function exists(
-  client: ApiClient,
+  client: CommandClient,
   query: { readonly source: string; readonly destination: string },
 ): Promise<boolean> {
-  const call = client.send({ path: EXACT, query, accepts: [404] });
+  const call = client.sendUntyped({ path: EXACT, query, accepts: [404] });
   return (await attempt('Error looking up the intention', call)).status === 200;
 }
 

@@ -35,7 +35,7 @@ export const kvDelete: CliCommand = {
       throw new AgentError('INVALID_USAGE', detail);
     }
     const query = { recurse: isRecursive ? (true as const) : undefined, cas: index };
-    const call = client.send({ method: 'DELETE', path: kvPath(key), query });
+    const call = client.sendUntyped({ method: 'DELETE', path: kvPath(key), query });
     const response = await attempt(`Error! Did not delete key ${key}`, call);
     const isDone = new JsonView(readJson(response)).isTrue();
     const note = rolloutNote(response);

@@ -1,7 +1,7 @@
 import { attempt, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { type ApiClient, readJson } from '../../http-client.js';
+import { type CommandClient, readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { kvPath, readKey, readPair } from './pair.js';
 
@@ -13,7 +13,7 @@ export const kvExport: CliCommand = {
   async run({ client, positionals, say }) {
     const query = { recurse: true as const };
     const prefix = readKey(positionals);
-    const call = client.send({ path: kvPath(prefix), query, accepts: [404] });
+    const call = client.sendUntyped({ path: kvPath(prefix), query, accepts: [404] });
     const response = await attempt('Error querying Konsul agent', call);
     const entries = response.status === 404 ? [] : new JsonView(readJson(response)).items();
     const pairs = entries.map(readPair).map(({ key, flags, value }) => ({
@@ -33,7 +33,7 @@ export const kvExport: CliCommand = {
 };
 
 /** An agent does not tell callers without a token that keys are hidden, but tells their rights. */
-async function mayRead(client: ApiClient, prefix: string): Promise<boolean> {
+async function mayRead(client: CommandClient, prefix: string): Promise<boolean> {
   const body = JSON.stringify([{ Resource: 'key', Segment: prefix, Access: 'read' }]);
   const call = { method: 'POST', path: 'internal/acl/authorize', body } as const;
   const [right] = (await view('Error asking for the right to read the keys', client, call)).items();

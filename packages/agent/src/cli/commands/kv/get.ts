@@ -3,7 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { type ApiClient, readJson, unexpected } from '../../http-client.js';
+import { type CommandClient, readJson, unexpected } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { type ApiKvPair, globalKey, kvPath, readKey, readPair, requireKey } from './pair.js';
 
@@ -69,8 +69,8 @@ interface Found {
   readonly refusal?: AgentError;
 }
 
-async function lookUp(client: ApiClient, key: string): Promise<Found> {
-  const call = client.send({ path: kvPath(key), accepts: [403, 404] });
+async function lookUp(client: CommandClient, key: string): Promise<Found> {
+  const call = client.sendUntyped({ path: kvPath(key), accepts: [403, 404] });
   const response = await attempt(WORDS, call);
   if (response.status === 404) return {};
   if (response.status === 403) {
@@ -82,7 +82,7 @@ async function lookUp(client: ApiClient, key: string): Promise<Found> {
 
 async function listKeys({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
   const query = { keys: true as const, separator: flags.text('separator') ?? '/' };
-  const call = client.send({ path: kvPath(prefix), query, accepts: [404] });
+  const call = client.sendUntyped({ path: kvPath(prefix), query, accepts: [404] });
   const response = await attempt(WORDS, call);
   if (response.status === 404) return 0;
   for (const key of new JsonView(readJson(response)).items()) say(key.text());
@@ -91,7 +91,7 @@ async function listKeys({ client, flags, say }: CommandContext, prefix: string):
 
 async function listPairs({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
   const query = { recurse: true as const };
-  const call = client.send({ path: kvPath(prefix), query, accepts: [404] });
+  const call = client.sendUntyped({ path: kvPath(prefix), query, accepts: [404] });
   const response = await attempt(WORDS, call);
   const pairs =
     response.status === 404 ? [] : new JsonView(readJson(response)).items().map(readPair);

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { FlagValues } from '@konsul/runtime/command-line';
 import { expect, test } from 'vitest';
-import { ApiClient } from '../../http-client.js';
+import { CommandClient } from '../../http-client.js';
 import type { HttpRequest, HttpResponse } from '../../http-transport.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
 
@@ -9,7 +9,7 @@ type Answer = (request: HttpRequest) => Pick<HttpResponse, 'status'> & { readonl
 
 function writerTo(answer: Answer): { readonly writer: KeyWriter; readonly asked: HttpRequest[] } {
   const asked: HttpRequest[] = [];
-  const client = new ApiClient(new FlagValues(new Map()), {
+  const client = new CommandClient(new FlagValues(new Map()), {
     env: {},
     readFile: () => Promise.reject(new Error('no files')),
     http: async (request) => {

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { AgentError } from '../../../errors.js';
-import { type ApiClient, readJson } from '../../http-client.js';
+import { type CommandClient, readJson } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { isGlobalKey, kvPath } from './pair.js';
 
@@ -39,12 +39,12 @@ const REFUSED: readonly number[] = [400, 401, 403, 409, 413, 429];
 
 /** Changes many keys. If the server supports transactions, many keys are changed by one request. */
 export class KeyWriter {
-  readonly #client: ApiClient;
+  readonly #client: CommandClient;
   #hasTransactions = true;
   #operationsMax = OPERATIONS_MAX;
   #openCount = 0;
 
-  constructor(client: ApiClient) {
+  constructor(client: CommandClient) {
     this.#client = client;
   }
 
@@ -92,7 +92,12 @@ export class KeyWriter {
     const accepts = [...UNKNOWN, ...REFUSED];
     this.#openCount = batch.length;
     try {
-      const { status } = await this.#client.send({ method: 'PUT', path: 'txn', body, accepts });
+      const { status } = await this.#client.sendUntyped({
+        method: 'PUT',
+        path: 'txn',
+        body,
+        accepts,
+      });
       this.#openCount = 0;
       if (UNKNOWN.includes(status)) this.#hasTransactions = false;
       if (status === 413) this.#operationsMax = OLD_OPERATIONS_MAX;
@@ -107,8 +112,8 @@ export class KeyWriter {
     const path = kvPath(key);
     const response =
       value === undefined
-        ? await this.#client.send({ method: 'DELETE', path, query: { cas: expectedIndex } })
-        : await this.#client.send({
+        ? await this.#client.sendUntyped({ method: 'DELETE', path, query: { cas: expectedIndex } })
+        : await this.#client.sendUntyped({
             method: 'PUT',
             path,
             query: { flags, cas: expectedIndex },

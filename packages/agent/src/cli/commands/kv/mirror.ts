@@ -4,7 +4,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { ApiClient } from '../../http-client.js';
+import { CommandClient } from '../../http-client.js';
 import { Mirror, type MirrorRound } from './mirror/mirror.js';
 import { STATUS_ROOT, StatusKeeper } from './mirror/mirror-status.js';
 
@@ -56,7 +56,7 @@ export const kvMirror: CliCommand = {
 
 interface Source {
   readonly name: string;
-  readonly client: ApiClient;
+  readonly client: CommandClient;
   readonly datacenter: string | undefined;
 }
 
@@ -99,7 +99,7 @@ function sourceOf({ client, flags, host }: CommandContext, from: string): Source
   const { readFile, http } = host;
   return {
     name: from.replace(/^https?:\/\//i, '').toLowerCase(),
-    client: new ApiClient(new FlagValues(given), { env, readFile, http }),
+    client: new CommandClient(new FlagValues(given), { env, readFile, http }),
     datacenter: undefined,
   };
 }

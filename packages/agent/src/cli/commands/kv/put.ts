@@ -40,7 +40,7 @@ export const kvPut: CliCommand = {
     const data = await readData(positionals[1] ?? '', host);
     const body = flags.isOn('base64') ? decodeBase64(textOf(data), 'The data') : data;
     const session = flags.text('session');
-    const call = client.send({
+    const call = client.sendUntyped({
       method: 'PUT',
       path: kvPath(key),
       query: {

@@ -37,7 +37,7 @@ export class LockKeys {
     { isTree = false, index }: { readonly isTree?: boolean; readonly index?: string } = {},
   ): Promise<KeysSeen> {
     const { client, signal } = this.#world;
-    const response = await client.send({
+    const response = await client.sendUntyped({
       path: kvPath(key),
       query: {
         consistent: true,
@@ -58,7 +58,7 @@ export class LockKeys {
     query: Readonly<Record<string, string>>,
     body: Uint8Array | string = '',
   ): Promise<boolean> {
-    const response = await this.#world.client.send({
+    const response = await this.#world.client.sendUntyped({
       method: 'PUT',
       path: kvPath(key),
       query,
@@ -70,7 +70,7 @@ export class LockKeys {
 
   async delete(key: string, modifyIndex: string): Promise<boolean> {
     const query = { cas: modifyIndex };
-    const response = await this.#world.client.send({
+    const response = await this.#world.client.sendUntyped({
       method: 'DELETE',
       path: kvPath(key),
       query,

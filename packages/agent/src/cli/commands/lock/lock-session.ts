@@ -1,6 +1,6 @@
 import { isAgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
-import type { ApiCall, ApiClient } from '../../http-client.js';
+import type { ApiCall, CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 const TTL_MS = 15_000;
@@ -12,7 +12,7 @@ export const WRITE_TIMEOUT_MS = 10_000;
 
 /** The dependencies of a lock command. `signal` aborts all requests when the command ends. */
 export interface LockWorld {
-  readonly client: ApiClient;
+  readonly client: CommandClient;
   readonly host: CliHost;
   readonly signal: AbortSignal;
 }
@@ -51,7 +51,7 @@ export class LockSession {
 
   async destroy(): Promise<void> {
     const path = `session/destroy/${this.id}`;
-    await this.#world.client.send({ method: 'PUT', path, timeoutMs: CALL_TIMEOUT_MS });
+    await this.#world.client.sendUntyped({ method: 'PUT', path, timeoutMs: CALL_TIMEOUT_MS });
   }
 
   async #renew(): Promise<void> {
@@ -63,7 +63,7 @@ export class LockSession {
       if (signal.aborted) return;
       const askedAtMs = host.nowMs();
       try {
-        await client.send({
+        await client.sendUntyped({
           method: 'PUT',
           path: `session/renew/${this.id}`,
           timeoutMs: CALL_TIMEOUT_MS,

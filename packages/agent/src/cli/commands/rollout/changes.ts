@@ -86,7 +86,7 @@ async function namedObject(
   if (name === '' || data === undefined) {
     throw new AgentError('INVALID_USAGE', `-${kind} needs NAME=..., got ${JSON.stringify(word)}`);
   }
-  const call = client.send({
+  const call = client.sendUntyped({
     path: `acl/${kind}/name/${encodeURIComponent(name)}`,
     accepts: [404],
   });

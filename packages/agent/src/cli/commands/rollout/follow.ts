@@ -49,7 +49,7 @@ export async function follow(
 async function nextList({ client, host }: CommandContext, index?: string): Promise<ApiAnswer> {
   for (let failures = 1; ; failures += 1) {
     try {
-      return await client.send({ path: 'rollouts', query: { index } });
+      return await client.sendUntyped({ path: 'rollouts', query: { index } });
     } catch (error) {
       if (index === undefined || failures >= FAILURES_MAX) throw error;
       await host.pause(RETRY_INTERVAL_MS);

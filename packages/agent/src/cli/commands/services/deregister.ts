@@ -26,7 +26,7 @@ export const servicesDeregister: CliCommand = {
     for (const service of ids) {
       const path = `agent/service/deregister/${encodeURIComponent(service)}`;
       const words = `Error deregistering service ${JSON.stringify(service)}`;
-      await attempt(words, client.send({ method: 'PUT', path }));
+      await attempt(words, client.sendUntyped({ method: 'PUT', path }));
       say(`Deregistered service: ${service}`);
     }
     return 0;

@@ -51,7 +51,7 @@ export const servicesRegister: CliCommand = {
     const services = isNamed ? [describedBy(context)] : await servicesOfFiles(positionals, host);
     for (const service of services) {
       const body = JSON.stringify(registrationOf(service));
-      const call = client.send({ method: 'PUT', path: 'agent/service/register', body });
+      const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
       await attempt(`Error registering service ${JSON.stringify(service.name)}`, call);
       say(`Registered service: ${service.name}`);
     }

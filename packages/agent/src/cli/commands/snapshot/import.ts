@@ -141,7 +141,12 @@ async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]):
     if (first === undefined) continue;
     if (isLarge(first)) {
       const query = { flags: first.flags };
-      await client.send({ method: 'PUT', path: kvPath(first.key), query, body: first.value });
+      await client.sendUntyped({
+        method: 'PUT',
+        path: kvPath(first.key),
+        query,
+        body: first.value,
+      });
       continue;
     }
     const operations = batch.map(({ key, flags, value }) => {
@@ -149,7 +154,7 @@ async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]):
       // Insert flags as text: they have 64 bits, and JavaScript's numbers would round them.
       return `{"KV":${pair.slice(0, -1)},"Flags":${flags}}}`;
     });
-    await client.send({ method: 'PUT', path: 'txn', body: `[${operations.join(',')}]` });
+    await client.sendUntyped({ method: 'PUT', path: 'txn', body: `[${operations.join(',')}]` });
   }
 }
 
@@ -196,7 +201,7 @@ async function writeNodes(
   for (const { registrations } of nodes) {
     for (const registration of registrations) {
       const body = JSON.stringify({ ...registration, Datacenter });
-      await client.send({ method: 'PUT', path: 'catalog/register', body });
+      await client.sendUntyped({ method: 'PUT', path: 'catalog/register', body });
     }
   }
 }

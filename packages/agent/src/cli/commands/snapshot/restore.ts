@@ -3,7 +3,7 @@ import { AgentError, isAgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 import { readImage } from './read-image.js';
 
@@ -29,7 +29,7 @@ export const snapshotRestore: CliCommand = {
       complain(`Warning: ${path} is of datacenter "${datacenter}", and this one is "${own}".`);
     }
     const call = { method: 'PUT', path: 'snapshot', body: bytes } as const;
-    await attempt('Error restoring snapshot', client.send(call));
+    await attempt('Error restoring snapshot', client.sendUntyped(call));
     say('Restored snapshot');
     return 0;
   },
@@ -39,7 +39,7 @@ export const snapshotRestore: CliCommand = {
  * Returns the agent's datacenter. Returns an empty text if the request fails, because that must not
  * prevent a restore.
  */
-async function datacenterOf(client: ApiClient): Promise<string> {
+async function datacenterOf(client: CommandClient): Promise<string> {
   try {
     const self = new JsonView(await client.json({ path: 'agent/self' }));
     return self.field('Config').field('Datacenter').text();

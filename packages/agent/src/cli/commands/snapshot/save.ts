@@ -5,7 +5,7 @@ import { type ArchiveError, openImage } from '../../../features/operations/snaps
 import { attempt, view } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { readState } from './read-image.js';
 
 /** `snapshot save`. Source: Consul's command of that name. */
@@ -25,7 +25,10 @@ export const snapshotSave: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
     }
     const additions = readAdditions(flags.text('append-filename'));
-    const { body } = await attempt('Error saving snapshot', client.send({ path: 'snapshot' }));
+    const { body } = await attempt(
+      'Error saving snapshot',
+      client.sendUntyped({ path: 'snapshot' }),
+    );
     const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
       throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
     });
@@ -73,7 +76,7 @@ function readAdditions(text: string | undefined): readonly Addition[] {
 async function withAdditions(
   path: string,
   additions: readonly Addition[],
-  { client, datacenter }: { readonly client: ApiClient; readonly datacenter: string },
+  { client, datacenter }: { readonly client: CommandClient; readonly datacenter: string },
 ): Promise<string> {
   const isServerNamed = additions.some((addition) => addition !== 'dc');
   const server = isServerNamed ? await serverOf(client, datacenter) : undefined;
@@ -99,7 +102,7 @@ interface SavedServer {
  * snapshot is from another datacenter. In that case it is that datacenter's leader, which made the
  * snapshot.
  */
-async function serverOf(client: ApiClient, datacenter: string): Promise<SavedServer> {
+async function serverOf(client: CommandClient, datacenter: string): Promise<SavedServer> {
   const words = 'Error asking what to add to the name of the file';
   const self = await view(words, client, { path: 'agent/self' });
   const config = self.field('Config');

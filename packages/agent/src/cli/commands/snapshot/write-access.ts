@@ -3,7 +3,7 @@ import type {
   AccessBody,
   TakenAccess,
 } from '../../../features/operations/snapshots/consul/access.js';
-import type { ApiClient } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 interface Kind {
@@ -71,7 +71,10 @@ export function promisedAccess(access: TakenAccess): WrittenAccess {
  * reported and skipped. Stops if the agent accepts no such objects at all, for example because
  * access control is off.
  */
-export async function writeAccess(client: ApiClient, access: TakenAccess): Promise<WrittenAccess> {
+export async function writeAccess(
+  client: CommandClient,
+  access: TakenAccess,
+): Promise<WrittenAccess> {
   const untried = new Map(promisedAccess(access).written);
   const written = new Map<string, number>();
   const notes: string[] = [];
@@ -98,13 +101,13 @@ type Result =
   | { readonly type: 'refusal'; readonly reason: string; readonly isOff: boolean };
 
 async function writeOne(
-  client: ApiClient,
+  client: CommandClient,
   { word, path }: Kind,
   body: AccessBody,
 ): Promise<Result> {
   const accepts = [400, 401, 403, 404, 413];
   const sent = { method: 'PUT', path, body: JSON.stringify(body), accepts } as const;
-  const { status, body: answer } = await client.send(sent);
+  const { status, body: answer } = await client.sendUntyped(sent);
   const text = Buffer.from(answer).toString('utf8').trim();
   if (status === 404) {
     return { type: 'refusal', reason: 'the agent does not know how', isOff: false };

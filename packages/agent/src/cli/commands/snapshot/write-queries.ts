@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { TakenQuery } from '../../../features/operations/snapshots/consul/takeover.js';
-import { type ApiClient, unexpected } from '../../http-client.js';
+import { type CommandClient, unexpected } from '../../http-client.js';
 import { JsonView } from '../../json-view.js';
 
 /** The result of importing prepared queries. */
@@ -20,11 +20,11 @@ const INVALID = 'Invalid prepared query: ';
 
 /** Writes the prepared queries of a snapshot. Existing queries with the same names are replaced. */
 export async function writeQueries(
-  client: ApiClient,
+  client: CommandClient,
   queries: readonly TakenQuery[],
 ): Promise<WrittenQueries> {
   if (queries.length === 0) return { count: 0, untriedCount: 0, problems: [] };
-  const answer = await client.send({ path: 'query', accepts: [404] });
+  const answer = await client.sendUntyped({ path: 'query', accepts: [404] });
   if (answer.status === 404) return { count: 0, untriedCount: queries.length, problems: [] };
   const known = new JsonView(JSON.parse(Buffer.from(answer.body).toString('utf8'))).items();
   const problems: string[] = [];
@@ -43,13 +43,13 @@ export async function writeQueries(
  * thrown, so that the import can be retried.
  */
 async function writeOne(
-  client: ApiClient,
+  client: CommandClient,
   id: string,
   body: TakenQuery['body'],
 ): Promise<string | undefined> {
   const call = { path: id === '' ? 'query' : `query/${id}`, body: JSON.stringify(body) };
   const method = id === '' ? 'POST' : 'PUT';
-  const answer = await client.send({ method, ...call, accepts: [400, 500] });
+  const answer = await client.sendUntyped({ method, ...call, accepts: [400, 500] });
   if (answer.status === 200) return undefined;
   const text = Buffer.from(answer.body).toString('utf8').trim();
   if (answer.status === 400) return text;

@@ -4,7 +4,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter, uint64Parameter } from '../../../kit/http/index-parameter.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import type { KvCommand } from './commands.js';
@@ -15,7 +15,7 @@ import type { KvPair } from './table.js';
 import { kvPairView } from './view.js';
 
 /** The KV store. */
-export function kvRoutes(context: RouteContext): readonly Route[] {
+export function kvRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/kv/*',
@@ -29,7 +29,10 @@ export function kvRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-function getPairs(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function getPairs(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/kv/*key' | 'GET /v1/kv/*key?keys'>> {
   const key = request.tailBytes;
   if (request.query.has('keys')) {
     const separator = toByteString(request.text('separator') || request.text('seperator'));
@@ -61,7 +64,7 @@ function getPairs(context: RouteContext, request: ApiRequest): Promise<ApiRespon
  * Answers with the raw value. The value could be HTML or a script, so the headers forbid browsers
  * to run it.
  */
-function rawValue(pair: KvPair): ApiResponse {
+function rawValue(pair: KvPair): ApiResponse<never> {
   return {
     type: 'bytes',
     bytes: pair.value,
@@ -70,7 +73,7 @@ function rawValue(pair: KvPair): ApiResponse {
   };
 }
 
-async function putPair(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function putPair(context: RouteContext, request: ApiRequest): Promise<ApiResponse<boolean>> {
   refuseConflicts(request, ['cas', 'acquire', 'release']);
   const key = requiredKey(request);
   const flags = request.text('flags') === '' ? 0n : uint64Parameter(request, 'flags');
@@ -87,7 +90,10 @@ async function putPair(context: RouteContext, request: ApiRequest): Promise<ApiR
   });
 }
 
-async function deletePairs(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function deletePairs(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<boolean>> {
   refuseConflicts(request, ['recurse', 'cas']);
   if (request.query.has('recurse')) {
     return await apply(context, request, { type: 'kv-delete-tree', prefix: request.tailBytes });
@@ -102,7 +108,7 @@ async function apply(
   { gateway }: RouteContext,
   request: ApiRequest,
   command: KvCommand | LockCommand,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<boolean>> {
   return json(await gateway.write(kvApply, command, request.options));
 }
 

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { KvPair } from './table.js';
 
@@ -5,13 +6,13 @@ import type { KvPair } from './table.js';
  * A pair in the form of the API. An empty value becomes null. The session only appears if there is
  * one.
  */
-export function kvPairView(pair: KvPair): Readonly<Record<string, unknown>> {
+export function kvPairView(pair: KvPair): api.KvPair {
   return {
     LockIndex: pair.lockIndex,
     Key: fromByteString(pair.key),
     Flags: flagsView(pair.flags),
     Value: pair.value.length === 0 ? null : base64(pair.value),
-    ...(pair.session === '' ? {} : { Session: pair.session }),
+    ...(pair.session === '' ? {} : ({ Session: pair.session } satisfies Partial<api.KvPair>)),
     CreateIndex: pair.createIndex,
     ModifyIndex: pair.modifyIndex,
   };
@@ -22,6 +23,6 @@ function base64(bytes: Uint8Array): string {
 }
 
 /** Writes flags as JSON. Flags above 2^53 keep all their digits. */
-export function flagsView(flags: bigint): number | bigint {
+export function flagsView(flags: bigint): api.Uint64 {
   return flags <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(flags) : flags;
 }

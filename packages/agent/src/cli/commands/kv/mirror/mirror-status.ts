@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ApiClient } from '../../../http-client.js';
+import type { CommandClient } from '../../../http-client.js';
 import { readJson } from '../../../http-client.js';
 import { JsonView } from '../../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../key-writer.js';
@@ -20,12 +20,12 @@ export interface MirrorStatus extends MirrorMemory {
  * limit.
  */
 export class StatusKeeper {
-  readonly #client: ApiClient;
+  readonly #client: CommandClient;
   readonly #writer: KeyWriter;
   readonly #path: string;
 
   /** @param path - the prefix below which this mirror stores its status and hashes. */
-  constructor(client: ApiClient, path: string) {
+  constructor(client: CommandClient, path: string) {
     this.#client = client;
     this.#writer = new KeyWriter(client);
     this.#path = path;
@@ -37,7 +37,7 @@ export class StatusKeeper {
       query: { recurse: true },
       accepts: [404],
     } as const;
-    const response = await this.#client.send(call);
+    const response = await this.#client.sendUntyped(call);
     const written = new Map<string, string>();
     let index = 0;
     const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();

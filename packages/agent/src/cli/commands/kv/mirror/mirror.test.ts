@@ -1,6 +1,6 @@
 import { FlagValues } from '@konsul/runtime/command-line';
 import { beforeEach, expect, test } from 'vitest';
-import { ApiClient } from '../../../http-client.js';
+import { CommandClient } from '../../../http-client.js';
 import type { HttpRequest, HttpResponse } from '../../../http-transport.js';
 import { Mirror } from './mirror.js';
 import { StatusKeeper } from './mirror-status.js';
@@ -28,7 +28,7 @@ class FakeStore {
   hasTransactions = true;
   writeCount = 0;
 
-  readonly client: ApiClient = new ApiClient(new FlagValues(new Map()), {
+  readonly client: CommandClient = new CommandClient(new FlagValues(new Map()), {
     env: {},
     readFile: () => Promise.reject(new Error('no files')),
     http: async (request) => this.#answer(request),

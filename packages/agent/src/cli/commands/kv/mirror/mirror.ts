@@ -1,4 +1,4 @@
-import type { ApiCall, ApiClient } from '../../../http-client.js';
+import type { ApiCall, CommandClient } from '../../../http-client.js';
 import { readJson } from '../../../http-client.js';
 import { JsonView } from '../../../json-view.js';
 import { KeyWriter } from '../key-writer.js';
@@ -24,12 +24,12 @@ const WAIT_SECONDS = 60;
 const ANSWER_TIMEOUT_MS = 90_000;
 
 export interface MirrorOptions {
-  readonly source: ApiClient;
+  readonly source: CommandClient;
   /** The source's datacenter, if it differs from that of the agent that receives the requests. */
   readonly datacenter: string | undefined;
   /** The source's name in the mirror's status key. */
   readonly sourceName: string;
-  readonly target: ApiClient;
+  readonly target: CommandClient;
   readonly fromPrefix: string;
   readonly toPrefix: string;
   readonly status: StatusKeeper;
@@ -102,7 +102,7 @@ export class Mirror {
 
   async #ask(query: NonNullable<ApiCall['query']>): Promise<SourceAnswer> {
     const { source, datacenter, fromPrefix } = this.#options;
-    const response = await source.send(listing(fromPrefix, { ...query, dc: datacenter }));
+    const response = await source.sendUntyped(listing(fromPrefix, { ...query, dc: datacenter }));
     const header = (name: string): string => String(response.headers[name] ?? '');
     const index = Number(header('x-consul-index'));
     return {
@@ -146,11 +146,11 @@ export class Mirror {
 }
 
 async function readTree(
-  client: ApiClient,
+  client: CommandClient,
   prefix: string,
   query: NonNullable<ApiCall['query']>,
 ): Promise<KeyTree> {
-  return treeOf(await client.send(listing(prefix, query)), prefix);
+  return treeOf(await client.sendUntyped(listing(prefix, query)), prefix);
 }
 
 function listing(prefix: string, query: NonNullable<ApiCall['query']>): ApiCall {
@@ -162,7 +162,10 @@ function listing(prefix: string, query: NonNullable<ApiCall['query']>): ApiCall 
   };
 }
 
-function treeOf(response: Awaited<ReturnType<ApiClient['send']>>, prefix: string): KeyTree {
+function treeOf(
+  response: Awaited<ReturnType<CommandClient['sendUntyped']>>,
+  prefix: string,
+): KeyTree {
   const entries = response.status === 404 ? [] : new JsonView(readJson(response)).items();
   return new Map(
     entries

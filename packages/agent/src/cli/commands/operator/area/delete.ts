@@ -11,7 +11,7 @@ export const areaDelete: CliCommand = {
   async run(context) {
     refuseMore(context.positionals, 0);
     const id = await areaId(context);
-    const call = context.client.send({ method: 'DELETE', path: areaPath(id) });
+    const call = context.client.sendUntyped({ method: 'DELETE', path: areaPath(id) });
     await attempt('Error deleting area', call);
     context.say(`Deleted area "${id}"!`);
     return 0;

@@ -36,7 +36,7 @@ export const areaUpdate: CliCommand = {
       RetryJoin: addresses.length === 0 ? undefined : addresses,
       RelayTo: relayTo,
     });
-    const call = client.send({ method: 'PUT', path: areaPath(id), body });
+    const call = client.sendUntyped({ method: 'PUT', path: areaPath(id), body });
     await attempt('Error updating area', call);
     say(`Updated area "${id}"`);
     return 0;

@@ -22,7 +22,7 @@ export const raftRemovePeer: CliCommand = {
     }
     const query = { address, id };
     const path = 'operator/raft/peer';
-    await attempt('Error removing peer', client.send({ method: 'DELETE', path, query }));
+    await attempt('Error removing peer', client.sendUntyped({ method: 'DELETE', path, query }));
     say(`Removed peer with ${id === undefined ? `address "${address}"` : `id "${id}"`}`);
     return 0;
   },

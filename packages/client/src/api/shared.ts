@@ -1,0 +1,63 @@
+/** An unsigned 64-bit number: a `bigint` if a `number` would round it. */
+export type Uint64 = number | bigint;
+
+/** A duration in the spelling of Go, such as `10s` or `1m30s`. */
+export type Duration = string;
+
+/** A point in time in the form of RFC 3339. */
+export type Timestamp = string;
+
+/** Bytes in Base64. */
+export type Base64 = string;
+
+/** Texts by name, such as metadata. */
+export type TextMap = Readonly<Record<string, string>>;
+
+/** The indexes of a stored object. They have a meaning only in the datacenter that gave them. */
+export interface RaftIndexes {
+  readonly CreateIndex: number;
+  /** Never below `CreateIndex`. */
+  readonly ModifyIndex: number;
+}
+
+/** The query parameters of every route. */
+export interface CommonQuery {
+  /** The datacenter that must answer. Default: that of the agent. */
+  readonly dc?: string;
+}
+
+/** The query parameters that choose which server may answer a read. */
+export interface ConsistencyQuery {
+  /** Before it answers, the leader asks a majority whether it still leads. */
+  readonly consistent?: boolean;
+  /** Any server may answer. */
+  readonly stale?: boolean;
+}
+
+/** The query parameters of a read that supports blocking queries. */
+export interface ReadQuery extends ConsistencyQuery {
+  /** The index of an earlier answer. The request waits until the data has a higher one. */
+  readonly index?: number;
+  /** The longest time to wait. */
+  readonly wait?: Duration;
+  /** Like `stale`, but a follower may answer only if its data is at most this old. */
+  readonly max_stale?: Duration;
+  /** The leader must answer, even if `discovery_max_stale` is set. */
+  readonly leader?: boolean;
+  /** The agent may answer from its cache. */
+  readonly cached?: boolean;
+}
+
+/** The query parameters of a read that waits until the hash of its answer changes. */
+export interface HashQuery {
+  /** The hash of an earlier answer. */
+  readonly hash?: string;
+  /** The longest time to wait. */
+  readonly wait?: Duration;
+}
+
+/** The query parameter of a list that the agent can filter. */
+export interface FilterQuery {
+  /** Only items that match this expression. */
+  readonly filter?: string;
+}

@@ -1,0 +1,66 @@
+import type { ResponseOf, RouteName } from '../api/routes.js';
+import { Answer } from './answer.js';
+import { buildRequest } from './build-request.js';
+import type {
+  AnswerOptions,
+  CallOptions,
+  OptionsArgument,
+  UntypedOptions,
+} from './call-options.js';
+import type { Transport } from './transport.js';
+
+/** The calls that are answered with JSON or with no body. */
+export type JsonRouteName = {
+  [Name in RouteName]: ResponseOf<Name> extends Uint8Array ? never : Name;
+}[RouteName];
+
+/** Typed calls of the HTTP API. No call is repeated, because a failed write may have happened. */
+export class ApiClient {
+  readonly #transport: Transport;
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  /**
+   * Sends a call, and resolves with its JSON.
+   *
+   * @example `await konsul.call('GET /v1/health/service/*name', { params: { name: 'web' } })`
+   * @throws ApiError if there is no answer, or its status is not 200.
+   */
+  async call<Name extends JsonRouteName>(
+    name: Name,
+    ...[options]: OptionsArgument<CallOptions<Name>>
+  ): Promise<ResponseOf<Name>> {
+    return (await this.send<ResponseOf<Name>>(name, options ?? {})).json();
+  }
+
+  /** Like {@link call}, but resolves with undefined if the agent answers 404. */
+  async find<Name extends JsonRouteName>(
+    name: Name,
+    ...[options]: OptionsArgument<CallOptions<Name>>
+  ): Promise<ResponseOf<Name> | undefined> {
+    const answer = await this.send<ResponseOf<Name>>(name, { ...options, accepts: [404] });
+    return answer.status === 404 ? undefined : answer.json();
+  }
+
+  /**
+   * Sends a call, and resolves with the whole answer: status, headers, index and bytes.
+   *
+   * @throws ApiError if there is no answer, or its status is neither 200 nor in `accepts`.
+   */
+  request<Name extends RouteName>(
+    name: Name,
+    ...[options]: OptionsArgument<CallOptions<Name> & AnswerOptions>
+  ): Promise<Answer<ResponseOf<Name>>> {
+    return this.send(name, options ?? {});
+  }
+
+  /** Every call goes through this method, so a subclass can watch all of them here. */
+  protected async send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
+    options.signal?.throwIfAborted();
+    const answer = new Answer<Body>(await this.#transport(buildRequest(name, options)));
+    if (answer.status === 200 || options.accepts?.includes(answer.status) === true) return answer;
+    throw answer.toError();
+  }
+}

@@ -1,0 +1,83 @@
+import type { ApiRoutes, RouteName } from '../api/routes.js';
+import type { CommonQuery } from '../api/shared.js';
+
+/** The options that every call has. */
+export interface RequestOptions {
+  /** Aborts the call, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** The token for this call; empty for none. Default: that of the client. */
+  readonly token?: string | undefined;
+  /** The call fails with `UNREACHABLE` if no data arrives for this long. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
+  /** Further headers, such as `Cache-Control`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+}
+
+/** The options of a call whose whole answer the caller gets. */
+export interface AnswerOptions {
+  /** Statuses besides 200 that do not count as errors. */
+  readonly accepts?: readonly number[] | undefined;
+  /** Receives the body of an answer with status 200 in pieces. The body in the result is then empty. */
+  readonly onData?: ((bytes: Uint8Array) => void) | undefined;
+}
+
+type ParameterNames<Path extends string> = Path extends `${infer Bare}?${string}`
+  ? ParameterNames<Bare>
+  : Path extends `${infer Segment}/${infer Rest}`
+    ? ParameterNames<Segment> | ParameterNames<Rest>
+    : Path extends `${':' | '*'}${infer Name}`
+      ? Name
+      : never;
+
+/** Lets callers pass undefined for an optional field, which is then not sent. */
+type OrUndefined<Value> = Value extends Uint8Array | string | number | bigint | boolean | null
+  ? Value
+  : {
+      readonly [Name in keyof Value]:
+        | OrUndefined<Value[Name]>
+        | (object extends Pick<Value, Name> ? undefined : never);
+    };
+
+type ParamsOption<Names extends string> = [Names] extends [never]
+  ? unknown
+  : {
+      /** The variable parts of the path, not encoded. */
+      readonly params: Readonly<Record<Names, string>>;
+    };
+
+type QueryOption<Query> = object extends Query
+  ? { readonly query?: OrUndefined<Query> | undefined }
+  : { readonly query: OrUndefined<Query> };
+
+/** Bytes are always possible, so that a file can be sent as it is. */
+type BodyValue<Body> = [Body] extends [Uint8Array]
+  ? Uint8Array | string
+  : OrUndefined<Body> | Uint8Array;
+
+type BodyOption<Entry> = Entry extends { readonly body: infer Body }
+  ? { readonly body: BodyValue<Body> }
+  : 'body' extends keyof Entry
+    ? { readonly body?: BodyValue<NonNullable<Entry['body']>> | undefined }
+    : unknown;
+
+/** The query parameters of a call. `false` and undefined are not sent. */
+export type QueryOf<Name extends RouteName> = CommonQuery &
+  (ApiRoutes[Name] extends { readonly query: infer Query } ? Query : unknown);
+
+/** The path's parameters, the query and the body of a call, and its other options. */
+export type CallOptions<Name extends RouteName> = RequestOptions &
+  ParamsOption<ParameterNames<Name>> &
+  QueryOption<QueryOf<Name>> &
+  BodyOption<ApiRoutes[Name]>;
+
+/** The last argument of a call, which may be left out if it has no required field. */
+export type OptionsArgument<Options> = object extends Options
+  ? [options?: Options]
+  : [options: Options];
+
+/** The options of any call, without the types of its route. */
+export interface UntypedOptions extends RequestOptions, AnswerOptions {
+  readonly params?: Readonly<Record<string, string>>;
+  readonly query?: object | undefined;
+  readonly body?: unknown;
+}
