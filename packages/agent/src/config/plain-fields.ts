@@ -23,7 +23,7 @@ const emptyValues: PlainValues = {
 };
 
 /** The words that are written in capitals in JSON names, such as `ID` and `TTL`. */
-const acronyms = /^(?:id|ttl|tls|tcp|udp|grpc|http)$/i;
+const acronyms = ['ID', 'TTL', 'TLS', 'TCP', 'UDP', 'GRPC', 'HTTP'] as const;
 
 /** The entry that declares a field in a table of fields: see {@link PlainField}. */
 type PlainLine = readonly [type: keyof PlainValues, meaning: string, notes?: PlainNotes];
@@ -79,6 +79,26 @@ export type PlainPart<Table> = {
     ? PlainValues[Type & keyof PlainValues]
     : never;
 };
+
+/** The name in JSON of a table's field: what `PlainField.json` is at run time. */
+export type JsonName<Table, Name extends keyof Table> = Table[Name] extends readonly [
+  unknown,
+  unknown,
+  { readonly json: infer Given extends string },
+]
+  ? Given
+  : [Table[Name], Name] extends [readonly ['duration', ...unknown[]], `${infer Bare}Ms`]
+    ? CapitalisedWords<Bare>
+    : CapitalisedWords<Name>;
+
+type CapitalisedWords<Rest, Word extends string = ''> = Rest extends `${infer Letter}${infer Tail}`
+  ? Letter extends Lowercase<Letter>
+    ? CapitalisedWords<Tail, `${Word}${Letter}`>
+    : `${Capitalised<Word>}${CapitalisedWords<Tail, Letter>}`
+  : Capitalised<Word>;
+
+type Capitalised<Word extends string> =
+  Uppercase<Word> extends (typeof acronyms)[number] ? Uppercase<Word> : Capitalize<Word>;
 
 const fieldsByTable = new WeakMap<PlainTable, readonly PlainField[]>();
 
@@ -152,5 +172,6 @@ export function isEmptyValue(value: unknown): boolean {
 }
 
 function capitalised(word: string): string {
-  return acronyms.test(word) ? word.toUpperCase() : word.charAt(0).toUpperCase() + word.slice(1);
+  const capitals = word.toUpperCase();
+  return acronyms.find((known) => known === capitals) ?? capitals.charAt(0) + word.slice(1);
 }

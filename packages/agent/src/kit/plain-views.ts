@@ -3,10 +3,47 @@ import {
   eachField,
   fieldsOf,
   isEmptyValue,
+  type JsonName,
   type PlainField,
   type PlainPart,
   type PlainTable,
 } from '../config/plain-fields.js';
+
+/** The JSON of each kind of plain field. */
+interface ShownValues {
+  readonly text: string;
+  readonly flag: boolean;
+  readonly count: number;
+  readonly duration: string;
+  readonly texts: readonly string[] | null;
+  readonly textMap: Readonly<Record<string, string>> | null;
+}
+
+type AllShown<Table extends PlainTable, Prefix extends string = ''> = {
+  readonly [Name in keyof Table as `${Prefix}${JsonName<Table, Name>}`]: ShownValues[Table[Name][0]];
+};
+
+type LeftOutEmpty<Table extends PlainTable> = {
+  [Name in keyof Table]: Table[Name][2] extends { readonly isLeftOutEmpty: true } ? Name : never;
+}[keyof Table];
+
+/** The result of {@link filledView}. */
+export type FilledView<Table extends PlainTable> = {
+  readonly [Name in keyof AllShown<Table>]?: NonNullable<AllShown<Table>[Name]>;
+};
+
+/** The result of {@link plainView}. */
+export type PlainView<Table extends PlainTable, Prefix extends string = ''> = Prefix extends ''
+  ? AllShown<Omit<Table, LeftOutEmpty<Table>>> & FilledView<Pick<Table, LeftOutEmpty<Table>>>
+  : AllShown<Table, Prefix>;
+
+/**
+ * For `satisfies` on a plain view that is spread into the API's type `Whole`. The compiler accepts
+ * unknown fields in a spread, and would miss an optional one that was renamed in `Whole`.
+ */
+export type PlainIn<Whole, Table extends PlainTable, Prefix extends string = ''> = {
+  readonly [Name in keyof AllShown<Table, Prefix>]?: Name extends keyof Whole ? Whole[Name] : never;
+};
 
 /**
  * Converts plain fields to JSON. Empty lists and maps become null, as in Consul's answers.
@@ -14,11 +51,11 @@ import {
  * @param prefix is put before each field name, for a view that merges several objects into one.
  * With a prefix, all fields are included, even those that are normally omitted when empty.
  */
-export function plainView(
-  table: PlainTable,
-  object: object,
-  prefix: string = '',
-): Readonly<Record<string, unknown>> {
+export function plainView<Table extends PlainTable, Prefix extends string = ''>(
+  table: Table,
+  object: PlainPart<Table>,
+  prefix: Prefix = '' as Prefix,
+): PlainView<Table, Prefix> {
   const values = object as Readonly<Record<string, unknown>>;
   const view: Record<string, unknown> = {};
   for (const { name, type, isLeftOutEmpty, shownName } of shownFields(table, prefix)) {
@@ -27,7 +64,7 @@ export function plainView(
     view[shownName] = shown(type, value);
   }
   // Freeze the view, because V8 spreads a frozen object into a literal much faster.
-  return Object.freeze(view);
+  return Object.freeze(view) as PlainView<Table, Prefix>;
 }
 
 interface ShownField extends PlainField {
@@ -51,14 +88,17 @@ function shownFields(table: PlainTable, prefix: string): readonly ShownField[] {
 }
 
 /** Converts the plain fields that are not empty to JSON. */
-export function filledView(table: PlainTable, object: object): Readonly<Record<string, unknown>> {
+export function filledView<Table extends PlainTable>(
+  table: Table,
+  object: PlainPart<Table>,
+): FilledView<Table> {
   const values = object as Readonly<Record<string, unknown>>;
   const view: Record<string, unknown> = {};
   for (const { name, json, type } of fieldsOf(table)) {
     if (!isEmptyValue(values[name])) view[json] = shown(type, values[name]);
   }
   // Freeze the view, because V8 spreads a frozen object into a literal much faster.
-  return Object.freeze(view);
+  return Object.freeze(view) as FilledView<Table>;
 }
 
 /**

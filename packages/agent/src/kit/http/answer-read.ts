@@ -3,7 +3,7 @@ import type { ReadEndpoint } from '../../request/endpoint.js';
 import type { ReadAnswer } from '../../request/gateway.js';
 import { forgoRest } from '../../request/long-answer.js';
 import type { ApiRequest } from './api-request.js';
-import { type ApiResponse, framed, json, withHeaders } from './api-response.js';
+import { type ApiResponse, json, withHeaders } from './api-response.js';
 import { freshnessHeaders } from './freshness-headers.js';
 import { HttpError, type HttpHeaders, toHttpError } from './http-error.js';
 import { readOptionsOf } from './read-options.js';
@@ -68,7 +68,7 @@ export async function answerRead<Request, Response, Body>(
       const { value, rest } = read;
       const response = route.answer(value, read);
       return rest === undefined
-        ? whole(response)
+        ? response
         : { ...listIn(response, route), rest: () => partsOf(rest, route) };
     },
   });
@@ -165,16 +165,6 @@ function ageBoundsOf(request: ApiRequest): AgeBounds {
   const maxAgeMs = given.has('must-revalidate') ? 0 : ageOf('max-age');
   const staleIfErrorMs = ageOf('stale-if-error') ?? 0;
   return { staleIfErrorMs, ...(maxAgeMs === undefined ? {} : { maxAgeMs }) };
-}
-
-/**
- * Prepares a short response to be sent in one piece, by wrapping its list in the surrounding JSON
- * (`frame`).
- */
-function whole<Body>(response: ApiResponse<Body>): ApiResponse<Body> {
-  if (response.type !== 'json' || response.frame === undefined) return response;
-  const { frame, value, ...others } = response;
-  return { ...others, value: framed(value as readonly unknown[], frame) };
 }
 
 async function* partsOf<Request, Response>(

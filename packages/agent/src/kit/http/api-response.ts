@@ -14,6 +14,8 @@ export interface StreamSink {
   readonly signal: AbortSignal;
 }
 
+type Fields = Readonly<Record<string, unknown>>;
+
 /** Describes the JSON in which a list is wrapped. */
 export interface JsonFrame {
   /** Whether to write the list as a JSON object. Each item is then a pair of key and value. */
@@ -25,8 +27,8 @@ export interface JsonFrame {
   readonly within?: {
     readonly name: string;
     /** The other fields of the object, before and after the list. */
-    readonly before?: Readonly<Record<string, unknown>>;
-    readonly behind?: Readonly<Record<string, unknown>>;
+    readonly before?: Fields;
+    readonly behind?: Fields;
   };
 }
 
@@ -40,7 +42,7 @@ export type ApiResponse<Body = unknown> =
       readonly body?: Body;
       /** For a long list: the items after those of `value`, in parts. */
       readonly rest?: (turns: Turns) => AsyncIterable<readonly unknown[]>;
-      /** For a long list: the JSON around it. */
+      /** The JSON around the list in `value` and `rest`. */
       readonly frame?: JsonFrame;
       readonly status?: number;
       readonly headers?: HttpHeaders;
@@ -91,23 +93,48 @@ export function framed(
 export function jsonList<Item, View>(
   items: Sifted<Item>,
   view: (item: Item) => View,
-  {
-    rest = [],
-    frame,
-  }: {
-    readonly rest?: AsyncIterable<readonly Item[]> | readonly (readonly Item[])[] | undefined;
-    readonly frame?: JsonFrame;
-  } = {},
+  rest: AsyncIterable<readonly Item[]> | readonly (readonly Item[])[] = [],
 ): ApiResponse<readonly View[]> {
   const parts = new ListParts(items, PART_WEIGHT_MAX);
   const next = (): readonly unknown[] => (parts.take() as readonly Item[]).map(view);
   const value = next();
-  if (parts.isDone && Array.isArray(rest)) return { type: 'json', value: framed(value, frame) };
+  if (parts.isDone && Array.isArray(rest)) return { type: 'json', value };
   const further = async function* (turns: Turns): AsyncGenerator<readonly unknown[]> {
     for (; !parts.isDone; await turns.next()) yield next();
     for await (const part of rest) yield part.map(view);
   };
-  return { type: 'json', value, rest: further, ...(frame === undefined ? {} : { frame }) };
+  return { type: 'json', value, rest: further };
+}
+
+/** Turns an answer with a list of keys and values into one with a JSON object. */
+export function asMap<Value>(
+  list: ApiResponse<readonly (readonly [key: string, value: Value])[]>,
+): ApiResponse<Readonly<Record<string, Value>>> {
+  return withFrame(list, { isMap: true });
+}
+
+/** Moves the list or map of an answer into the field `name` of an object, between other fields. */
+export function inField<
+  Inner extends object,
+  Name extends string,
+  Before extends Fields = Record<never, never>,
+  Behind extends Fields = Record<never, never>,
+>(
+  inner: ApiResponse<Inner>,
+  within: { readonly name: Name; readonly before?: Before; readonly behind?: Behind },
+): ApiResponse<Before & Readonly<Record<Name, Inner>> & Behind> {
+  return withFrame(inner, { within });
+}
+
+function withFrame<Body>(response: ApiResponse, frame: JsonFrame): ApiResponse<Body> {
+  if (response.type !== 'json') return response;
+  const { body: _, ...list } = response;
+  return { ...list, frame: { ...list.frame, ...frame } };
+}
+
+/** The whole JSON of an answer that has no `rest`. */
+export function wholeValue({ value, frame }: Extract<ApiResponse, { type: 'json' }>): unknown {
+  return frame === undefined ? value : framed(value as readonly unknown[], frame);
 }
 
 /** A success without a body. */

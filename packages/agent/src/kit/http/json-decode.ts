@@ -14,6 +14,16 @@ export interface JsonReader<T> {
 }
 
 type Fields = Readonly<Record<string, JsonReader<unknown>>>;
+
+/**
+ * For `satisfies` on the fields of a {@link record}: every field of the API's type `Body` has a
+ * reader, apart from `Aliases`, which another field reads by {@link alias}. Further readers take
+ * what other clients send.
+ */
+export type ReadersOf<Body, Aliases extends keyof Body = never> = Fields & {
+  readonly [Name in Exclude<keyof Body, Aliases>]: JsonReader<unknown>;
+};
+
 type RecordOf<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends JsonReader<infer T> ? T : never;
 };

@@ -1,8 +1,10 @@
 import {
   eachField,
+  type JsonName,
   type PlainField,
   type PlainPart,
   type PlainTable,
+  type PlainValues,
 } from '../../config/plain-fields.js';
 import { durationMs, flag, type JsonReader, list, mapOf, text, whole } from './json-decode.js';
 
@@ -15,9 +17,13 @@ const readers: Readonly<Record<PlainField['type'], JsonReader<unknown>>> = {
   textMap: mapOf(text),
 };
 
+type PlainReaders<Table extends PlainTable> = {
+  readonly [Name in keyof Table as JsonName<Table, Name>]: JsonReader<PlainValues[Table[Name][0]]>;
+};
+
 /** Makes readers for the plain fields of an object; see {@link PlainField}. */
-export function plainReaders(table: PlainTable): Readonly<Record<string, JsonReader<unknown>>> {
-  return eachField(table, ({ json, type }) => [json, readers[type]]);
+export function plainReaders<Table extends PlainTable>(table: Table): PlainReaders<Table> {
+  return eachField(table, ({ json, type }) => [json, readers[type]]) as PlainReaders<Table>;
 }
 
 /** Extracts the plain fields from a request body that was read with {@link plainReaders}. */

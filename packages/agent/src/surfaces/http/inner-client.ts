@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { allRoutes } from '../../features/registry.js';
 import type { RouteContext } from '../../features/route-context.js';
-import type { ApiResponse } from '../../kit/http/api-response.js';
+import { type ApiResponse, wholeValue } from '../../kit/http/api-response.js';
 import type { HttpHeaders } from '../../kit/http/http-error.js';
 import { jsonListPieces, jsonPieces, partsOf } from '../../kit/http/json-text.js';
 import { splitTarget } from '../../kit/http/url-path.js';
@@ -62,7 +62,7 @@ async function bodyOf(response: ApiResponse, turns: Turns): Promise<string> {
   const pieces =
     rest !== undefined && Array.isArray(value)
       ? jsonListPieces(partsOf(value, rest(turns)), 'compact', frame)
-      : jsonPieces(value, 'compact');
+      : jsonPieces(wholeValue(response), 'compact');
   let body = '';
   for await (const piece of pieces) {
     if (body !== '') await turns.next();

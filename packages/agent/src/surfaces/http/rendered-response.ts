@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { ApiResponse } from '../../kit/http/api-response.js';
+import { type ApiResponse, wholeValue } from '../../kit/http/api-response.js';
 import type { HttpHeaders } from '../../kit/http/http-error.js';
 import {
   isHeavy,
@@ -80,10 +80,8 @@ export async function render(
   const whole = { status, head, acceptsGzip: options.acceptsGzip };
   if (response.type === 'empty') return await wholeOf(new Uint8Array(0), whole);
   if (response.type === 'bytes') return await wholeOf(response.bytes, whole);
-  const rest = piecesOf(response, options);
-  if (rest === undefined) {
-    return await wholeOf(Buffer.from(jsonText(response.value, options.layout)), whole);
-  }
+  const rest = textOf(response, options);
+  if (typeof rest === 'string') return await wholeOf(Buffer.from(rest), whole);
   let start = '';
   while (start.length < gatheredBytesMax) {
     const next = await rest.next();
@@ -123,15 +121,17 @@ async function wholeOf(
   return { type: 'whole', status, head, body };
 }
 
-/** The JSON of a response in pieces; undefined: it is short enough to be written at once. */
-function piecesOf(
-  { value, rest, frame }: Extract<ApiResponse, { type: 'json' }>,
+/** The JSON of a response: in pieces, unless it is short enough to be written at once. */
+function textOf(
+  response: Extract<ApiResponse, { type: 'json' }>,
   { layout, turns }: RenderOptions,
-): AsyncGenerator<string> | undefined {
+): AsyncGenerator<string> | string {
+  const { value, rest, frame } = response;
   if (rest !== undefined && Array.isArray(value)) {
     return jsonListPieces(partsOf(value, rest(turns)), layout, frame);
   }
-  return isHeavy(value) ? inTurns(jsonPieces(value, layout), turns) : undefined;
+  const body = wholeValue(response);
+  return isHeavy(body) ? inTurns(jsonPieces(body, layout), turns) : jsonText(body, layout);
 }
 
 async function* inTurns(pieces: Iterable<string>, turns: Turns): AsyncGenerator<string> {

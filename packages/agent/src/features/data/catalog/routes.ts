@@ -1,6 +1,12 @@
 import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, jsonList } from '../../../kit/http/api-response.js';
+import {
+  type ApiResponse,
+  asMap,
+  inField,
+  json,
+  jsonList,
+} from '../../../kit/http/api-response.js';
 import type { Route } from '../../../kit/http/route.js';
 import type { RouteContext } from '../../route-context.js';
 import { answerServicesEverywhere } from '../summary/global-view.js';
@@ -136,10 +142,8 @@ function listServices(context: RouteContext, request: ApiRequest): Promise<ApiRe
     return answerRead(context, request, {
       ...shared,
       endpoint: catalogListServices,
-      answer: (services) => ({
-        ...json(services.map(({ service, tags }) => [service, tags])),
-        frame: { isMap: true },
-      }),
+      answer: (services) =>
+        asMap(json(services.map(({ service, tags }) => [service, tags] as const))),
     });
   }
   const addresses = { isTranslated: isTranslated(request, context.config) };
@@ -159,8 +163,9 @@ function listServices(context: RouteContext, request: ApiRequest): Promise<ApiRe
     },
     answer() {
       const names = [...tagsOf.keys()].sort();
-      const view = (name: string): unknown => [name, [...(tagsOf.get(name) ?? [])].sort()];
-      return jsonList(names, view, { frame: { isMap: true } });
+      return asMap(
+        jsonList(names, (name) => [name, [...(tagsOf.get(name) ?? [])].sort()] as const),
+      );
     },
   });
 }
@@ -205,8 +210,8 @@ function getNode(
       const [first] = parts;
       if (first === undefined) return json(missing);
       const before = first.type === 'node' ? { Node: nodeView(first.node, addresses) } : {};
-      const frame = { within: { name: 'Services', before }, ...(isMap ? { isMap } : {}) };
-      return { ...json(parts.flatMap(viewsOf)), frame };
+      const list = json(parts.flatMap(viewsOf));
+      return inField(isMap ? asMap(list as never) : (list as never), { name: 'Services', before });
     },
     ofPeer: missing,
     isDiscovery: true,

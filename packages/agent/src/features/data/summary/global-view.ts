@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, jsonList } from '../../../kit/http/api-response.js';
+import { type ApiResponse, asMap, json, jsonList } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { AnswerContext } from '../../../kit/http/route.js';
@@ -8,7 +8,6 @@ import { cancelled } from '../../../request/local-read.js';
 import type { ListFilter } from '../catalog/list-query.js';
 import type { AddressView } from '../catalog/reachable-address.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import type { ServiceTags } from '../catalog/service-tags.js';
 import { summaryInstances, summaryServices } from './endpoints.js';
 import { ListIndexes } from './list-indexes.js';
 import type { GlobalLookup, GlobalPiece } from './lookup-messages.js';
@@ -103,8 +102,7 @@ export async function answerServicesEverywhere(
   refuseLocalParameters(request, ['filter', 'node-meta']);
   const options = { ...request.options, datacenter: '' };
   const services = await gateway.serve(summaryServices, {}, options);
-  const entryOf = ({ service, tags }: ServiceTags): unknown => [service, tags];
-  return jsonList(services, entryOf, { frame: { isMap: true } });
+  return asMap(jsonList(services, ({ service, tags }) => [service, tags] as const));
 }
 
 function refuseLocalParameters(request: ApiRequest, names: readonly string[]): void {

@@ -1,5 +1,5 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, jsonList } from '../../../kit/http/api-response.js';
+import { type ApiResponse, inField, json, jsonList } from '../../../kit/http/api-response.js';
 import { freshnessHeaders } from '../../../kit/http/freshness-headers.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { orNull } from '../../../kit/http/or-null.js';
@@ -63,8 +63,8 @@ async function answer(
     for await (const part of rest ?? []) errors.push(...txnErrorsView(part));
     return { ...json({ Results: null, Errors: errors, ...metadata }), status: 409 };
   }
-  const frame = { within: { name: 'Results', behind: { Errors: null, ...metadata } } };
-  return jsonList(value, txnResultView, { rest, frame });
+  const results = jsonList(value, txnResultView, rest);
+  return inField(results, { name: 'Results', behind: { Errors: null, ...metadata } });
 }
 
 async function operationsOf(

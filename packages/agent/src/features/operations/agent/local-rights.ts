@@ -1,6 +1,6 @@
 import type { CheckRegistration } from '../../../config/definitions.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, jsonList } from '../../../kit/http/api-response.js';
+import { type ApiResponse, asMap, jsonList } from '../../../kit/http/api-response.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { ListFilter } from '../../data/catalog/list-query.js';
@@ -92,7 +92,7 @@ export async function listOwn<Thing>(
       .filter(([, thing]) => !filter.isActive || filter.matches(viewOf(thing)));
     seen.push(...(await request.visible(wanted, ([, thing]) => demandOf(thing))));
   }
-  return jsonList(seen, ([id, thing]) => [id, viewOf(thing)], { frame: { isMap: true } });
+  return asMap(jsonList(seen, ([id, thing]) => [id, viewOf(thing)] as const));
 }
 
 /**
