@@ -37,7 +37,7 @@ export interface ConsistencyQuery {
 /** The query parameters of a read that supports blocking queries. */
 export interface ReadQuery extends ConsistencyQuery {
   /** The index of an earlier answer. The request waits until the data has a higher one. */
-  readonly index?: number;
+  readonly index?: number | string;
   /** The longest time to wait. */
   readonly wait?: Duration;
   /** Like `stale`, but a follower may answer only if its data is at most this old. */

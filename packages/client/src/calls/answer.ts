@@ -1,3 +1,4 @@
+import type { Position } from '../core/query-pace.js';
 import { ApiError, errorCodeOf } from '../errors.js';
 import { parseJson } from './json.js';
 import type { HttpResponse } from './transport.js';
@@ -16,7 +17,12 @@ export class Answer<Body> implements HttpResponse {
     this.body = body;
   }
 
-  /** The index for the next blocking query; 0 if the route has none. */
+  /** The index or hash at which the next blocking query waits. */
+  get position(): Position {
+    return { index: this.header('X-Consul-Index'), hash: this.header('X-Consul-Contenthash') };
+  }
+
+  /** The index of the data; 0 if the route has none. */
   get index(): number {
     return Number(this.header('X-Consul-Index')) || 0;
   }

@@ -27,6 +27,7 @@ export function buildRequest(name: string, options: UntypedOptions): HttpRequest
     body: isSentAsItIs(body) ? body : stringifyJson(body),
     signal,
     timeoutMs,
+    isBackground: options.isBackground === true,
     onData,
   };
 }

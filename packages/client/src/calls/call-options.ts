@@ -9,6 +9,8 @@ export interface RequestOptions {
   readonly token?: string | undefined;
   /** The call fails with `UNREACHABLE` if no data arrives for this long. Default: no limit. */
   readonly timeoutMs?: number | undefined;
+  /** The call does not keep the process running, and waits for no free connection. */
+  readonly isBackground?: boolean | undefined;
   /** Further headers, such as `Cache-Control`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
 }

@@ -13,6 +13,8 @@ export interface HttpRequest {
   readonly signal: AbortSignal | undefined;
   /** The request fails if no data arrives for this long. */
   readonly timeoutMs: number | undefined;
+  /** The request must not keep the process running, nor wait for a free connection. */
+  readonly isBackground: boolean;
   /** Receives the body of an answer with status 200 in pieces. The body in the result is then empty. */
   readonly onData: ((bytes: Uint8Array) => void) | undefined;
 }

@@ -1,6 +1,13 @@
 // The parts of the client that need nothing of Node, for browsers and for own transports.
 export { Answer } from '../calls/answer.js';
 export { ApiClient, type JsonRouteName } from '../calls/api-client.js';
+export {
+  type Attempt,
+  type BlockingParameters,
+  type BlockingQueryOptions,
+  blockingQuery,
+} from '../calls/blocking-query.js';
+export { buildRequest } from '../calls/build-request.js';
 export type {
   AnswerOptions,
   CallOptions,
@@ -9,5 +16,8 @@ export type {
   RequestOptions,
   UntypedOptions,
 } from '../calls/call-options.js';
+export type { Timers } from '../calls/timers.js';
 export type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
+export type { Position } from '../core/query-pace.js';
 export { ApiError, type ApiErrorCode, errorCodeOf, isApiError } from '../errors.js';
+export { type FetchTransportOptions, fetchTransport } from './fetch-transport.js';

@@ -1,0 +1,63 @@
+import type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
+import { ApiError } from '../errors.js';
+
+export interface FetchTransportOptions {
+  /** The URL to which `/v1/...` is appended, such as `https://konsul.example`. */
+  readonly address: string;
+  /** Gives the token for each call; empty for none. */
+  readonly token?: () => string;
+  /** Default: the global `fetch`. */
+  readonly fetch?: typeof fetch;
+}
+
+/** Finds `.` and `..` between slashes. `fetch` removes them, and would so name another key. */
+const DOTS = /^[^?]*\/\.{1,2}(?:[/?]|$)/;
+
+/** Sends requests with `fetch`. `timeoutMs` limits the whole call here, not only a silence. */
+export function fetchTransport(options: FetchTransportOptions): Transport {
+  const base = options.address.replace(/\/+$/, '');
+  return async (request) => {
+    const { method, target, body, signal, timeoutMs } = request;
+    if (DOTS.test(target)) {
+      throw new ApiError(
+        'INVALID_ARGUMENT',
+        'fetch cannot send a path with . or .. between slashes',
+      );
+    }
+    const token = request.token ?? options.token?.() ?? '';
+    const limit = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+    const init = {
+      method,
+      // Browsers would otherwise write answers to their disk, the secrets of tokens included.
+      cache: 'no-store' as const,
+      headers: { ...request.headers, ...(token === '' ? {} : { 'X-Consul-Token': token }) },
+      body: (body ?? null) as string | null,
+      signal: signal && limit ? AbortSignal.any([signal, limit]) : (signal ?? limit ?? null),
+    };
+    try {
+      return await readResponse(await (options.fetch ?? fetch)(base + target, init), request);
+    } catch (cause) {
+      signal?.throwIfAborted();
+      const reason = limit?.aborted ? 'no answer in time' : (cause as Error).message;
+      throw new ApiError('UNREACHABLE', `the agent at ${base} does not answer: ${reason}`, {
+        cause,
+      });
+    }
+  };
+}
+
+async function readResponse(response: Response, { onData }: HttpRequest): Promise<HttpResponse> {
+  const { status } = response;
+  const headers: Record<string, string> = {};
+  response.headers.forEach((value, name) => {
+    headers[name] = value;
+  });
+  if (status !== 200 || onData === undefined) {
+    return { status, headers, body: new Uint8Array(await response.arrayBuffer()) };
+  }
+  const reader = response.body?.getReader();
+  for (let part = await reader?.read(); part?.done === false; part = await reader?.read()) {
+    onData(part.value);
+  }
+  return { status, headers, body: new Uint8Array() };
+}
