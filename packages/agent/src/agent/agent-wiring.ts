@@ -10,13 +10,14 @@ import { agentTokenOf } from '../config/own-tokens.js';
 import { withRecovery } from '../control/agent-recovery.js';
 import { RemoteAuthorizer } from '../control/remote-authorizer.js';
 import { aclAuthorizer } from '../features/access/acl/authorizer.js';
-import { reportFederationHealth } from '../features/global/federation/server/federation-health.js';
 import { federationServer } from '../features/global/federation/server/federation-server.js';
+import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
+import { reportFederationHealth } from '../features/operations/operator/server/federation-health.js';
 import { askAheadMs, countPeers } from '../features/operations/operator/server/ping.js';
 import { startBackups } from '../features/operations/snapshots/server/server-backups.js';
 import { allEndpoints, features } from '../features/registry.js';
@@ -197,13 +198,17 @@ function limitOf(context: PoolContext, { role }: Server): (endpoint: Endpoint) =
 
 /** Makes a server with all features. */
 export function createServer(
-  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves'>,
+  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves' | 'globalWrites'>,
 ): Server {
   return new Server({
     ...options,
     rules: stateRules,
     countPeers: (peer) => countPeers(options.connections, peer),
     halves: features.flatMap(({ server }) => server ?? []),
+    globalWrites: (use) => ({
+      globalRequests: use(federationServer).federation.requests,
+      withinBounds: use(boundsServer).withinBounds,
+    }),
   });
 }
 

@@ -1,8 +1,8 @@
 import { beforeAll, expect, test } from 'vitest';
 import { setKvCommand } from '../features/data/kv/commands.js';
-import { globalKinds } from '../features/global/federation/kinds.js';
 import { stageItem } from '../features/global/federation/staged-items.js';
 import { packImage } from '../features/operations/snapshots/archive.js';
+import { globalKinds } from '../features/registry.js';
 import { applyCommand, stateSchema } from '../features/state-machine.js';
 import { entryOf } from '../store/command-set.js';
 import { concatenate, encodeSnapshot } from '../store/snapshot.js';
@@ -30,7 +30,7 @@ const answers = {
 let backup: Uint8Array;
 
 beforeAll(async () => {
-  let state = emptyState();
+  let state = emptyState(stateSchema);
   for (const [at, key] of ['app/changed', 'app/gone', 'app/same', 'global/hidden'].entries()) {
     const write = { key, value: new TextEncoder().encode('x'), flags: 0n };
     state = applyCommand(state, entryOf(setKvCommand, write), at + 1).state;

@@ -15,7 +15,7 @@ beforeAll(async () => {
   const write = { type: 'kv-set', value: new Uint8Array(2000), flags: 0n } as const;
   const state = KEYS.reduce(
     (before, key, at) => applyCommand(before, encodeCommand({ ...write, key }), at + 1).state,
-    emptyState(),
+    emptyState(stateSchema),
   );
   const chunks = [...encodeSnapshot(stateSchema, state)];
   const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);

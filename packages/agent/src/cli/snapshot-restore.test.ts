@@ -8,7 +8,7 @@ import { FakeHost } from './testing/fake-host.js';
 let archive: Uint8Array;
 
 beforeAll(async () => {
-  const chunks = [...encodeSnapshot(stateSchema, emptyState())];
+  const chunks = [...encodeSnapshot(stateSchema, emptyState(stateSchema))];
   const sizeBytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   const madeAt = '2026-01-02T03:04:05.000Z';
   const origin = { datacenter: 'dc1', clusterId: 'c', index: 4, term: 1, madeAt };

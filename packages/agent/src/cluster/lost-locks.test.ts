@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Command, encodeCommand } from '../../test/support/commands.js';
-import { kvTable, lockDelayTable, lockTable } from '../features/data/kv/table.js';
+import { kvTable, lockTable } from '../features/data/kv/table.js';
+import { lockDelayTable } from '../features/data/sessions/lock-delays.js';
 import { sessionTable } from '../features/data/sessions/table.js';
 import { stateRules } from '../features/state-machine.js';
 import { Turns } from '../request/turns.js';

@@ -8,7 +8,7 @@ import {
 import { TurnBudget, type TurnLimits } from '@konsul/runtime';
 import type { Turns } from '../request/turns.js';
 import { PART_WEIGHT_MAX } from '../request/weight.js';
-import { type AppliedCommand, applyEntry, applyInSteps } from '../store/apply-entry.js';
+import { applyInSteps } from '../store/apply-entry.js';
 import type { CommandResult } from '../store/command-result.js';
 import { stateIndex } from '../store/index-offset.js';
 import { encodeSnapshot } from '../store/snapshot.js';
@@ -73,10 +73,7 @@ export class ReplicatedState implements StateMachine<CommandResult>, RestartCost
     { nowMs = () => 0, ...limits }: Partial<TurnLimits> & { readonly nowMs?: () => number } = {},
   ) {
     this.#rules = rules;
-    const { schema } = rules;
-    this.holder = new StateHolder(
-      (state, bytes, raftIndex): AppliedCommand => applyEntry(schema, { state, bytes, raftIndex }),
-    );
+    this.holder = new StateHolder(rules.schema);
     this.#turns = turns;
     this.#nowMs = nowMs;
     this.#budget = new TurnBudget(nowMs, { itemsMax: STEPS_PER_TURN, ...limits });

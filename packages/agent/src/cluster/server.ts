@@ -30,7 +30,7 @@ import { createRaftGroup, type RaftGroup } from './raft-group.js';
 import { RaftMembers } from './raft-members.js';
 import { createRepeater, type Repeater } from './repeater.js';
 import type { StateRules } from './replicated-state.js';
-import type { CreateHalf, ServerHalf, ServerParts } from './server-half.js';
+import type { CreateHalf, GlobalWrites, ServerHalf, ServerParts } from './server-half.js';
 import { answerCalls, createServerPort } from './server-port.js';
 import { askingServers } from './server-proofs.js';
 
@@ -48,6 +48,8 @@ export interface ServerOptions {
   readonly countPeers: CountPeers;
   /** The server halves of all features. */
   readonly halves: readonly CreateHalf[];
+  /** Called once, after all halves have been created. */
+  readonly globalWrites: (use: ServerParts['use']) => GlobalWrites;
 }
 
 /**
@@ -121,7 +123,8 @@ export class Server {
         [...this.#halves.values()].some((half) => half.isProbationWanted === true),
     });
     for (const create of options.halves) this.use(create);
-    this.role = createServerRole(this.#parts, [...this.#halves.values()]);
+    const globalWrites = options.globalWrites(this.#parts.use);
+    this.role = createServerRole(this.#parts, [...this.#halves.values()], globalWrites);
   }
 
   #createParts(): ServerParts {

@@ -1,6 +1,6 @@
 import type { Logger } from '@konsul/runtime';
 import type { Serf } from '@konsul/serf';
-import type { LocalServices } from '../features/operations/agent/local-agent.js';
+import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { RecentEvents } from '../features/operations/events/recent-events.js';
 import { decodeEvent } from '../features/operations/events/server/event-payload.js';
 import { EVENT_PREFIX, isFor } from '../features/operations/events/user-event.js';

@@ -8,7 +8,7 @@ import { encodeCommand } from '../../test/support/commands.js';
 import { aclAuthorizer } from '../features/access/acl/authorizer.js';
 import { anonymousToken, builtInPolicies } from '../features/access/acl/built-in.js';
 import { tokenTable } from '../features/access/acl/table.js';
-import { applyCommand } from '../features/state-machine.js';
+import { stateSchema } from '../features/state-machine.js';
 import type { AclDemand } from '../request/access-rule.js';
 import { treeOf } from '../store/state.js';
 import { StateHolder } from '../store/state-holder.js';
@@ -24,7 +24,7 @@ test.prop([fc.array(aclCommand, { maxLength: 30 })], { numRuns: 50 })(
   'an agent without a state judges every token as the servers do',
   async (commands) => {
     const clock = new VirtualClock();
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     const builtIn = { policies: builtInPolicies, tokens: [anonymousToken] };
     for (const [at, command] of [
       { type: 'acl-built-ins', ...builtIn } as const,

@@ -8,6 +8,7 @@ import { allOf } from '../store/sifted.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import type { RegisterCommand } from './data/catalog/commands.js';
+import type { Coordinate } from './data/catalog/coordinates.js';
 import {
   catalogDeregister,
   catalogListNodes,
@@ -15,12 +16,11 @@ import {
   catalogRegister,
   catalogServiceNodes,
 } from './data/catalog/endpoints.js';
-import type { Coordinate } from './data/coordinates/coordinate.js';
-import { sortByDistance } from './data/coordinates/node-order.js';
+import { sortByDistance } from './data/catalog/node-order.js';
 import { healthServiceNodes } from './data/health/endpoints.js';
 import { kvApply, kvGet, kvKeys } from './data/kv/endpoints.js';
 import { stateEndpoints } from './registry.js';
-import { applyCommand } from './state-machine.js';
+import { applyCommand, stateSchema } from './state-machine.js';
 
 /** Builds a registration command. Fields of the node that `message` omits get defaults. */
 function registration(message: Partial<RegisterCommand['node']>, service = ''): RegisterCommand {
@@ -43,7 +43,7 @@ function coordinate(node: string, first: number, segment = ''): Coordinate {
 function stateOf(...commands: readonly Command[]): State {
   return commands.reduce(
     (state, command, at) => applyCommand(state, encodeCommand(command), at + 1).state,
-    emptyState(),
+    emptyState(stateSchema),
   );
 }
 
@@ -67,7 +67,7 @@ function demandsOf<Request, Response>(
   request: Request,
 ): readonly AclDemand[] {
   const demands: AclDemand[] = [];
-  rule.authorise(request, emptyState(), (demand) => {
+  rule.authorise(request, emptyState(stateSchema), (demand) => {
     demands.push(demand);
     return true;
   });
@@ -123,7 +123,7 @@ describe('reads', () => {
   });
 
   it('of a single key need the right to read that key', () => {
-    expect(kvGet.rule.authorise({ key: 'k' }, emptyState(), () => false)).toBe(
+    expect(kvGet.rule.authorise({ key: 'k' }, emptyState(stateSchema), () => false)).toBe(
       `Permission denied: token lacks permission 'key:read' on "k"`,
     );
     expect(demandsOf(kvGet.rule, { key: 'k' })).toEqual([
@@ -179,7 +179,7 @@ describe('writes', () => {
     const request = { type: 'kv-cas', key: 'k', value: new Uint8Array(1), flags: 0n } as const;
     const command = kvApply.command({ ...request, expectedIndex: 0 });
     if (!(command instanceof Uint8Array)) throw new Error(command.message);
-    const first = applyCommand(emptyState(), command, 1);
+    const first = applyCommand(emptyState(stateSchema), command, 1);
     const second = applyCommand(first.state, command, 2);
     expect([kvApply.answer(first.result), kvApply.answer(second.result)]).toEqual([true, false]);
     const failure = { type: 'failure', code: 'INVALID', message: 'no' } as const;

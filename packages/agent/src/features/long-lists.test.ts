@@ -7,7 +7,7 @@ import type { Sifted } from '../store/sifted.js';
 import { emptyState, type State } from '../store/state.js';
 import { ignoredWatches } from '../store/watch-set.js';
 import { stateEndpoints } from './registry.js';
-import { applyCommand } from './state-machine.js';
+import { applyCommand, stateSchema } from './state-machine.js';
 
 const NODE_COUNT = 300;
 /**
@@ -24,7 +24,7 @@ const bare = { id: '', address: '10.0.0.1', datacenter: 'dc1', taggedAddresses: 
  * `NODE_COUNT` services.
  */
 function filledState(): State {
-  let state = emptyState();
+  let state = emptyState(stateSchema);
   const vector = [1, 0, 0, 0, 0, 0, 0, 0];
   for (let at = 0; at < NODE_COUNT; at += 1) {
     const node = `node-${at}`;

@@ -9,7 +9,7 @@ import { writtenFormat } from '../store/log-format.js';
 import { allOf } from '../store/sifted.js';
 import { StateHolder } from '../store/state-holder.js';
 import { stateEndpoints } from './registry.js';
-import { applyCommand } from './state-machine.js';
+import { stateSchema } from './state-machine.js';
 
 const everywhere = { nodeMeta: {}, near: '' };
 const inProduction = { nodeMeta: { env: 'a' }, near: '' };
@@ -138,7 +138,7 @@ describe('reads of the replicated state', () => {
   test.prop([fc.array(anyCommand, { maxLength: 25 })], { numRuns: 150 })(
     'an answer that changes wakes its waiting reader with a higher index; an index starts at 1 and falls only when tombstones are removed',
     (commands) => {
-      const holder = new StateHolder(applyCommand);
+      const holder = new StateHolder(stateSchema);
       let before = askAll(holder);
       for (const { index } of before) expect(index).toBe(1);
       commands.forEach((command, at) => {
@@ -170,7 +170,7 @@ describe('reads of the replicated state', () => {
   test.prop([fc.array(anyCommand, { maxLength: 25 })])(
     'requests and answers are decoded as they were encoded',
     (commands) => {
-      const holder = new StateHolder(applyCommand);
+      const holder = new StateHolder(stateSchema);
       commands.forEach((command, at) => {
         holder.apply(encodeCommand(command), at + 1);
       });

@@ -10,7 +10,7 @@ import { UnknownCommandError } from '../store/unknown-command-error.js';
 import { LOG_FORMAT } from '../version.js';
 import { deleteKvCommand, setKvCommand } from './data/kv/commands.js';
 import { kvTable } from './data/kv/table.js';
-import { applyCommand } from './state-machine.js';
+import { applyCommand, stateSchema } from './state-machine.js';
 
 describe('commands of the log', () => {
   test.prop([anyCommand])('are decoded as they were encoded', (command) => {
@@ -29,7 +29,7 @@ describe('commands of the log', () => {
       for (const [at, value] of damages) bytes[at % bytes.length] = value;
       const decoded = decodeCommand(bytes);
       if (!isMalformed(decoded) && decoded.type === 'unknown') return;
-      const { state, result } = applyCommand(emptyState(), bytes, 7);
+      const { state, result } = applyCommand(emptyState(stateSchema), bytes, 7);
       if (isMalformed(decoded)) expect(result).toMatchObject({ code: 'MALFORMED' });
       expect(state).toBeDefined();
     },
@@ -42,7 +42,7 @@ describe('commands of the log', () => {
       value: new Uint8Array([1, 2, 3]),
       flags: 0n,
     });
-    const { state } = applyCommand(emptyState(), bytes, 1);
+    const { state } = applyCommand(emptyState(stateSchema), bytes, 1);
     bytes.fill(0);
     expect(treeOf(state, kvTable).get('k')?.value).toEqual(new Uint8Array([1, 2, 3]));
   });
@@ -52,7 +52,7 @@ describe('commands of the log', () => {
       version: 1,
       register: { node: { node: 'a', address: 'b' }, checks: [{ checkId: 'c', status: 'bad' }] },
     });
-    const { result } = applyCommand(emptyState(), bytes, 1);
+    const { result } = applyCommand(emptyState(stateSchema), bytes, 1);
     expect(result).toEqual({
       type: 'failure',
       code: 'MALFORMED',
@@ -76,11 +76,11 @@ describe('a command of a later release', () => {
     ['an unknown operation', { version: 1, kv: { operation: 99 } }],
   ])('stops the server if it must not be left out: %s', (_case, message) => {
     const bytes = encodeAs('Command', message);
-    expect(() => applyCommand(emptyState(), bytes, 9)).toThrow(UnknownCommandError);
+    expect(() => applyCommand(emptyState(stateSchema), bytes, 9)).toThrow(UnknownCommandError);
   });
 
   it('is skipped if it says that this does no harm', () => {
-    const state = emptyState();
+    const state = emptyState(stateSchema);
     const bytes = encodeAs('Command', { version: 2, isIgnorable: true });
     const applied = applyCommand(state, bytes, 9);
     expect(applied).toEqual({ state, result: { type: 'ignored' }, touched: [] });

@@ -4,14 +4,17 @@ import type { State } from '../store/state.js';
 import { StateSchema } from '../store/state-schema.js';
 import { LOG_FORMAT } from '../version.js';
 import { delayLostLocks } from './data/kv/locks.js';
-import { features } from './registry.js';
+import { features, globalKinds, hooks } from './registry.js';
 
 /**
  * The tables of all features and the commands that change them: the replicated state of an agent.
  */
 export const stateSchema: StateSchema = new StateSchema({
   tables: features.flatMap((feature) => feature.tables ?? []),
-  commands: features.flatMap((feature) => feature.commands ?? []),
+  commands: features.flatMap(({ commands = [] }) =>
+    typeof commands === 'function' ? commands(globalKinds) : commands,
+  ),
+  hooks,
   logFormat: LOG_FORMAT,
 });
 

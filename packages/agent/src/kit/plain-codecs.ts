@@ -7,6 +7,14 @@ export type NoRequest = Readonly<Record<string, never>>;
 /** Codec of {@link NoRequest}. */
 export const noRequestCodec: Codec<NoRequest> = messageCodec({});
 
+/** The request for one object by its name. */
+export interface NameRequest {
+  readonly name: string;
+}
+
+/** Codec of {@link NameRequest}. */
+export const nameRequestCodec: Codec<NameRequest> = messageCodec<NameRequest>({ name: text(1) });
+
 /** Codec of one text. */
 export const textCodec: Codec<string> = fieldCodec(text(1));
 

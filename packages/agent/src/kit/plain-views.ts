@@ -1,3 +1,4 @@
+import type { Uint64 } from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime/core';
 import {
   eachField,
@@ -122,4 +123,9 @@ export function storedPart<Table extends PlainTable>(
 function shown(type: PlainField['type'], value: unknown): unknown {
   if (type === 'duration') return formatGoDuration((value as number) * 1e6);
   return typeof value === 'object' && isEmptyValue(value) ? null : value;
+}
+
+/** Writes flags as JSON. Flags above 2^53 keep all their digits. */
+export function flagsView(flags: bigint): Uint64 {
+  return flags <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(flags) : flags;
 }

@@ -1,5 +1,5 @@
 import { type Cancel, type Clock, type Logger, type Rng, randomRatio } from '@konsul/runtime';
-import type { NetworkPosition } from '../features/data/coordinates/coordinate.js';
+import type { NetworkPosition } from '../features/data/catalog/coordinates.js';
 import { coordinateUpdate } from '../features/data/coordinates/endpoints.js';
 import type { RequestGateway } from '../request/gateway.js';
 

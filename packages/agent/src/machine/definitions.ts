@@ -11,6 +11,7 @@ import { plainPart } from '../config/plain-fields.js';
 import { serviceFields } from '../config/service-fields.js';
 import { defaultsOf } from '../config/setting-fields.js';
 import { failoverOf } from '../features/data/catalog/failover-targets.js';
+import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import {
   type NodeDefinition,
   nodeFields,
@@ -21,7 +22,6 @@ import {
 import { portsOf } from '../features/data/catalog/named-ports.js';
 import { proxyBody } from '../features/data/catalog/proxy-body.js';
 import { SERVER_SERVICE } from '../features/data/catalog/reserved-names.js';
-import type { ServiceRegistration } from '../features/operations/agent/local-agent.js';
 import { CONSUL_VERSION, VERSION } from '../version.js';
 import { type SidecarPorts, withSidecar } from './sidecar.js';
 

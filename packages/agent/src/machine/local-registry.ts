@@ -1,5 +1,5 @@
 import { type Clock, createEventHub, type EventHub, type Logger } from '@konsul/runtime';
-import type { TtlReport } from '../features/operations/agent/local-agent.js';
+import type { TtlReport } from '../features/data/catalog/local-services.js';
 import type { CheckSupervisor } from './check-supervisor.js';
 import type { LocalState } from './local-state.js';
 import type { CheckRecord, ServiceRecord } from './records.js';

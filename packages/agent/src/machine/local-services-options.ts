@@ -1,6 +1,6 @@
 import type { Clock, Disk, Logger, Metrics, Rng } from '@konsul/runtime';
 import type { AgentConfig } from '../config/agent-config.js';
-import type { LocalServices } from '../features/operations/agent/local-agent.js';
+import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { RequestGateway } from '../request/gateway.js';
 import type { Turns } from '../request/turns.js';
 import type { ReloadedDefinitions } from './definitions.js';

@@ -1,13 +1,13 @@
 import type { Cancel } from '@konsul/runtime';
 import type { CheckRegistration } from '../config/definitions.js';
 import { agentTokenOf, defaultTokenOf } from '../config/own-tokens.js';
-import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import type {
   LocalCheck,
   MaintenanceRequest,
   ServiceRegistration,
   TtlReport,
-} from '../features/operations/agent/local-agent.js';
+} from '../features/data/catalog/local-services.js';
+import type { ServiceDefinition } from '../features/data/catalog/model.js';
 import { unknownCheck, unknownService } from '../features/operations/agent/local-rights.js';
 import { createMachineTrust } from '../outgoing/machine-trust.js';
 import { RequestError } from '../request/request-error.js';

@@ -1,9 +1,9 @@
+import type { LocalCheck, TtlReport } from '../features/data/catalog/local-services.js';
 import type {
   CheckDefinition,
   NodeDefinition,
   ServiceDefinition,
 } from '../features/data/catalog/model.js';
-import type { LocalCheck, TtlReport } from '../features/operations/agent/local-agent.js';
 import { isSame } from '../store/structural-equality.js';
 import { type CheckRecord, isProbed, type ServiceRecord } from './records.js';
 import type {

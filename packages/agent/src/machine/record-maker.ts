@@ -1,6 +1,6 @@
 import type { AgentConfig } from '../config/agent-config.js';
 import { type CheckRegistration, withOneProbe } from '../config/definitions.js';
-import type { ServiceRegistration } from '../features/operations/agent/local-agent.js';
+import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { completeService } from './definitions.js';
 import {
   type CheckRecord,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { serviceWith } from '../../test/support/definitions.js';
-import type { ServiceRegistration } from '../features/operations/agent/local-agent.js';
+import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { sidecarIdsOf, withSidecar } from './sidecar.js';
 
 const PORTS = { sidecarMinPort: 21_000, sidecarMaxPort: 21_255 };

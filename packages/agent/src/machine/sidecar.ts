@@ -1,10 +1,10 @@
 import { listenPlaceOf, placeText } from '@konsul/mesh/core';
 import type { CheckRegistration } from '../config/definitions.js';
 import type { PortSettings } from '../config/network-settings.js';
+import type { ServiceRegistration } from '../features/data/catalog/local-services.js';
 import { CONNECT_PROXY } from '../features/data/catalog/mesh.js';
 import type { ServiceDefinition, ServiceProxy } from '../features/data/catalog/model.js';
 import { proxySettings } from '../features/data/catalog/proxy-view.js';
-import type { ServiceRegistration } from '../features/operations/agent/local-agent.js';
 
 const SUFFIX = '-sidecar-proxy';
 const LISTENING_INTERVAL_MS = 10_000;

@@ -1,4 +1,4 @@
-import type { LocalServices } from '../features/operations/agent/local-agent.js';
+import type { LocalServices } from '../features/data/catalog/local-services.js';
 import type { LocalServicesRuntime } from './local-services-options.js';
 
 /**

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { kvGet } from '../features/data/kv/endpoints.js';
 import type { KvPair } from '../features/data/kv/table.js';
-import { applyCommand } from '../features/state-machine.js';
+import { stateSchema } from '../features/state-machine.js';
 import type { State } from '../store/state.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Crowd } from './crowd.js';
@@ -36,7 +36,7 @@ function read(key: string, minIndex: number): Promise<StateRead<readonly KvPair[
 
 /** Takes a backup at index 5. The tests restore it at index 12. */
 beforeEach(() => {
-  holder = new StateHolder(applyCommand);
+  holder = new StateHolder(stateSchema);
   put('old', 1, 4);
   put('k', 1, 5);
   backup = holder.state;

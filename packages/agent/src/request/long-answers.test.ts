@@ -14,7 +14,7 @@ import { encodeCommand } from '../../test/support/commands.js';
 import { kvList } from '../features/data/kv/endpoints.js';
 import type { KvPair } from '../features/data/kv/table.js';
 import { stateEndpoints } from '../features/registry.js';
-import { applyCommand } from '../features/state-machine.js';
+import { stateSchema } from '../features/state-machine.js';
 import { StateHolder } from '../store/state-holder.js';
 import type { AclDemand } from './access-rule.js';
 import type { Authorizer } from './authorizer.js';
@@ -31,7 +31,7 @@ const endpoints = stateEndpoints as ReadonlyMap<string, Endpoint>;
 const VALUE_BYTES = 262_144;
 
 /** A state whose key-value pairs total 20 MiB, more than fits into one frame of 16 MiB. */
-const holder = new StateHolder(applyCommand);
+const holder = new StateHolder(stateSchema);
 const keys = Array.from({ length: 80 }, (_, at) => `app/${String(at).padStart(3, '0')}`);
 
 beforeAll(() => {

@@ -17,7 +17,7 @@ import { autopilotState } from '../features/operations/autopilot/endpoints.js';
 import { operatorRaftTransferLeader } from '../features/operations/operator/endpoints.js';
 import { snapshotSave } from '../features/operations/snapshots/endpoints.js';
 import { stateEndpoints } from '../features/registry.js';
-import { applyCommand } from '../features/state-machine.js';
+import { stateSchema } from '../features/state-machine.js';
 import { isMalformed } from '../store/codec.js';
 import { StateHolder } from '../store/state-holder.js';
 import { Admission } from './admission.js';
@@ -40,7 +40,7 @@ const put = (key: string, value: string): Parameters<typeof kvApply.command>[0] 
 
 /** A server role over a real state. The tests decide about its leadership. */
 class FakeRole implements ServerRole {
-  readonly holder = new StateHolder(applyCommand);
+  readonly holder = new StateHolder(stateSchema);
   isReadyLeader = true;
   leaderEndpoint: ServerRole['leaderEndpoint'] = undefined;
   lastContactMs: number | undefined = 0;

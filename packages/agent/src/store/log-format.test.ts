@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stateSchema } from '../features/state-machine.js';
 import { applyEntry } from './apply-entry.js';
 import { type Command, defineCommand } from './command.js';
 import { entryOf } from './command-set.js';
@@ -41,7 +42,7 @@ function after(schema: StateSchema, ...heights: readonly number[]): State {
   return heights.reduce(
     (state, height, at) =>
       applyEntry(schema, { state, bytes: entryOf(setMark, { height }), raftIndex: at + 1 }).state,
-    emptyState(),
+    emptyState(stateSchema),
   );
 }
 

@@ -47,7 +47,7 @@ export class SnapshotReader {
   readonly #schema: StateSchema;
   readonly #recordBytesMax: number;
   readonly #indexMax: number;
-  readonly #transaction: StateTransaction = new StateTransaction(emptyState(), 0);
+  readonly #transaction: StateTransaction;
   readonly #hash: SnapshotHash = new SnapshotHash();
   readonly #reader: SharingReader = new SharingReader(new Uint8Array(0));
   #pending: Uint8Array[] = [];
@@ -62,6 +62,7 @@ export class SnapshotReader {
 
   constructor(schema: StateSchema, options: SnapshotReaderOptions = {}) {
     this.#schema = schema;
+    this.#transaction = new StateTransaction(emptyState(schema), 0);
     this.#recordBytesMax = options.recordBytesMax ?? 16 * 1024 * 1024;
     this.#indexMax = options.indexMax ?? Number.POSITIVE_INFINITY;
   }
@@ -96,7 +97,7 @@ export class SnapshotReader {
     if (!this.#isComplete || this.#tableIndexes === undefined || this.#pendingBytes > 0) {
       return this.#fail('INCOMPLETE', `snapshot ends after ${this.#recordCount} records`);
     }
-    return { trees: this.#transaction.commit().state.trees, tableIndexes: this.#tableIndexes };
+    return { ...this.#transaction.commit().state, tableIndexes: this.#tableIndexes };
   }
 
   #fail(code: SnapshotFailure['code'], message: string): SnapshotFailure {

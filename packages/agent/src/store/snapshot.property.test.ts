@@ -11,7 +11,7 @@ import { emptyState, type State } from './state.js';
 function stateAfter(commands: readonly Command[], first = 1): State {
   return commands.reduce(
     (state, command, at) => applyCommand(state, encodeCommand(command), at + first).state,
-    emptyState(),
+    emptyState(stateSchema),
   );
 }
 
@@ -115,7 +115,7 @@ describe('a snapshot reader', () => {
   });
 
   it('refuses data after the end of the snapshot', () => {
-    const bytes = bytesOf(emptyState());
+    const bytes = bytesOf(emptyState(stateSchema));
     expect(read([bytes, bytes])).toMatchObject({ code: 'MALFORMED' });
     expect(read([bytes, new Uint8Array(1)])).toMatchObject({ code: 'INCOMPLETE' });
   });

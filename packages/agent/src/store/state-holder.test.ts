@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../../test/support/commands.js';
 import { getKv } from '../features/data/kv/pairs.js';
-import { applyCommand } from '../features/state-machine.js';
+import { stateSchema } from '../features/state-machine.js';
 import { emptyState } from './state.js';
 import { StateHolder } from './state-holder.js';
 
@@ -9,7 +9,7 @@ const put = encodeCommand({ type: 'kv-set', key: 'a', value: new Uint8Array([1])
 
 describe('the holder of the state', () => {
   it('has installed the new state before it wakes a waiter', () => {
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     const watch = holder.createWatchSet();
     getKv(holder.state, 'a', watch);
     const seen: unknown[] = [];
@@ -23,7 +23,7 @@ describe('the holder of the state', () => {
   });
 
   it('wakes no waiter for an entry that changes nothing, but counts the entry', () => {
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     holder.apply(put, 3);
     const watch = holder.createWatchSet();
     getKv(holder.state, 'a', watch);
@@ -34,7 +34,7 @@ describe('the holder of the state', () => {
   });
 
   it('wakes all waiters when the state is replaced', () => {
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     let calls = 0;
     for (const key of ['a', 'b', 'c']) {
       const watch = holder.createWatchSet();
@@ -43,7 +43,7 @@ describe('the holder of the state', () => {
         calls += 1;
       });
     }
-    const state = emptyState();
+    const state = emptyState(stateSchema);
     holder.abandon(state, 90);
     expect(calls).toBe(3);
     expect(holder.state).toBe(state);

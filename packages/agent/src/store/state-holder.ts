@@ -1,12 +1,11 @@
 import type { AppliedCommand } from './apply-entry.js';
+import { applyEntry } from './apply-entry.js';
 import type { CommandResult } from './command-result.js';
 import { stateIndex } from './index-offset.js';
 import { emptyState, type State } from './state.js';
+import type { StateSchema } from './state-schema.js';
 import { WatchRegistry, type WatchRegistryOptions } from './watch-registry.js';
 import type { TouchedKeys, WaitableWatchSet } from './watch-set.js';
-
-/** Applies a log entry to a state. */
-export type Reducer = (state: State, bytes: Uint8Array, raftIndex: number) => AppliedCommand;
 
 /**
  * Called after each change with the changed keys, or with undefined if the whole state was
@@ -19,15 +18,16 @@ export type ChangeListener = (touched: readonly TouchedKeys[] | undefined) => vo
  * current one is replaced by the next.
  */
 export class StateHolder {
-  readonly #reducer: Reducer;
+  readonly #schema: StateSchema;
   readonly #registry: WatchRegistry;
-  #state: State = emptyState();
+  #state: State;
   #appliedIndex = 0;
   #restoredIndex = 0;
   readonly #listeners: Set<ChangeListener> = new Set();
 
-  constructor(reducer: Reducer, options: WatchRegistryOptions = {}) {
-    this.#reducer = reducer;
+  constructor(schema: StateSchema, options: WatchRegistryOptions = {}) {
+    this.#schema = schema;
+    this.#state = emptyState(schema);
     this.#registry = new WatchRegistry(options);
   }
 
@@ -73,7 +73,10 @@ export class StateHolder {
 
   /** Applies a log entry, then wakes the requests that wait for one of the changed keys. */
   apply(bytes: Uint8Array, raftIndex: number): CommandResult {
-    return this.advance(this.#reducer(this.#state, bytes, raftIndex), raftIndex);
+    return this.advance(
+      applyEntry(this.#schema, { state: this.#state, bytes, raftIndex }),
+      raftIndex,
+    );
   }
 
   /**

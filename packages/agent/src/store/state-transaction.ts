@@ -1,3 +1,4 @@
+import type { Hooks } from './hooks.js';
 import { emptyTree, type RadixTransaction, type RadixTree } from './radix-tree.js';
 import type { State } from './state.js';
 import type { Table } from './table.js';
@@ -27,6 +28,10 @@ export class StateTransaction implements OpenTrees {
   constructor(base: State, index: number) {
     this.base = base;
     this.index = index;
+  }
+
+  get hooks(): Hooks {
+    return this.base.hooks;
   }
 
   /** Returns an object that reads and changes a table. */
@@ -114,7 +119,11 @@ export class StateTransaction implements OpenTrees {
     const tableIndexes: Record<string, number> = { ...this.base.tableIndexes };
     for (const table of this.#bumped) tableIndexes[table] = this.index;
     return {
-      state: { trees, tableIndexes: isFirst ? byName(tableIndexes) : tableIndexes },
+      state: {
+        trees,
+        tableIndexes: isFirst ? byName(tableIndexes) : tableIndexes,
+        hooks: this.hooks,
+      },
       touched,
     };
   }

@@ -1,3 +1,4 @@
+import type { HasHooks, Hooks } from './hooks.js';
 import { emptyTree, type RadixTree } from './radix-tree.js';
 import { furtherName, type Table } from './table.js';
 
@@ -13,6 +14,8 @@ export interface State {
   readonly trees: Readonly<Record<string, RadixTree<unknown>>>;
   /** The log index of the last change to each table. Tables that never changed are missing. */
   readonly tableIndexes: Readonly<Record<string, number>>;
+  /** The hooks of the state's schema. They are the same in all states, and never stored. */
+  readonly hooks: Hooks;
 }
 
 /** The answer to a query. */
@@ -26,8 +29,8 @@ export interface QueryAnswer<Value> {
 }
 
 /** The state before the first command. */
-export function emptyState(): State {
-  return { trees: {}, tableIndexes: {} };
+export function emptyState({ hooks }: HasHooks): State {
+  return { trees: {}, tableIndexes: {}, hooks };
 }
 
 /**

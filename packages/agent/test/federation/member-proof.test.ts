@@ -3,6 +3,7 @@ import {
   isByMember,
   proveMember,
 } from '../../src/features/global/federation/server/member-proof.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import { emptyState, type State } from '../../src/store/state.js';
 import { inFederation } from './simulated-calls.js';
 
@@ -28,6 +29,6 @@ test('a member proves itself to another one, for one request between these two',
 
 test('there is no proof for strangers', () => {
   expect(proveMember(second, { ...request, to: 'dc9' })).toEqual([]);
-  expect(proveMember(emptyState(), request)).toEqual([]);
-  expect(isByMember(emptyState(), request, [])).toBe(false);
+  expect(proveMember(emptyState(stateSchema), request)).toEqual([]);
+  expect(isByMember(emptyState(stateSchema), request, [])).toBe(false);
 });

@@ -5,7 +5,7 @@ import { aclBootstrap } from '../../src/features/access/acl/endpoints.js';
 import type { TokenDefinition } from '../../src/features/access/acl/model.js';
 import { bootstrap } from '../../src/features/access/acl/server/acl-bootstrap.js';
 import type { GlobalLog } from '../../src/features/global/federation/server/write-everywhere.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { encodeCommand } from '../support/commands.js';
 import { defaultConfig, type HttpAnswer, HttpHarness, parse } from './http-harness.js';
@@ -14,7 +14,7 @@ type Json = Readonly<Record<string, unknown>>;
 
 /** The HTTP API with access control enabled, a default policy of `deny`, and a first token. */
 export class AclHarness {
-  readonly holder: StateHolder = new StateHolder(applyCommand);
+  readonly holder: StateHolder = new StateHolder(stateSchema);
   readonly api: HttpHarness;
   /** A stand-in for the leader's Raft log, which applies each command at once. */
   readonly log: GlobalLog = {

@@ -8,7 +8,7 @@ import { anonymousToken, builtInPolicies } from '../../src/features/access/acl/b
 import { aclBootstrap } from '../../src/features/access/acl/endpoints.js';
 import type { TokenDefinition } from '../../src/features/access/acl/model.js';
 import { bootstrap } from '../../src/features/access/acl/server/acl-bootstrap.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { encodeCommand } from '../support/commands.js';
 import { defaultConfig, type HttpAnswer, HttpHarness, parse } from './http-harness.js';
@@ -23,7 +23,7 @@ let dataDirectory: string;
 let root: string;
 
 beforeEach(async () => {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   const tokens = [anonymousToken];
   holder.apply(encodeCommand({ type: 'acl-built-ins', policies: builtInPolicies, tokens }), 1);
   const authorizer = aclAuthorizer({

@@ -1,5 +1,12 @@
 import type { CheckRegistration } from '../../src/config/definitions.js';
 import { emptyCheckProbe } from '../../src/features/data/catalog/check-probe.js';
+import type {
+  LocalCheck,
+  LocalServices,
+  MaintenanceRequest,
+  ServiceRegistration,
+  TtlReport,
+} from '../../src/features/data/catalog/local-services.js';
 import type { ServiceDefinition } from '../../src/features/data/catalog/model.js';
 import { ServedLeaves } from '../../src/features/mesh/authority/leaves/served-leaves.js';
 import type {
@@ -8,11 +15,6 @@ import type {
   AgentTokenName,
   AgentTokens,
   LocalAgent,
-  LocalCheck,
-  LocalServices,
-  MaintenanceRequest,
-  ServiceRegistration,
-  TtlReport,
 } from '../../src/features/operations/agent/local-agent.js';
 import { RecentEvents } from '../../src/features/operations/events/recent-events.js';
 import { type Authorizer, openAuthorizer } from '../../src/request/authorizer.js';

@@ -1,8 +1,11 @@
 import { VirtualClock } from '@konsul/simulation';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import {
+  summaryInstances,
+  summaryServices,
+} from '../../src/features/data/catalog/lookup-endpoints.js';
+import type { GlobalLookup, GlobalPiece } from '../../src/features/data/catalog/lookup-messages.js';
 import type { ServiceHealth } from '../../src/features/data/catalog/service-health.js';
-import { summaryInstances, summaryServices } from '../../src/features/data/summary/endpoints.js';
-import type { GlobalLookup, GlobalPiece } from '../../src/features/data/summary/lookup-messages.js';
 import { healthOfTold } from '../../src/features/data/summary/told-instance.js';
 import { RequestError } from '../../src/request/request-error.js';
 import type { DnsBackend } from '../../src/surfaces/dns/backend.js';

@@ -5,8 +5,8 @@ import type { ExecuteRequest } from '../../src/features/data/queries/messages.js
 import { QueryRunner } from '../../src/features/data/queries/server/query-runner.js';
 import { GradualReturn } from '../../src/features/data/summary/gradual-return.js';
 import { caFound } from '../../src/features/mesh/authority/endpoints.js';
+import type { AgentRouteContext } from '../../src/features/operations/agent/local-agent.js';
 import { allRoutes } from '../../src/features/registry.js';
-import type { RouteContext } from '../../src/features/route-context.js';
 import { type RouteRights, routeRights } from '../reference/route-rights.js';
 import { ClosedDatacenter } from '../support/closed-datacenter.js';
 import { allBut, only } from '../support/spelled-rights.js';
@@ -226,7 +226,7 @@ async function checkRoute(route: string, { needs, without }: RouteRights): Promi
  */
 function judgedRoutes(): readonly string[] {
   const config = { ...defaultConfig, acl };
-  const context = { config, local: { services: {}, control: {} } } as unknown as RouteContext;
+  const context = { config, local: { services: {}, control: {} } } as unknown as AgentRouteContext;
   return allRoutes(context).flatMap(({ path, methods, rights = {} }) =>
     Object.keys(methods)
       .filter((method) => !Object.hasOwn(rights, method))

@@ -40,7 +40,7 @@ test('an agent makes no archive of a state that its server has cut off', async (
   const api = new HttpHarness();
   await api.start();
   try {
-    const [bytes] = encodeSnapshot(stateSchema, emptyState(), { chunkBytes: 1 });
+    const [bytes] = encodeSnapshot(stateSchema, emptyState(stateSchema), { chunkBytes: 1 });
     const piece = { datacenter: 'dc1', clusterId: '', index: 1, term: 1, bytes };
     api.gateway.served.set(snapshotSave.name, () => [piece]);
     expect(await api.get('/v1/snapshot')).toMatchObject({

@@ -1,7 +1,7 @@
 import type { HealthCheck, NodeService } from '../../src/features/data/catalog/model.js';
 import { dumpNodes, type NodeDump } from '../../src/features/data/catalog/nodes.js';
 import { servicesOfNode } from '../../src/features/data/catalog/services.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../src/request/endpoint.js';
 import type {
   ReadAnswer,
@@ -17,7 +17,7 @@ import { ignoredWatches } from '../../src/store/watch-set.js';
 
 /** A gateway with its own catalogue. It records all requests, and tests can make it fail. */
 export class CatalogGateway implements RequestGateway {
-  readonly holder: StateHolder = new StateHolder(applyCommand);
+  readonly holder: StateHolder = new StateHolder(stateSchema);
   readonly writes: { readonly request: unknown; readonly token: string }[] = [];
   readonly reads: { readonly name: string; readonly options: ReadOptions }[] = [];
   /** Returns the error that a call fails with, or undefined if the call succeeds. */

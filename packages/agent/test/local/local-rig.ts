@@ -2,7 +2,7 @@ import { seededRng, silentLogger, silentMetrics } from '@konsul/runtime';
 import { VirtualClock, VirtualDisk } from '@konsul/simulation';
 import { defaultSettings } from '../../src/config/defaults.js';
 import type { CheckRegistration } from '../../src/config/definitions.js';
-import type { ServiceRegistration } from '../../src/features/operations/agent/local-agent.js';
+import type { ServiceRegistration } from '../../src/features/data/catalog/local-services.js';
 import { createLocalServices } from '../../src/machine/local-services.js';
 import type {
   LocalServicesConfig,

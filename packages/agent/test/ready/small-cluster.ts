@@ -4,7 +4,7 @@ import { seededRng } from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
 import { aclAuthorizer } from '../../src/features/access/acl/authorizer.js';
 import { stateEndpoints } from '../../src/features/registry.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import type { Endpoint } from '../../src/request/endpoint.js';
 import type { AnswerEnvelope, RequestEnvelope } from '../../src/request/envelope.js';
@@ -29,7 +29,7 @@ export interface ClusterChanges {
 
 /** A server with its own copy of the state. */
 class Server implements ServerRole {
-  readonly holder = new StateHolder(applyCommand);
+  readonly holder = new StateHolder(stateSchema);
   readonly isLeaderKnown = true;
   readonly listeners = new Set<() => void>();
   readonly #cluster: SmallCluster;

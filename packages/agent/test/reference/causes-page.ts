@@ -1,4 +1,4 @@
-import { causeTable } from '../../src/features/operations/explain/causes.js';
+import { causeTable } from '../../src/request/causes.js';
 import { code, table } from './markdown.js';
 
 const INTRODUCTION = `# Causes of failures

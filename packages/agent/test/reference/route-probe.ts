@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { seededRng } from '@konsul/runtime';
 import { defaultSettings } from '../../src/config/defaults.js';
 import { kvGet } from '../../src/features/data/kv/endpoints.js';
+import type { AgentRouteContext } from '../../src/features/operations/agent/local-agent.js';
 import { RecentEvents } from '../../src/features/operations/events/recent-events.js';
-import type { RouteContext } from '../../src/features/route-context.js';
 import { ApiRequest } from '../../src/kit/http/api-request.js';
 import type { RouteHandler } from '../../src/kit/http/route.js';
 import type { AclRight } from '../../src/request/access-rule.js';
@@ -34,7 +34,7 @@ class WatchedQuery extends URLSearchParams {
  * A context for calling handlers: its cluster answers reads and refuses writes, and its machine has no
  * services.
  */
-export function probeContext(): RouteContext {
+export function probeContext(): AgentRouteContext {
   const refuse = (): Promise<never> => Promise.reject(new Error('the probe changes nothing'));
   const pair = { key: 'x', value: new Uint8Array(), flags: 0n, createIndex: 1, modifyIndex: 1 };
   const nothing = new Proxy({}, { get: () => () => new Map() });
@@ -62,7 +62,7 @@ export function probeContext(): RouteContext {
       events: new RecentEvents(),
       authorizer: openAuthorizer,
     },
-  } as unknown as RouteContext;
+  } as unknown as AgentRouteContext;
 }
 
 /**

@@ -9,7 +9,6 @@ import { isExempt } from '../../src/features/governance/global-bounds/exemptions
 import { damageOf } from '../../src/features/governance/rollouts/damage.js';
 import { convertWrite } from '../../src/features/governance/rollouts/plain-writes.js';
 import {
-  itemsOf,
   startOperations,
   updateOperation,
 } from '../../src/features/governance/rollouts/records.js';
@@ -127,7 +126,7 @@ test('only a pause of an open rollout and an abort are exempt from the write lim
   const { dc1 } = openedLogs();
   const exempt = (): readonly string[] =>
     (['open', 'paused', 'aborted'] as const).filter((state) =>
-      isExempt([updateOperation(dc1.state, { ...dc1.rollout, state })], itemsOf(dc1.state)),
+      isExempt([updateOperation(dc1.state, { ...dc1.rollout, state })], dc1.state),
     );
   expect(exempt()).toEqual(['paused', 'aborted']);
   dc1.write(updateOperation(dc1.state, { ...dc1.rollout, state: 'paused' }));

@@ -2,8 +2,7 @@ import type { RoleAction, WriteOperation } from '@konsul/replicator/core';
 import { seededRng } from '@konsul/runtime';
 import { ManualClock } from '@konsul/runtime/testing';
 import { kvTable } from '../../src/features/data/kv/table.js';
-import type { GlobalKind } from '../../src/features/global/federation/global-kind.js';
-import { globalKinds } from '../../src/features/global/federation/kinds.js';
+import { globalItemsOf } from '../../src/features/global/federation/global-items.js';
 import {
   type FederationResult,
   reduceFederation,
@@ -14,7 +13,6 @@ import type { Rollout, RolloutRecord } from '../../src/features/governance/rollo
 import { NOT_BEGUN } from '../../src/features/governance/rollouts/plain-writes.js';
 import {
   decisionOperations,
-  itemsOf,
   startOperations,
 } from '../../src/features/governance/rollouts/records.js';
 import type { RolloutParts } from '../../src/features/governance/rollouts/server/rollout-parts.js';
@@ -24,7 +22,9 @@ import {
   rolloutTable,
 } from '../../src/features/governance/rollouts/table.js';
 import { wavesOf } from '../../src/features/governance/rollouts/waves.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { globalKinds } from '../../src/features/registry.js';
+import { applyCommand, stateSchema } from '../../src/features/state-machine.js';
+import type { GlobalKind } from '../../src/request/global-kind.js';
 import { emptyState, type State, treeOf } from '../../src/store/state.js';
 import { StateTransaction } from '../../src/store/state-transaction.js';
 import { keyWrite } from '../support/primary-log.js';
@@ -35,7 +35,7 @@ import { keyWrite } from '../support/primary-log.js';
  */
 export class DatacenterLog {
   readonly name: string;
-  state: State = emptyState();
+  state: State = emptyState(stateSchema);
   /** The kinds of global data with their rules, as the servers' release knows them. */
   kinds: readonly GlobalKind[] = globalKinds;
   #index = 0;
@@ -69,7 +69,7 @@ export class DatacenterLog {
     if (record === undefined) throw new Error(`${primary.name} has no federation`);
     if (roleOf(this.state).record === undefined) this.act({ type: 'join', record });
     const { revision } = roleOf(this.state);
-    const items = [...itemsOf(primary.state).items()];
+    const items = [...globalItemsOf(primary.state).items()];
     const all = { items, absent: [], isCompared: false, rest: undefined };
     const { refusal } = this.act({
       type: 'apply',

@@ -10,7 +10,7 @@ import { type Rng, seededRng } from '@konsul/runtime';
 import type { ClockView, VirtualClock } from '@konsul/simulation';
 import { REACH_METHOD, Reach } from '../../src/features/links/reach/server/reach.js';
 import { stateEndpoints } from '../../src/features/registry.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import type { Endpoint } from '../../src/request/endpoint.js';
 import { answerEnvelopeCodec } from '../../src/request/envelope-codec.js';
 import { toMethodError } from '../../src/request/remote-failure.js';
@@ -142,7 +142,7 @@ export class RelayWorld {
 
   /** All servers of a datacenter share one state, as if each of them always led. */
   #createRole(datacenter: string): ServerRole {
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     let index = 0;
     return {
       isReadyLeader: true,

@@ -9,7 +9,7 @@ import {
   emptyToken,
   managementPolicy,
 } from '../../src/features/access/acl/built-in.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 import { encodeCommand } from './commands.js';
@@ -19,7 +19,7 @@ import { encodeCommand } from './commands.js';
  * everything.
  */
 export class ClosedDatacenter {
-  readonly holder: StateHolder = new StateHolder(applyCommand);
+  readonly holder: StateHolder = new StateHolder(stateSchema);
   readonly authorizer: Authorizer;
   #count = 0;
 

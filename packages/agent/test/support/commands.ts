@@ -15,9 +15,10 @@ import type {
 } from '../../src/features/data/catalog/commands.js';
 import type { CoordinateCommand } from '../../src/features/data/coordinates/commands.js';
 import type { KvCommand, ReapCommand } from '../../src/features/data/kv/commands.js';
-import type { endLockDelaysCommand, LockCommand } from '../../src/features/data/kv/locks.js';
+import type { LockCommand } from '../../src/features/data/kv/locks.js';
 import type { QueryCommand } from '../../src/features/data/queries/endpoints.js';
 import type { SessionCommand } from '../../src/features/data/sessions/commands.js';
+import type { endLockDelaysCommand } from '../../src/features/data/sessions/lock-delays.js';
 import type { txnCommand } from '../../src/features/data/transactions/commands.js';
 import type { FederationInput } from '../../src/features/global/federation/commands.js';
 import type { requestCommand } from '../../src/features/global/federation/requests/command.js';

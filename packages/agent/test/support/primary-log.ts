@@ -2,7 +2,8 @@ import { itemKinds, type RoleAction, type WriteOperation } from '@konsul/replica
 import { globalValue } from '../../src/features/data/kv/global-keys.js';
 import { federationCommand } from '../../src/features/global/federation/commands.js';
 import type { FederationResult } from '../../src/features/global/federation/reduce.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { globalKinds } from '../../src/features/registry.js';
+import { stateSchema } from '../../src/features/state-machine.js';
 import { entryOf } from '../../src/store/command-set.js';
 import { StateHolder } from '../../src/store/state-holder.js';
 
@@ -14,7 +15,7 @@ export function keyWrite(key: string, text: string | undefined): WriteOperation 
 
 /** The log of dc1, which has created a federation. */
 export class PrimaryLog {
-  readonly holder: StateHolder = new StateHolder(applyCommand);
+  readonly holder: StateHolder = new StateHolder(stateSchema);
 
   constructor() {
     this.#apply({ type: 'found', secret: '0'.repeat(32) });
@@ -27,7 +28,7 @@ export class PrimaryLog {
 
   #apply(action: RoleAction): FederationResult {
     const command = { action, random: '1'.repeat(16), pool: [] };
-    const entry = entryOf(federationCommand, { datacenter: 'dc1', command });
+    const entry = entryOf(federationCommand(globalKinds), { datacenter: 'dc1', command });
     const result = this.holder.apply(entry, this.holder.appliedIndex + 1);
     if (result.type !== 'value') throw new Error(JSON.stringify(result));
     return result.value as FederationResult;

@@ -1,7 +1,7 @@
 import type { RoleAction } from '@konsul/replicator/core';
 import type { GlobalWriteResult } from '../../src/features/global/federation/messages.js';
 import { outcomeCodec } from '../../src/features/global/federation/requests/messages.js';
-import { applyCommand } from '../../src/features/state-machine.js';
+import { applyCommand, stateSchema } from '../../src/features/state-machine.js';
 import type { GlobalEndpoint } from '../../src/request/global-rule.js';
 import type { CommandResult } from '../../src/store/command-result.js';
 import { demand } from '../../src/store/message.js';
@@ -13,7 +13,7 @@ import { sentRequest } from './global-requests.js';
  * The replicated state of one datacenter, to which tests apply commands as consecutive log entries.
  */
 export class StateLog {
-  state: State = emptyState();
+  state: State = emptyState(stateSchema);
   /** The index of the last log entry. */
   index = 0;
 

@@ -1,6 +1,6 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { type CauseName, causeTable, causeText } from '../../features/operations/explain/causes.js';
+import { type CauseName, causeTable, causeText } from '../../request/causes.js';
 import { refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';

@@ -1,8 +1,8 @@
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { estimateRttSeconds } from '../../features/data/coordinates/commands.js';
-import type { NetworkPosition } from '../../features/data/coordinates/coordinate.js';
-import { type Positions, sharedSegment } from '../../features/data/coordinates/node-order.js';
+import type { NetworkPosition } from '../../features/data/catalog/coordinates.js';
+import { estimateRttSeconds } from '../../features/data/catalog/coordinates.js';
+import { type Positions, sharedSegment } from '../../features/data/catalog/node-order.js';
 import { view } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';

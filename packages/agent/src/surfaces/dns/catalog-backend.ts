@@ -5,6 +5,7 @@ import {
   catalogListNodes,
   catalogNodeServices,
 } from '../../features/data/catalog/endpoints.js';
+import { summaryInstances } from '../../features/data/catalog/lookup-endpoints.js';
 import { healthConnectNodes } from '../../features/data/catalog/mesh-endpoints.js';
 import type { CatalogNode } from '../../features/data/catalog/model.js';
 import {
@@ -16,7 +17,6 @@ import { SERVER_SERVICE } from '../../features/data/catalog/reserved-names.js';
 import { type ServiceHealth, worstOf } from '../../features/data/catalog/service-health.js';
 import { healthServiceNodes } from '../../features/data/health/endpoints.js';
 import { queryExecute } from '../../features/data/queries/endpoints.js';
-import { summaryInstances } from '../../features/data/summary/endpoints.js';
 import type { ReadOptions, RequestGateway } from '../../request/gateway.js';
 import { forgoRest } from '../../request/long-answer.js';
 import { RequestError, type RequestErrorCode } from '../../request/request-error.js';

@@ -8,7 +8,7 @@ import {
 } from '@konsul/runtime';
 import createRouter from 'find-my-way';
 import { defaultTokenOf } from '../../config/own-tokens.js';
-import type { RouteContext } from '../../features/route-context.js';
+import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
 import { HttpError, toHttpError } from '../../kit/http/http-error.js';
@@ -33,7 +33,7 @@ const LOGGED_REASON_LENGTH_MAX = 500;
 
 /** Finds the route of a request and answers with it. Errors become answers, too. */
 export class Dispatcher {
-  readonly #context: RouteContext;
+  readonly #context: AgentRouteContext;
   readonly #table: RouteTable;
   readonly #writers: WriteNetworks;
   readonly #metrics: Metrics;
@@ -48,7 +48,7 @@ export class Dispatcher {
   #hasWarnedOfToken = false;
 
   constructor(
-    context: RouteContext,
+    context: AgentRouteContext,
     {
       routes,
       metrics = silentMetrics,

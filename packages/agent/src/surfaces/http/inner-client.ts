@@ -1,8 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { allRoutes } from '../../features/registry.js';
-import type { RouteContext } from '../../features/route-context.js';
-import { type ApiResponse, wholeValue } from '../../kit/http/api-response.js';
+import type { ApiResponse } from '../../kit/http/api-response.js';
+import { wholeValue } from '../../kit/http/api-response.js';
 import type { HttpHeaders } from '../../kit/http/http-error.js';
 import { jsonListPieces, jsonPieces, partsOf } from '../../kit/http/json-text.js';
 import { splitTarget } from '../../kit/http/url-path.js';
@@ -33,7 +34,7 @@ export interface InnerAnswer {
  */
 export type InnerClient = (request: InnerRequest) => Promise<InnerAnswer>;
 
-export function createInnerClient(context: RouteContext, turns: Turns): InnerClient {
+export function createInnerClient(context: AgentRouteContext, turns: Turns): InnerClient {
   const dispatcher = new Dispatcher(context, { routes: allRoutes(context) });
   return async ({ method = 'GET', body = '', target, token, signal }) => {
     const headers = token === '' ? {} : { 'x-consul-token': token };

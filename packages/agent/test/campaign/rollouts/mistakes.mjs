@@ -2,7 +2,7 @@ const edit = (file, text, replacement) => ({ file: `features/${file}`, text, rep
 
 const NO_CLAIMS_ON_SUBJECTS = edit(
   'global/federation/requests/decide.ts',
-  'claimConflict(state, targetsOf(subjects))',
+  'rollouts?.conflict(basis)',
   'undefined',
 );
 const NO_CLAIMS_IN_THE_LOG = edit(

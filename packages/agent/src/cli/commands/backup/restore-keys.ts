@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { AgentError } from '../../../errors.js';
 import { kvTable } from '../../../features/data/kv/table.js';
-import { globalKinds } from '../../../features/global/federation/kinds.js';
+import { globalKindsOf } from '../../../features/global/federation/kinds.js';
 import { withoutStaged } from '../../../features/global/federation/staged-items.js';
 import type { Image } from '../../../features/operations/snapshots/archive.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
@@ -61,7 +61,7 @@ function savedKeys(image: Image, prefix: string): readonly SavedPair[] {
   const read = restorableState(image, 'The backup');
   // Leave out staged values: a backup taken during a rollout may contain new values that were still
   // on trial and were rolled back later.
-  const pairs = treeOf(withoutStaged(read, globalKinds), kvTable);
+  const pairs = treeOf(withoutStaged(read, globalKindsOf(read)), kvTable);
   return [...pairs.entries(toByteString(prefix))].map(({ value: pair }) => ({
     key: fromByteString(pair.key),
     value: Buffer.from(pair.value),

@@ -3,7 +3,7 @@ import { describe, expect } from 'vitest';
 import { aclCommand } from '../../../../test/acl-arbitraries.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { policiesOf, rolesOf, tokensOf } from './lookup.js';
 import { policyTable, roleTable, tokenTable } from './table.js';
 
@@ -15,7 +15,7 @@ describe('policies, roles and tokens', () => {
   test.prop([fc.array(aclCommand, { maxLength: 25 })])(
     'are found by name and by secret after any sequence of commands',
     (commands) => {
-      let state: State = emptyState();
+      let state: State = emptyState(stateSchema);
       commands.forEach((command, at) => {
         state = applyCommand(state, encodeCommand(command), at + 1).state;
       });

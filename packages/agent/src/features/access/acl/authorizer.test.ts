@@ -12,7 +12,7 @@ import { StateHolder } from '../../../store/state-holder.js';
 import { kvApply, kvGet, kvList } from '../../data/kv/endpoints.js';
 import { snapshotSave } from '../../operations/snapshots/endpoints.js';
 import { stateEndpoints } from '../../registry.js';
-import { applyCommand } from '../../state-machine.js';
+import { stateSchema } from '../../state-machine.js';
 import { aclAuthorizer } from './authorizer.js';
 import { anonymousToken, builtInPolicies, emptyToken, managementPolicy } from './built-in.js';
 import type { TokenDefinition } from './model.js';
@@ -49,7 +49,7 @@ function may(right: string, name = '', defaultPolicy: 'allow' | 'deny' = 'deny')
 }
 
 beforeEach(() => {
-  holder = new StateHolder(applyCommand);
+  holder = new StateHolder(stateSchema);
   index = 0;
   wallMs = 0;
   apply({ type: 'acl-built-ins', policies: builtInPolicies, tokens: [anonymousToken] });
@@ -121,7 +121,7 @@ describe('what a token may do', () => {
 });
 
 it('is an error with the reason if access control is not set up yet', () => {
-  const { state } = new StateHolder(applyCommand);
+  const { state } = new StateHolder(stateSchema);
   const options = { datacenter: 'dc1', defaultPolicy: 'deny', wallMs: () => 0 } as const;
   const ask = (hindrance: string | undefined) => () =>
     aclAuthorizer({ ...options, state: () => state, hindrance: () => hindrance }).verdictOf('x');

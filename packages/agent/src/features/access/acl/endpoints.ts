@@ -1,20 +1,10 @@
-import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
-import { openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import type { Codec } from '../../../store/codec.js';
-import {
-  count,
-  flag,
-  listCodec,
-  maybeDecimal,
-  messageCodec,
-  text,
-} from '../../../store/message.js';
+import { listCodec, messageCodec, text } from '../../../store/message.js';
 import { listValues } from '../../../store/read-table.js';
 import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import type { FederationReport } from '../../global/federation/messages.js';
 import { anybody, reader, tokenReader } from './access-rules.js';
 import { type BootstrapResult, bootstrapResultCodec } from './bootstrap-commands.js';
 import { hiddenTarget, type LinkKind } from './hidden-links.js';
@@ -187,40 +177,4 @@ export const aclBootstrap: ServerEndpoint<TokenDefinition, BootstrapResult> = {
   response: bootstrapResultCodec,
   isLeaderOnly: true,
   isRepeatable: false,
-};
-
-/** How much of the primary datacenter's access control has arrived here. Any caller may read it. */
-export interface AclReplication
-  extends Pick<
-    FederationReport,
-    'datacenter' | 'primary' | 'lagSeconds' | 'proofAgeSeconds' | 'lastError'
-  > {
-  /**
-   * This datacenter holds everything that the primary wrote up to this index of the primary's log.
-   */
-  readonly heldIndex: number;
-  /**
-   * Whether access control is on in the answering datacenter, so that it can judge callers from
-   * other datacenters.
-   */
-  readonly isGuarded: boolean;
-}
-
-/** Answers with {@link AclReplication}. */
-export const aclReplication: ServerEndpoint<NoRequest, AclReplication> = {
-  name: 'ACL.ReplicationStatus',
-  kind: 'server',
-  rule: openRule,
-  request: noRequestCodec,
-  response: messageCodec<AclReplication>({
-    datacenter: text(1),
-    primary: text(2),
-    lagSeconds: maybeDecimal(3),
-    proofAgeSeconds: maybeDecimal(4),
-    lastError: text(5),
-    heldIndex: count(6),
-    isGuarded: flag(7),
-  }),
-  isLeaderOnly: true,
-  isRepeatable: true,
 };

@@ -1,8 +1,8 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { accessorHook } from '../../global/federation/hooks.js';
 import { bootstrapAcl, ensureBuiltIns, noteBootstrap } from './bootstrap-commands.js';
 import {
   aclBootstrap,
-  aclReplication,
   policyGet,
   policyList,
   roleGet,
@@ -12,7 +12,10 @@ import {
   tokenSelf,
 } from './endpoints.js';
 import { aclAuthorize, tokenExpansion } from './expansion.js';
+import { globalPolicies, globalRoles, globalTokens } from './global-acl.js';
 import { importPolicy, importRole, importToken } from './import-commands.js';
+import { tokensOf } from './lookup.js';
+import { bootstrapWrite, builtInsWrite, reapingWrite } from './own-writes.js';
 import { createPolicy, deletePolicy, updatePolicy } from './policy-commands.js';
 import { createRole, deleteRole, updateRole } from './role-commands.js';
 import { aclRoutes } from './routes.js';
@@ -76,12 +79,14 @@ export const acl: Feature = defineFeature({
     tokenUpdate,
     tokenDelete,
     aclBootstrap,
-    aclReplication,
     aclAuthorize,
     policyImport,
     roleImport,
     tokenImport,
   ],
+  globalKinds: [globalPolicies, globalRoles, globalTokens],
+  ownWrites: [bootstrapWrite, builtInsWrite, reapingWrite],
+  hooks: [accessorHook.handle((state, secret) => tokensOf(state).bySecret(secret)?.accessorId)],
   routes: aclRoutes,
   server: aclServer,
 });

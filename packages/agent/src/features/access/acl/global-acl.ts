@@ -1,7 +1,8 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
+import type { AclVerdict } from '../../../request/access-rule.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
+import { type State, treeOf } from '../../../store/state.js';
 import { recordKind } from '../../global/federation/record-kind.js';
-import { checkDuplicates } from '../../global/federation/unique-names.js';
 import { anonymousToken, builtInPolicies, HIDDEN } from './built-in.js';
 import { noteManager } from './managers.js';
 import type { AclPolicy, AclRole, AclToken, TokenDefinition } from './model.js';
@@ -18,11 +19,13 @@ import {
   tokenDefinitionCodec,
   tokenTable,
 } from './table.js';
+import { checkDuplicates, duplicatesIn, withoutMergedDuplicates } from './unique-names.js';
 
 /** Policies, which are the same in all datacenters. */
 export const globalPolicies: GlobalKind<AclPolicy> = {
   ...recordKind({
     number: itemKinds.aclPolicy,
+    place: 3,
     format: 2,
     prefix: GLOBAL_POLICIES,
     table: policyTable,
@@ -30,13 +33,16 @@ export const globalPolicies: GlobalKind<AclPolicy> = {
     view: (policy) => policy,
   }),
   commonKeys: builtInPolicies.map(({ id }) => policyKey(id)),
-  // Covers roles and tokens, too.
+  // These three cover roles and tokens, too.
   objectionToWrite: checkDuplicates,
+  duplicateKeys: (transaction, operations) => duplicatesIn(transaction, operations).keys(),
+  resolveConflicts: withoutMergedDuplicates,
 };
 
 /** Roles, which are the same in all datacenters. */
 export const globalRoles: GlobalKind<AclRole> = recordKind({
   number: itemKinds.aclRole,
+  place: 4,
   format: 2,
   prefix: GLOBAL_ROLES,
   table: roleTable,
@@ -46,6 +52,7 @@ export const globalRoles: GlobalKind<AclRole> = recordKind({
 
 const tokens: GlobalKind<AclToken> = recordKind<TokenDefinition, 'secret' | 'expiry' | 'method'>({
   number: itemKinds.aclToken,
+  place: 5,
   format: 2,
   prefix: GLOBAL_TOKENS,
   table: tokenTable,
@@ -58,8 +65,16 @@ const tokens: GlobalKind<AclToken> = recordKind<TokenDefinition, 'secret' | 'exp
 export const globalTokens: GlobalKind<AclToken> = {
   ...tokens,
   commonKeys: [globalTokenKey(anonymousToken.accessorId)],
+  operationDemands: (operation, { state, may }) =>
+    operation.type === 'delete' && isOwnLogin(operation.key, state, may) ? [] : undefined,
   put(transaction, key, bytes) {
     tokens.put(transaction, key, bytes);
     noteManager(transaction, transaction.table(tokenTable).get(key));
   },
 };
+
+/** Whether the caller wants to delete the token of its own login, which is a logout. */
+function isOwnLogin(key: string, state: State, { bearer }: AclVerdict): boolean {
+  if (bearer === undefined || key !== globalTokenKey(bearer.accessorId)) return false;
+  return (treeOf(state, tokenTable).get(key)?.authMethod ?? '') !== '';
+}

@@ -1,7 +1,7 @@
 import { json } from '../../../kit/http/api-response.js';
 import type { Route } from '../../../kit/http/route.js';
+import { aclReplication } from '../../global/federation/acl-replication.js';
 import type { RouteContext } from '../../route-context.js';
-import { aclReplication } from './endpoints.js';
 
 /** Go's zero time, which Go clients read as "never". */
 const NEVER = '0001-01-01T00:00:00Z';

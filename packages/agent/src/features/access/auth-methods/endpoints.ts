@@ -3,6 +3,7 @@ import { writeEndpoint } from '../../../kit/write-endpoint.js';
 import type { AccessRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
+import { Hooks } from '../../../store/hooks.js';
 import { listCodec, messageCodec, text, textsByName } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
 import type { Sifted } from '../../../store/sifted.js';
@@ -116,7 +117,7 @@ function judged<Request, Response>(
 ): WriteEndpoint<Request, Response> {
   return {
     ...endpoint,
-    command(given, facts, state = emptyState()) {
+    command(given, facts, state = emptyState({ hooks: new Hooks([]) })) {
       const request = complete(given, state);
       return (
         problemOf(request, state, facts?.datacenter ?? '') ??

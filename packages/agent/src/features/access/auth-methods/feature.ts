@@ -23,7 +23,7 @@ import {
 } from './rule-commands.js';
 import { loginServer } from './server/login-server.js';
 import { authMethodTable, bindingRuleTable } from './table.js';
-import { aclLogout } from './token-writes.js';
+import { aclLogout, loginWrite } from './token-writes.js';
 
 /** Auth methods: tokens for callers who prove their identity to another system. */
 export const authMethods: Feature = defineFeature({
@@ -51,6 +51,7 @@ export const authMethods: Feature = defineFeature({
     aclLogin,
     aclLogout,
   ],
+  ownWrites: [loginWrite],
   routes: authMethodRoutes,
   server: loginServer,
 });

@@ -4,14 +4,14 @@ import { aclCommand } from '../../../../test/acl-arbitraries.js';
 import { encodeCommand } from '../../../../test/support/commands.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { authMethodTable, bindingRuleTable, methodKey } from './table.js';
 
 describe('binding rules', () => {
   test.prop([fc.array(aclCommand, { maxLength: 25 })])(
     'are found by their method, which exists, after any sequence of commands',
     (commands) => {
-      let state: State = emptyState();
+      let state: State = emptyState(stateSchema);
       commands.forEach((command, at) => {
         state = applyCommand(state, encodeCommand(command), at + 1).state;
       });

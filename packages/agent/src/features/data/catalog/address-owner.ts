@@ -1,10 +1,10 @@
 import ipaddr from 'ipaddr.js';
+import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { messageCodec, text } from '../../../store/message.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
-import { type NameRequest, nameRequestCodec } from './messages.js';
 import type { CatalogNode } from './model.js';
 import { nodeTable, serviceTable } from './table.js';
 

@@ -6,7 +6,7 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { endSessionsOfCheck } from '../sessions/end-sessions.js';
+import { checkFailedHook } from './hooks.js';
 import type { CheckDefinition, CheckStatus, HealthCheck, NodeService } from './model.js';
 import { bumpSubject, putCheck } from './service-indexes.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
@@ -46,7 +46,7 @@ export function ensureCheck(
   }
   putCheck(transaction, { ...check, modifyIndex: transaction.index });
   if (check.status === 'critical' && existing?.status !== 'critical') {
-    endSessionsOfCheck(transaction, node, checkId);
+    for (const react of transaction.hooks.of(checkFailedHook)) react(transaction, node, checkId);
   }
   return undefined;
 }
@@ -57,7 +57,7 @@ export function deleteCheck(transaction: StateTransaction, node: string, checkId
   if (existing === undefined) return;
   transaction.table(checkTable).delete(tableKey(node, checkId));
   bumpSubject(transaction, existing);
-  endSessionsOfCheck(transaction, node, checkId);
+  for (const react of transaction.hooks.of(checkFailedHook)) react(transaction, node, checkId);
 }
 
 /** Removes the checks of a service instance, before the instance is removed. */

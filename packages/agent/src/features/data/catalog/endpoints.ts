@@ -1,5 +1,7 @@
 import {
+  type NameRequest,
   type NoRequest,
+  nameRequestCodec,
   noRequestCodec,
   outcomeCodec,
   textsCodec,
@@ -23,7 +25,6 @@ import type { Codec } from '../../../store/codec.js';
 import { commandFailure } from '../../../store/command-failure.js';
 import { entryCodec } from '../../../store/command-set.js';
 import { keep, type passedOver, type Sifted, sift } from '../../../store/sifted.js';
-import { sortByDistance } from '../coordinates/node-order.js';
 import {
   type DeregisterCommand,
   deregisterCommand,
@@ -34,10 +35,8 @@ import { failoverProblem } from './failover-targets.js';
 import { isVisibleInstance, nodeMetaFilter, serviceQueryOf } from './instance-query.js';
 import { meshProblem } from './mesh.js';
 import {
-  type NameRequest,
   type NodePart,
   type NodesRequest,
-  nameRequestCodec,
   nodeDumpsCodec,
   nodePartsCodec,
   nodesCodec,
@@ -49,6 +48,7 @@ import {
 } from './messages.js';
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
 import { portsProblem } from './named-ports.js';
+import { sortByDistance } from './node-order.js';
 import { dumpNodes, getNode, listNodes, type NodeDump } from './nodes.js';
 import { validateRegistration, withKnownName } from './register.js';
 import { listServices, type ServiceTags, visibleTags } from './service-tags.js';

@@ -1,6 +1,7 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { catalogAddressOwner } from './address-owner.js';
 import { deregisterCommand, registerCommand } from './commands.js';
+import { coordinateTable } from './coordinates.js';
 import {
   catalogDatacenters,
   catalogDeregister,
@@ -16,9 +17,9 @@ import { catalogRoutes } from './routes.js';
 import { catalogServer } from './server/catalog-server.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';
 
-/** Nodes, services and checks. */
+/** Nodes with their coordinates, services and checks. */
 export const catalog: Feature = defineFeature({
-  tables: [nodeTable, serviceTable, serviceIndexTable, checkTable],
+  tables: [nodeTable, serviceTable, serviceIndexTable, checkTable, coordinateTable],
   commands: [registerCommand, deregisterCommand],
   endpoints: [
     catalogAddressOwner,

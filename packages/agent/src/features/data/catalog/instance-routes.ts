@@ -4,7 +4,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { RouteContext } from '../../route-context.js';
-import { answerGlobally, type GlobalRoute, globalScopeOf } from '../summary/global-view.js';
+import { answerGlobally, type GlobalRoute, globalScopeOf } from './global-view.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import type { ServiceRequest } from './messages.js';
 import type { AddressView } from './reachable-address.js';

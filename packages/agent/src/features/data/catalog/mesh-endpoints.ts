@@ -1,7 +1,6 @@
 import { demandAll, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { Sifted } from '../../../store/sifted.js';
-import { sortByDistance } from '../coordinates/node-order.js';
 import { isVisibleInstance, serviceQueryOf } from './instance-query.js';
 import { meshInstancesOf } from './mesh-instances.js';
 import {
@@ -10,6 +9,7 @@ import {
   serviceInstancesCodec,
   serviceRequestCodec,
 } from './messages.js';
+import { sortByDistance } from './node-order.js';
 import type { ServiceHealth } from './service-health.js';
 import { nearestWithChecks, type ServiceInstance } from './services.js';
 

@@ -26,11 +26,6 @@ export interface NodesRequest {
   readonly near: string;
 }
 
-/** The request for one object by its name. */
-export interface NameRequest {
-  readonly name: string;
-}
-
 /** The request for the instances of a service. */
 export interface ServiceRequest extends NodesRequest {
   readonly service: string;
@@ -75,9 +70,6 @@ export const nodesRequestCodec: Codec<NodesRequest> = messageCodec<NodesRequest>
   nodeMeta: textMap(1),
   near: text(2),
 });
-
-/** Codec of {@link NameRequest}. */
-export const nameRequestCodec: Codec<NameRequest> = messageCodec<NameRequest>({ name: text(1) });
 
 /** Codec of {@link ServiceRequest}. */
 export const serviceRequestCodec: Codec<ServiceRequest> = messageCodec<ServiceRequest>({

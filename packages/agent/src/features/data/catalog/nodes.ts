@@ -7,8 +7,8 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { deleteCoordinates } from '../coordinates/commands.js';
-import { endSessionsOfNode } from '../sessions/end-sessions.js';
+import { deleteCoordinates } from './coordinates.js';
+import { nodeDeletedHook } from './hooks.js';
 import type { CatalogNode, HealthCheck, NodeDefinition, NodeService } from './model.js';
 import { SERF_CHECK_ID } from './reserved-names.js';
 import { bumpServicesOfNode, settleService } from './service-indexes.js';
@@ -83,7 +83,7 @@ export function deleteNode(transaction: StateTransaction, name: string): void {
   if (!transaction.table(nodeTable).delete(key)) return;
   deleteCoordinates(transaction, name);
   transaction.later(emptying(transaction, key));
-  endSessionsOfNode(transaction, name);
+  for (const react of transaction.hooks.of(nodeDeletedHook)) react(transaction, name);
 }
 
 /** Removes the checks and services of a node, one in each step. */

@@ -9,7 +9,6 @@ import {
 } from '../../../kit/http/api-response.js';
 import type { Route } from '../../../kit/http/route.js';
 import type { RouteContext } from '../../route-context.js';
-import { answerServicesEverywhere } from '../summary/global-view.js';
 import { deregistrationBody, registrationBody } from './catalog-registration.js';
 import {
   catalogDatacenters,
@@ -22,6 +21,7 @@ import {
   internalNodeDump,
 } from './endpoints.js';
 import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-schemas.js';
+import { answerServicesEverywhere } from './global-view.js';
 import { listInstances } from './instance-routes.js';
 import { filterOf, isTranslated, nodesRequestOf } from './list-query.js';
 import { catalogConnectNodes } from './mesh-endpoints.js';

@@ -5,9 +5,9 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import type { WatchSet } from '../../../store/watch-set.js';
-import { sortByDistance } from '../coordinates/node-order.js';
 import { checksBearingOn, deleteChecksOfService, followService } from './checks.js';
 import type { CatalogNode, NodeService, ServiceDefinition } from './model.js';
+import { sortByDistance } from './node-order.js';
 import type { ServiceHealth } from './service-health.js';
 import { bumpService, settleService } from './service-indexes.js';
 import { checkTable, nodeTable, serviceIndexTable, serviceTable } from './table.js';

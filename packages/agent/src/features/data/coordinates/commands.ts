@@ -7,9 +7,9 @@ import { type QueryAnswer, type State, tablesIndex, treeOf } from '../../../stor
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { isSame } from '../../../store/structural-equality.js';
 import type { WatchSet } from '../../../store/watch-set.js';
+import type { Coordinate, NetworkPosition } from '../catalog/coordinates.js';
+import { coordinateCodec, coordinateTable } from '../catalog/coordinates.js';
 import { nodeTable } from '../catalog/table.js';
-import type { Coordinate, NetworkPosition } from './coordinate.js';
-import { coordinateCodec, coordinateTable } from './table.js';
 
 /** A batch of coordinates that a server has gathered. */
 export interface CoordinateBatch {
@@ -49,11 +49,6 @@ export function updateCoordinates(
   }
 }
 
-/** Removes the coordinates of a node. */
-export function deleteCoordinates(transaction: StateTransaction, node: string): void {
-  transaction.table(coordinateTable).deletePrefix(tableKey(node));
-}
-
 function isPosition({ vector, error, adjustment, height }: NetworkPosition): boolean {
   return (
     vector.length === positionDimensions &&
@@ -84,20 +79,4 @@ export function coordinatesOfNode(
     index: tablesIndex(state, coordinateTable),
     value: Array.from(entries, ({ value }) => value),
   };
-}
-
-/**
- * The estimated round-trip time between two positions in seconds.
- *
- * Source: Dabek et al., "Vivaldi" (2004), section 5.4 (height vectors), with the adjustment term of
- * Ledlie et al., "Network Coordinates in the Wild" (2007).
- */
-export function estimateRttSeconds(left: NetworkPosition, right: NetworkPosition): number {
-  let sum = 0;
-  for (let at = 0; at < left.vector.length; at += 1) {
-    sum += ((left.vector[at] ?? 0) - (right.vector[at] ?? 0)) ** 2;
-  }
-  const raw = Math.sqrt(sum) + left.height + right.height;
-  const adjusted = raw + left.adjustment + right.adjustment;
-  return adjusted > 0 ? adjusted : raw;
 }

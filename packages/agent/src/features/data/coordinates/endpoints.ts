@@ -1,4 +1,10 @@
-import { type NoRequest, noRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
+import {
+  type NameRequest,
+  type NoRequest,
+  nameRequestCodec,
+  noRequestCodec,
+  outcomeCodec,
+} from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import { type AccessRule, demandAll, listOf, openRule } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
@@ -8,7 +14,8 @@ import { entryCodec } from '../../../store/command-set.js';
 import { flag, listCodec, many, mappedCodec, messageCodec, text } from '../../../store/message.js';
 import type { Sifted } from '../../../store/sifted.js';
 import { treeOf } from '../../../store/state.js';
-import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
+import type { Coordinate } from '../catalog/coordinates.js';
+import { coordinateCodec } from '../catalog/coordinates.js';
 import { nodeTable } from '../catalog/table.js';
 import { nodeWriteDemands } from '../catalog/write-rights.js';
 import {
@@ -17,8 +24,6 @@ import {
   listCoordinates,
   updateCoordinatesCommand,
 } from './commands.js';
-import type { Coordinate } from './coordinate.js';
-import { coordinateCodec } from './table.js';
 
 /** The request for coordinates. */
 export interface CoordinatesRequest {

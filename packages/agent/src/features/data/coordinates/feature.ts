@@ -8,11 +8,9 @@ import {
 } from './endpoints.js';
 import { coordinateRoutes } from './routes.js';
 import { coordinateServer } from './server/coordinate-server.js';
-import { coordinateTable } from './table.js';
 
 /** Network coordinates, which estimate the round-trip times between nodes and between datacenters. */
 export const coordinates: Feature = defineFeature({
-  tables: [coordinateTable],
   commands: [updateCoordinatesCommand],
   endpoints: [coordinateDatacenters, coordinateListNodes, coordinateNode, coordinateUpdate],
   routes: coordinateRoutes,

@@ -12,8 +12,8 @@ import {
 } from '../../../kit/http/json-decode.js';
 import type { Route, RouteHandler } from '../../../kit/http/route.js';
 import type { RouteContext } from '../../route-context.js';
+import type { Coordinate, NetworkPosition } from '../catalog/coordinates.js';
 import { positionDimensions } from './commands.js';
-import type { Coordinate, NetworkPosition } from './coordinate.js';
 import {
   coordinateDatacenters,
   coordinateListNodes,

@@ -1,3 +1,4 @@
+import { type NameRequest, nameRequestCodec } from '../../../kit/plain-codecs.js';
 import { type AccessRule, type AclVerdict, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
@@ -10,17 +11,15 @@ import {
   type ChecksRequest,
   checksCodec,
   checksRequestCodec,
-  type NameRequest,
-  nameRequestCodec,
   type ServiceRequest,
   serviceHealthCodec,
   serviceRequestCodec,
 } from '../catalog/messages.js';
 import type { CheckStatus, HealthCheck } from '../catalog/model.js';
+import { sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, nearestWithChecks } from '../catalog/services.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
-import { sortByDistance } from '../coordinates/node-order.js';
 
 function maySeeCheck(check: HealthCheck, may: AclVerdict): boolean {
   return (

@@ -6,7 +6,7 @@ import { encodeCommand } from '../../../../test/support/commands.js';
 import { allOf } from '../../../store/sifted.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { getKv, listKv, listKvKeys } from './pairs.js';
 import { tombstoneTable } from './table.js';
 
@@ -67,7 +67,7 @@ describe('the KV store', () => {
     'gives the same results as a map with indexes',
     (commands, prefix) => {
       const model = new Model();
-      let state: State = emptyState();
+      let state: State = emptyState(stateSchema);
       commands.forEach((command, at) => {
         const applied = applyCommand(state, encodeCommand(command), at + 1);
         const isApplied = model.apply(command, at + 1);
@@ -93,7 +93,7 @@ describe('the KV store', () => {
   const run = (...commands: readonly Command[]): State =>
     commands.reduce(
       (state, command, at) => applyCommand(state, encodeCommand(command), at + 1).state,
-      emptyState(),
+      emptyState(stateSchema),
     );
   const set = (key: string, value: number): Command => ({
     type: 'kv-set',
@@ -115,8 +115,8 @@ describe('the KV store', () => {
   });
 
   it('returns 1 as the index of an empty store', () => {
-    expect(indexOf(emptyState(), 'a')).toBe(1);
-    expect(indexUnder(emptyState(), '')).toBe(1);
+    expect(indexOf(emptyState(stateSchema), 'a')).toBe(1);
+    expect(indexUnder(emptyState(stateSchema), '')).toBe(1);
   });
 
   it("returns a key's own index, the table's index for a missing key, and the newest index below a prefix", () => {

@@ -1,4 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { sessionEndedHook } from '../sessions/end-sessions.js';
 import {
   casKvCommand,
   deleteKvCasCommand,
@@ -8,16 +9,17 @@ import {
   setKvCommand,
 } from './commands.js';
 import { kvApply, kvGet, kvKeys, kvList } from './endpoints.js';
-import { acquireKvCommand, endLockDelaysCommand, releaseKvCommand } from './locks.js';
+import { globalKeys } from './global-keys.js';
+import { acquireKvCommand, loseLocks, releaseKvCommand } from './locks.js';
 import { kvRoutes } from './routes.js';
 import { kvServer } from './server/kv-server.js';
-import { kvTable, lockDelayTable, lockTable, tombstoneTable } from './table.js';
+import { kvTable, lockTable, tombstoneTable } from './table.js';
 import { kvDeleteUnlocked } from './unlocked-endpoint.js';
 import { forgetUnlockedCommand, unlockedKeyTable } from './unlocked-keys.js';
 
 /** The key-value store. */
 export const kv: Feature = defineFeature({
-  tables: [kvTable, tombstoneTable, lockTable, lockDelayTable, unlockedKeyTable],
+  tables: [kvTable, tombstoneTable, lockTable, unlockedKeyTable],
   commands: [
     setKvCommand,
     casKvCommand,
@@ -27,10 +29,11 @@ export const kv: Feature = defineFeature({
     reapTombstonesCommand,
     acquireKvCommand,
     releaseKvCommand,
-    endLockDelaysCommand,
     forgetUnlockedCommand,
   ],
   endpoints: [kvApply, kvGet, kvKeys, kvList, kvDeleteUnlocked],
+  globalKinds: [globalKeys],
+  hooks: [sessionEndedHook.handle(loseLocks, 1)],
   routes: kvRoutes,
   server: kvServer,
 });

@@ -1,6 +1,6 @@
 import { itemKinds } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, isByteString } from '../../../store/byte-string.js';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
 import { deleteKv, deleteKvTree, setKv, unlockAll } from './pairs.js';
 import { type KvPair, kvTable } from './table.js';
 import { noteAllUnlocked } from './unlocked-keys.js';
@@ -16,9 +16,11 @@ const FLAG_BYTES = 8;
  */
 export const globalKeys: GlobalKind<KvPair> = {
   number: itemKinds.kv,
+  place: 1,
   format: 2,
   prefix: GLOBAL_PREFIX,
   table: kvTable,
+  isSelfContained: true,
   encode: ({ flags, value }) => globalValue(flags, value),
   objectionTo(key, bytes) {
     if (bytes.length < FLAG_BYTES) return 'the flags of a key are eight bytes';

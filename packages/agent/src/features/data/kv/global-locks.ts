@@ -2,7 +2,7 @@ import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { reduceFederation } from '../../global/federation/reduce.js';
 import { currentRole } from '../../global/federation/table.js';
 import { GLOBAL_PREFIX, globalValue } from './global-keys.js';
@@ -66,7 +66,7 @@ export function publish(
 ): CommandFailure | undefined {
   const action = { type: 'write', claim: undefined, id: undefined, operations } as const;
   const command = { action, random: '', pool: [] };
-  const { refusal, objection } = reduceFederation(transaction, globalKinds, {
+  const { refusal, objection } = reduceFederation(transaction, globalKindsOf(transaction), {
     datacenter,
     command,
   });

@@ -2,19 +2,17 @@ import { type ByteString, tableKey } from '../../../store/byte-string.js';
 import type { Codec } from '../../../store/codec.js';
 import { type Command, defineCommand, type Tagged } from '../../../store/command.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
-import { many, messageCodec, nested, text, wide } from '../../../store/message.js';
+import { messageCodec, nested, text, wide } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
 import { sharedBody } from '../../../store/shared-body.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
+import { delayLock, lockDelayTable } from '../sessions/lock-delays.js';
 import { type Session, sessionTable } from '../sessions/table.js';
 import { deleteLocked, isGlobal, publishLocked, refuseElsewhere } from './global-locks.js';
 import { deleteKv, type KvWrite, unlock, writeKv } from './pairs.js';
-import { keyCodec, kvTable, type LockDelay, lockDelayTable, lockTable } from './table.js';
+import { keyCodec, kvTable, lockTable } from './table.js';
 import { noteUnlocked } from './unlocked-keys.js';
-
-const LOCK_DELAY_MAX_MS = 60_000;
-const NANOSECONDS_PER_MS = 1e6;
 
 /** A write that takes or releases a lock. */
 export interface LockWrite extends KvWrite {
@@ -109,26 +107,6 @@ export function* delayLostLocks(
   }
 }
 
-function delayLock(transaction: StateTransaction, key: ByteString, session: Session): void {
-  const delayMs = Math.min(LOCK_DELAY_MAX_MS, session.lockDelayNs / NANOSECONDS_PER_MS);
-  if (delayMs <= 0) return;
-  const delay = { key, delayMs: Math.ceil(delayMs), modifyIndex: transaction.index };
-  transaction.table(lockDelayTable).put(delay);
-}
-
-/** Ends lock delays, so that the keys can be locked again. The leader measures the time. */
-export function endLockDelays(
-  transaction: StateTransaction,
-  ended: readonly Pick<LockDelay, 'key' | 'modifyIndex'>[],
-): undefined {
-  const delays = transaction.table(lockDelayTable);
-  for (const { key, modifyIndex } of ended) {
-    // End only the delay that the command names. A newer delay of the same key may have begun
-    // meanwhile, and must keep running.
-    if (delays.get(key)?.modifyIndex === modifyIndex) delays.delete(key);
-  }
-}
-
 /**
  * Deletes a key that was locked. @returns false for a global key that cannot be deleted at the
  * moment.
@@ -202,20 +180,6 @@ function publishIf(
   if (!isWritten || !isGlobal(transaction, request.key)) return isWritten;
   return publishLocked(transaction, request, request.datacenter) ?? true;
 }
-
-/** Ends the lock delays that are over by the leader's clock. */
-export const endLockDelaysCommand: Command<
-  'lock-delays-end',
-  { readonly ended: readonly LockDelay[] }
-> = defineCommand({
-  type: 'lock-delays-end',
-  number: 24,
-  format: () => 2,
-  body: messageCodec<{ readonly ended: readonly LockDelay[] }>({
-    ended: many(1, lockDelayTable.record),
-  }),
-  reduce: (transaction, { ended }) => endLockDelays(transaction, ended),
-});
 
 /** A client's request to take or release a lock. */
 export type LockCommand = Tagged<typeof acquireKvCommand | typeof releaseKvCommand>;

@@ -93,28 +93,3 @@ export const lockTable: Table<HeldLock, 'session'> = defineTable({
   key: ({ key }) => key,
   keys: { session: ({ session, key }) => tableKey(session) + key },
 });
-
-/** A key that nobody may lock for a while, because the session that had locked it ended. */
-export interface LockDelay {
-  readonly key: ByteString;
-  /**
-   * The duration of the delay. Each server starts its own timer when it learns of the delay, but
-   * only the leader ends the delay.
-   */
-  readonly delayMs: number;
-  readonly modifyIndex: number;
-}
-
-/** Lock delays by key. */
-export const lockDelayTable: Table<LockDelay> = defineTable({
-  name: 'lockDelays',
-  number: 24,
-  isIndexed: false,
-  record: messageCodec({
-    key: nested(1, keyCodec),
-    delayMs: count(2),
-    modifyIndex: count(15),
-  }),
-  key: ({ key }) => key,
-  keys: {},
-});

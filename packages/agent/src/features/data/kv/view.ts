@@ -1,4 +1,5 @@
 import type * as api from '@konsul/client/api';
+import { flagsView } from '../../../kit/plain-views.js';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { KvPair } from './table.js';
 
@@ -20,9 +21,4 @@ export function kvPairView(pair: KvPair): api.KvPair {
 
 function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
-}
-
-/** Writes flags as JSON. Flags above 2^53 keep all their digits. */
-export function flagsView(flags: bigint): api.Uint64 {
-  return flags <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(flags) : flags;
 }

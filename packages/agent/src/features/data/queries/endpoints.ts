@@ -1,4 +1,4 @@
-import { outcomeCodec } from '../../../kit/plain-codecs.js';
+import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import {
   type AclDemand,
@@ -22,13 +22,7 @@ import type { Sifted } from '../../../store/sifted.js';
 import { type State, tablesIndex } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
 import { isVisibleInstance } from '../catalog/instance-query.js';
-import {
-  type NameRequest,
-  type NodesRequest,
-  nameRequestCodec,
-  nodesRequestCodec,
-  serviceHealthCodec,
-} from '../catalog/messages.js';
+import { type NodesRequest, nodesRequestCodec, serviceHealthCodec } from '../catalog/messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { deleteQuery, deleteQueryCommand, setQuery, setQueryCommand } from './commands.js';
 import { findQuery, queryOfId } from './find.js';

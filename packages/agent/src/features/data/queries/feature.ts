@@ -1,5 +1,7 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { sessionEndedHook } from '../sessions/end-sessions.js';
 import { deleteQueryCommand, setQueryCommand } from './commands.js';
+import { endQueriesOfSession } from './end-queries.js';
 import {
   queryApply,
   queryExecute,
@@ -8,6 +10,7 @@ import {
   queryInstances,
   queryList,
 } from './endpoints.js';
+import { globalQueries } from './global-queries.js';
 import { queryRoutes } from './routes.js';
 import { queryServer } from './server/query-server.js';
 import { queryTable } from './table.js';
@@ -17,6 +20,8 @@ export const queries: Feature = defineFeature({
   tables: [queryTable],
   commands: [setQueryCommand, deleteQueryCommand],
   endpoints: [queryApply, queryExecute, queryExplain, queryGet, queryInstances, queryList],
+  globalKinds: [globalQueries],
+  hooks: [sessionEndedHook.handle(endQueriesOfSession, 2)],
   routes: queryRoutes,
   server: queryServer,
 });

@@ -1,5 +1,5 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { definitionView } from './definition-view.js';
 import {
@@ -13,6 +13,7 @@ import {
 /** Prepared queries that exist in all datacenters. */
 export const globalQueries: GlobalKind<PreparedQuery> = recordKind({
   number: itemKinds.preparedQuery,
+  place: 2,
   format: 2,
   prefix: GLOBAL_QUERIES,
   table: queryTable,

@@ -6,10 +6,10 @@ import type { WatchSet } from '../../../store/watch-set.js';
 import { serviceQueryOf } from '../catalog/instance-query.js';
 import { meshInstancesOf } from '../catalog/mesh-instances.js';
 import type { HealthCheck, NodeService, TextMap } from '../catalog/model.js';
+import { sortByDistance } from '../catalog/node-order.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
 import { instancesOfService, withChecks } from '../catalog/services.js';
 import { nodeTable } from '../catalog/table.js';
-import { sortByDistance } from '../coordinates/node-order.js';
 import type { QueryService } from './table.js';
 
 /** The request for the instances that match a query. */

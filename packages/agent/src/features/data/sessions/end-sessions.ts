@@ -1,9 +1,14 @@
 import { type ByteString, tableKey } from '../../../store/byte-string.js';
+import { defineHook, type Hook } from '../../../store/hooks.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import { loseLocks } from '../kv/locks.js';
-import { endQueriesOfSession } from '../queries/end-queries.js';
 import { tellChecks } from './session-checks.js';
+import type { Session } from './table.js';
 import { sessionTable } from './table.js';
+
+/** Called when a session has ended, to release what it held. A handler yields after each step. */
+export const sessionEndedHook: Hook<
+  (transaction: StateTransaction, session: Session) => Generator<undefined>
+> = defineHook('sessionEnded');
 
 /**
  * Ends a session with everything that depends on it; a missing session is no error. Like all
@@ -48,7 +53,7 @@ function* ending(transaction: StateTransaction, id: string): Generator<undefined
   for (const checkId of tellChecks(transaction, session, false)) {
     endSessionsOfCheck(transaction, session.node, checkId);
   }
-  yield* loseLocks(transaction, session);
-  yield* endQueriesOfSession(transaction, session.id);
+  for (const release of transaction.hooks.of(sessionEndedHook))
+    yield* release(transaction, session);
   yield;
 }

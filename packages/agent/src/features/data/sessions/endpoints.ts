@@ -1,5 +1,5 @@
 import { formatGoDuration, parseGoDuration } from '@konsul/runtime/core';
-import { outcomeCodec } from '../../../kit/plain-codecs.js';
+import { type NameRequest, nameRequestCodec, outcomeCodec } from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import { type AclDemand, demandAll, listOf } from '../../../request/access-rule.js';
 import type {
@@ -16,7 +16,6 @@ import { listCodec } from '../../../store/message.js';
 import { listValue, listValues } from '../../../store/read-table.js';
 import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
-import { type NameRequest, nameRequestCodec } from '../catalog/messages.js';
 import { nodeTable } from '../catalog/table.js';
 import { createSessionCommand, endSessionsCommand, type SessionCommand } from './commands.js';
 import { type Session, sessionTable } from './table.js';

@@ -4,7 +4,7 @@ import { anyCommand, lockCommand, sessionCommand } from '../../../../test/comman
 import { encodeCommand } from '../../../../test/support/commands.js';
 import { tableKey } from '../../../store/byte-string.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { checkTable, nodeTable } from '../catalog/table.js';
 import { kvTable, lockTable } from '../kv/table.js';
 import { checksOfSession, sessionTable } from './table.js';
@@ -48,7 +48,7 @@ describe('after any sequence of commands', () => {
   test.prop([commands], { numRuns: 300 })(
     'sessions have a node and healthy checks, locks have a session, and both tables agree',
     (later) => {
-      let state = emptyState();
+      let state = emptyState(stateSchema);
       [...beginning, ...later.map(encodeCommand)].forEach((bytes, at) => {
         ({ state } = applyCommand(state, bytes, at + 1));
         expectSound(state);

@@ -6,7 +6,8 @@ import type { CommandResult } from '../../../store/command-result.js';
 import { treeOf } from '../../../store/state.js';
 import { emptyCheckProbe } from '../catalog/check-probe.js';
 import { checkTable } from '../catalog/table.js';
-import { type KvPair, kvTable, type LockDelay, lockDelayTable } from '../kv/table.js';
+import { type KvPair, kvTable } from '../kv/table.js';
+import { type LockDelay, lockDelayTable } from './lock-delays.js';
 import { type SessionDefinition, sessionTable } from './table.js';
 
 let log: StateLog;

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { checkWith, serviceWith } from '../../../../test/support/definitions.js';
 import type { AclVerdict } from '../../../request/access-rule.js';
+import { emptyState } from '../../../store/state.js';
+import { stateSchema } from '../../state-machine.js';
+import { summaryInstances, summaryServices } from '../catalog/lookup-endpoints.js';
+import type { GlobalPiece } from '../catalog/lookup-messages.js';
 import type { ServiceHealth } from '../catalog/service-health.js';
-import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from './endpoints.js';
-import type { GlobalPiece } from './lookup-messages.js';
+import { statusSummary, summaryPlaces } from './endpoints.js';
 
 const indexes = { createIndex: 0, modifyIndex: 0 };
 
@@ -59,7 +62,7 @@ test('the datacenters of a service are shown only to a token that may read the s
 test('a caller that asks for everything must be allowed to read everything, or prove membership', () => {
   const request = { from: 'dc2', clusterId: '', after: { index: 0, key: '', goneUpTo: 0 } };
   const ask = (seals: readonly Uint8Array[], may: AclVerdict): string | undefined =>
-    statusSummary.rule.authorise({ ...request, seals }, { trees: {}, tableIndexes: {} }, may);
+    statusSummary.rule.authorise({ ...request, seals }, emptyState(stateSchema), may);
   expect(ask([], mayRead('service:web'))).toContain("lacks permission 'node:read'");
   expect(ask([], () => true)).toBeUndefined();
   // The rule accepts any seals (proofs of membership); the server verifies them later against its

@@ -1,5 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
-import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from './endpoints.js';
+import { summaryInstances, summaryServices } from '../catalog/lookup-endpoints.js';
+import { statusSummary, summaryPlaces } from './endpoints.js';
 import { summaryServer } from './server/summary-server.js';
 
 /**

@@ -8,7 +8,7 @@ import { entryOf } from '../../../store/command-set.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { basisOf, planOf } from '../../global/federation/requests/plan.js';
 import { versionTable } from '../../global/federation/table.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { GLOBAL_PREFIX } from '../kv/global-keys.js';
 import { type KvPair, kvTable } from '../kv/table.js';
 import { txnCommand } from './commands.js';
@@ -57,7 +57,7 @@ function founded(...commands: readonly Command[]): State {
   } as const;
   return [...commands, federation].reduce<State>(
     (state, one, at) => applyCommand(state, encodeCommand(one), at + 1).state,
-    emptyState(),
+    emptyState(stateSchema),
   );
 }
 
@@ -69,7 +69,7 @@ describe('a transaction', () => {
     (before, commands) => {
       const state = before.reduce(
         (last, command, at) => applyCommand(last, encodeCommand(command), at + 1).state,
-        emptyState(),
+        emptyState(stateSchema),
       );
       const index = before.length + 1;
       let expected = state;
@@ -90,7 +90,7 @@ describe('a transaction', () => {
 
   test('that writes may read only as many keys as fit into one answer', () => {
     const keys = Array.from({ length: TREE_COUNT_MAX + 1 }, (_, at) => operation('set', `a${at}`));
-    const { state } = transact(emptyState(), keys, 1);
+    const { state } = transact(emptyState(stateSchema), keys, 1);
     const { items } = transact(state, [operation('get-tree', 'a')], 2);
     expect(items).toMatchObject([
       { error: { what: expect.stringMatching(/^4097 keys are more/) } },

@@ -1,14 +1,14 @@
+import type { GlobalKind } from '../../../request/global-kind.js';
 import type { DroppedKeys, TouchedKeys } from '../../../store/watch-set.js';
-import { globalKinds } from './kinds.js';
 import { versionTable } from './table.js';
 
 /**
  * Returns the key prefixes under which a table holds global items; its other rows are local to the
  * datacenter. The version table has the empty prefix, since all its rows belong to global items.
  */
-function prefixesOf(table: string): readonly string[] {
+function prefixesOf(kinds: readonly GlobalKind[], table: string): readonly string[] {
   if (table === versionTable.name) return [''];
-  return globalKinds.filter((kind) => kind.table.name === table).map(({ prefix }) => prefix);
+  return kinds.filter((kind) => kind.table.name === table).map(({ prefix }) => prefix);
 }
 
 function isBelow(prefixes: readonly string[], key: string): boolean {
@@ -19,10 +19,13 @@ function isBelow(prefixes: readonly string[], key: string): boolean {
  * Returns the keys of the global items that a commit changed individually, rather than by deleting
  * a prefix.
  */
-export function changedItems(touched: readonly TouchedKeys[]): readonly string[] {
+export function changedItems(
+  kinds: readonly GlobalKind[],
+  touched: readonly TouchedKeys[],
+): readonly string[] {
   const found = new Set<string>();
   for (const { table, keys } of touched) {
-    const prefixes = prefixesOf(table);
+    const prefixes = prefixesOf(kinds, table);
     if (prefixes.length === 0) continue;
     for (const key of keys) if (isBelow(prefixes, key)) found.add(key);
   }
@@ -33,9 +36,12 @@ export function changedItems(touched: readonly TouchedKeys[]): readonly string[]
  * Returns the keys of the global items that a commit removed by deleting a whole prefix, or
  * undefined if it removed none in that way. The keys are collected lazily, as the caller iterates.
  */
-export function droppedItems(touched: readonly TouchedKeys[]): Iterable<string> | undefined {
+export function droppedItems(
+  kinds: readonly GlobalKind[],
+  touched: readonly TouchedKeys[],
+): Iterable<string> | undefined {
   const parts = touched.flatMap(({ table, dropped = [] }) => {
-    const prefixes = prefixesOf(table);
+    const prefixes = prefixesOf(kinds, table);
     const isGlobal = (keys: DroppedKeys): boolean =>
       prefixes.some((prefix) => keys.hasPrefix(prefix));
     return dropped.filter(isGlobal).map((keys) => ({ keys, prefixes }));

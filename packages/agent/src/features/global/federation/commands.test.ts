@@ -3,12 +3,12 @@ import { entryOf } from '../../../store/command-set.js';
 import { lowerIndexes } from '../../../store/lower-indexes.js';
 import { emptyState, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { forgetSetAsideCommand } from './commands.js';
 import { setAsideTable } from './table.js';
 
 test('clearing the list of set-aside items removes only items up to the index that the operator has seen', () => {
-  const transaction = new StateTransaction(emptyState(), 9);
+  const transaction = new StateTransaction(emptyState(stateSchema), 9);
   const item = {
     place: 0,
     key: 'global/a',
@@ -29,7 +29,7 @@ test('clearing the list of set-aside items removes only items up to the index th
 });
 
 test('the set-aside items of a backup with higher indexes do not overwrite each other or later items', () => {
-  const transaction = new StateTransaction(emptyState(), 500);
+  const transaction = new StateTransaction(emptyState(stateSchema), 500);
   const item = {
     place: 0,
     kind: 0,

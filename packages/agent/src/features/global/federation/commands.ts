@@ -1,10 +1,10 @@
 import type { RoleCommand } from '@konsul/replicator/core';
 import { commandCodec } from '@konsul/replicator/wire';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { type Codec, codecOf, isMalformed } from '../../../store/codec.js';
 import { type Command, defineCommand } from '../../../store/command.js';
 import { count, flag, maybe, messageCodec, nested, text, texts } from '../../../store/message.js';
 import { ownBytesCodec } from '../../../store/own-bytes-codec.js';
-import { globalKinds } from './kinds.js';
 import { type FederationResult, reduceFederation } from './reduce.js';
 import { kindOf } from './replace-items.js';
 import { executionMark, setMark } from './requests/execution-mark.js';
@@ -43,12 +43,15 @@ export interface FederationInput {
  * The log format that an entry needs. An entry with newer kinds of items is refused until every
  * server can read their format.
  */
-function formatOf({ command, readKeys = [], isMarked }: FederationInput): number {
+function formatOf(
+  kinds: readonly GlobalKind[],
+  { command, readKeys = [], isMarked }: FederationInput,
+): number {
   if (isMarked === true) return executionMark.format;
   const { action } = command;
   const operations = action.type === 'write' ? action.operations : [];
   const written = operations.map((one) => (one.type === 'set' ? one.key : ''));
-  const formats = [...readKeys, ...written].map((key) => kindOf(globalKinds, key)?.format ?? 0);
+  const formats = [...readKeys, ...written].map((key) => kindOf(kinds, key)?.format ?? 0);
   return Math.max(FORMAT, ...formats);
 }
 
@@ -82,22 +85,25 @@ const inputCodec: Codec<FederationInput> = codecOf({
  * Changes the federation of a datacenter. All its changes go through this command, including those
  * by replication.
  */
-export const federationCommand: Command<'federation', FederationInput, FederationResult> =
-  defineCommand({
+export function federationCommand(
+  kinds: readonly GlobalKind[],
+): Command<'federation', FederationInput, FederationResult> {
+  return defineCommand({
     type: 'federation',
     number: 17,
-    format: formatOf,
+    format: (input) => formatOf(kinds, input),
     body: inputCodec,
     reduce(transaction, input) {
       for (const id of input.forgottenWrites ?? []) forgetWrite(transaction, id);
-      const change = { ...input, format: formatOf(input) };
-      const result = reduceFederation(transaction, globalKinds, change);
+      const change = { ...input, format: formatOf(kinds, input) };
+      const result = reduceFederation(transaction, kinds, change);
       if (input.isMarked === true && result.refusal === undefined) {
         executionMark.put(transaction, setMark.key, setMark.value);
       }
       return result;
     },
   });
+}
 
 /** The request to forget set-aside items. */
 export interface ForgetSetAside {

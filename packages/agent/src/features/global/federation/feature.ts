@@ -1,4 +1,6 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import { membersHook } from '../../links/reach/endpoints.js';
+import { aclReplication } from './acl-replication.js';
 import { dateSetAsideCommand, federationCommand, forgetSetAsideCommand } from './commands.js';
 import {
   federationAct,
@@ -13,13 +15,14 @@ import {
 } from './endpoints.js';
 import { requestCommand } from './requests/command.js';
 import { federationExecute } from './requests/endpoint.js';
-import { markTable } from './requests/execution-mark.js';
+import { executionMark, markTable } from './requests/execution-mark.js';
 import { answerBytesTable } from './requests/stored-results.js';
 import { federationRoutes } from './routes.js';
 import { federationServer } from './server/federation-server.js';
 import {
   federationRoleTable,
   knownWriteTable,
+  roleOf,
   setAsideTable,
   stagedTable,
   unreadTable,
@@ -38,8 +41,14 @@ export const federation: Feature = defineFeature({
     markTable,
     answerBytesTable,
   ],
-  commands: [federationCommand, forgetSetAsideCommand, dateSetAsideCommand, requestCommand],
+  commands: (kinds) => [
+    federationCommand(kinds),
+    forgetSetAsideCommand,
+    dateSetAsideCommand,
+    requestCommand,
+  ],
   endpoints: [
+    aclReplication,
     federationAct,
     federationCall,
     federationExecute,
@@ -51,6 +60,8 @@ export const federation: Feature = defineFeature({
     federationWrite,
     federationWriteBack,
   ],
+  globalKinds: [executionMark],
+  hooks: [membersHook.handle((state) => roleOf(state).record?.members ?? [])],
   routes: federationRoutes,
   server: federationServer,
 });

@@ -7,13 +7,14 @@ import {
   type ItemReader,
   type Version,
 } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { RadixEntry } from '../../../store/radix-node.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { Table } from '../../../store/table.js';
-import type { GlobalKind } from './global-kind.js';
 import { type DigestedRecord, digestRecord, keptDigest } from './item-digests.js';
+import { globalKindsOf } from './kinds.js';
 import {
   federationRoleTable,
   type ItemVersion,
@@ -62,11 +63,11 @@ export function transactionReader(transaction: StateTransaction): TableReader {
  * created. Without a federation, versions have an empty `run`.
  */
 export class GlobalItems implements ItemReader {
-  readonly #kinds: readonly GlobalKind[];
+  readonly kinds: readonly GlobalKind[];
   readonly #reader: TableReader;
 
   constructor(kinds: readonly GlobalKind[], reader: TableReader) {
-    this.#kinds = kinds;
+    this.kinds = kinds;
     this.#reader = reader;
   }
 
@@ -102,7 +103,7 @@ export class GlobalItems implements ItemReader {
   #find(key: ByteString, version: ItemVersion | undefined): FoundRecord | undefined {
     const staged = this.#reader.get(stagedTable, key);
     if (staged !== undefined) return this.#behind(staged);
-    const kind = this.#kinds.find(({ prefix }) => key.startsWith(prefix));
+    const kind = this.kinds.find(({ prefix }) => key.startsWith(prefix));
     const record = kind && this.#reader.get(kind.table, key);
     if (kind === undefined || record === undefined) return undefined;
     return new FoundRecord(version ?? this.#unversioned(key, kind.number, record), kind, record);
@@ -126,7 +127,7 @@ export class GlobalItems implements ItemReader {
       const found = this.#behind(value);
       if (found !== undefined) yield found;
     }
-    for (const kind of this.#kinds) {
+    for (const kind of this.kinds) {
       const isWithin = prefix.startsWith(kind.prefix);
       if (!isWithin && !kind.prefix.startsWith(prefix)) continue;
       const from = isWithin ? prefix : kind.prefix;
@@ -161,6 +162,11 @@ export class GlobalItems implements ItemReader {
     );
     return { key, kind, ...version, isDeleted: false, atIndex: modifyIndex };
   }
+}
+
+/** The global items of a state. */
+export function globalItemsOf(state: State): GlobalItems {
+  return new GlobalItems(globalKindsOf(state), stateReader(state));
 }
 
 /** A row of a kind's table as an item. The row is only encoded when the value is needed. */

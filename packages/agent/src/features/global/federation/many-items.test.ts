@@ -5,9 +5,9 @@ import { emptyState, type State, treeOf } from '../../../store/state.js';
 import type { TouchedKeys } from '../../../store/watch-set.js';
 import { globalValue } from '../../data/kv/global-keys.js';
 import { kvTable, tombstoneTable } from '../../data/kv/table.js';
-import { applyCommand } from '../../state-machine.js';
+import { globalKinds } from '../../registry.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { GlobalItems, stateReader } from './global-items.js';
-import { globalKinds } from './kinds.js';
 import { NAMED_MAX } from './reduce.js';
 import { versionAt } from './requests/indexes.js';
 import { roleOf, versionTable } from './table.js';
@@ -45,7 +45,7 @@ function item(key: string): unknown {
 }
 
 beforeEach(() => {
-  state = emptyState();
+  state = emptyState(stateSchema);
   index = 0;
   for (let at = 0; at < COUNT; at += 1) {
     const key = `${at % 2 === 0 ? 'global/a' : 'own'}/${at}`;

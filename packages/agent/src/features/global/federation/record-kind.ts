@@ -1,14 +1,14 @@
 import type { AclDemand } from '../../../request/access-rule.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { bytesOf, toByteString } from '../../../store/byte-string.js';
 import { type Codec, isMalformed } from '../../../store/codec.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { isSame, isSameBytes } from '../../../store/structural-equality.js';
 import type { Table } from '../../../store/table.js';
-import type { GlobalKind } from './global-kind.js';
 
 /** The parameters of {@link recordKind}. */
 export interface RecordKindOptions<Content, Further extends string>
-  extends Pick<GlobalKind, 'number' | 'format' | 'prefix'> {
+  extends Pick<GlobalKind, 'number' | 'place' | 'format' | 'prefix'> {
   /**
    * The table that stores the rows. All rows of this kind have keys that begin with `prefix`; no
    * other row does.
@@ -36,7 +36,7 @@ export interface RecordKindOptions<Content, Further extends string>
 export function recordKind<Content extends object, Further extends string>(
   options: RecordKindOptions<Content, Further>,
 ): GlobalKind<Content & Indexed> {
-  const { table, content: codec, number, format, prefix } = options;
+  const { table, content: codec, number, place, format, prefix } = options;
   const contentOf = (bytes: Uint8Array): Content => {
     const content = codec.decode(bytes);
     if (isMalformed(content)) throw new RangeError(content.reason);
@@ -44,6 +44,7 @@ export function recordKind<Content extends object, Further extends string>(
   };
   return {
     number,
+    place,
     format,
     prefix,
     table: table as GlobalKind['table'],

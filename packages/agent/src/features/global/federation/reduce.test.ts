@@ -5,14 +5,14 @@ import type { CommandResult } from '../../../store/command-result.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { globalValue } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
-import { applyCommand } from '../../state-machine.js';
+import { globalKinds } from '../../registry.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { GlobalItems, stateReader } from './global-items.js';
-import { globalKinds } from './kinds.js';
 import { isFederated, roleOf, setAsideTable, versionTable } from './table.js';
 
 /** The log of one datacenter. */
 class Log {
-  state: State = emptyState();
+  state: State = emptyState(stateSchema);
   #index = 0;
 
   act(action: RoleAction): CommandResult {

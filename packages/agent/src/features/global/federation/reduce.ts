@@ -8,10 +8,11 @@ import {
   reduceRole,
   type Version,
 } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { writtenFormatIn } from '../../../store/log-format.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import { GlobalItems, stateReader, transactionReader } from './global-items.js';
-import type { GlobalKind } from './global-kind.js';
+import { globalChangeHook } from './hooks.js';
 import {
   clearBelow,
   type ItemRules,
@@ -28,7 +29,6 @@ import {
   setAsideTable,
   versionTable,
 } from './table.js';
-import { withoutMergedDuplicates } from './unique-names.js';
 
 /**
  * The maximum number of items that one log entry may list individually, since all servers are
@@ -88,7 +88,11 @@ export function reduceFederation(
     isKnownWrite: (id) => transaction.table(knownWriteTable).get(id) !== undefined,
     namedMax: NAMED_MAX,
   });
-  const outcome = withoutMergedDuplicates(transaction, reduced, { action: command.action, items });
+  const cause = { action: command.action, items };
+  const outcome = kinds.reduce(
+    (soFar, kind) => kind.resolveConflicts?.(transaction, soFar, cause) ?? soFar,
+    reduced,
+  );
   const vetoing = wanted.skipsObjections === true ? [] : kinds;
   const objection = objectionOf(transaction, vetoing, { command, refusal: outcome.refusal });
   if (objection !== undefined) return { ...refused('unfit'), objection };
@@ -119,7 +123,7 @@ export function reduceFederation(
   const { refusal, reply, version, cleared } = outcome;
   const keys = [...readKeys, ...outcome.changes.keys()];
   const change = { datacenter, kinds, action: command.action, before, keys, cleared };
-  for (const kind of kinds) kind.afterChange?.(transaction, change);
+  for (const react of transaction.hooks.of(globalChangeHook)) react(transaction, change);
   return { refusal, reply, version, setAside, atIndex: transaction.index };
 }
 

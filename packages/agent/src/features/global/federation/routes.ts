@@ -4,9 +4,10 @@ import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { list, record, text as textField, whole } from '../../../kit/http/json-decode.js';
 import type { Route } from '../../../kit/http/route.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { toByteString } from '../../../store/byte-string.js';
-import { decidedDatacenter } from '../../decided-datacenter.js';
 import type { RouteContext } from '../../route-context.js';
+import { decidedDatacenter } from './decided-datacenter.js';
 import {
   federationAct,
   federationForget,
@@ -37,7 +38,10 @@ const summaries: Readonly<Record<Action, string>> = {
 };
 
 /** The routes by which operators see and change the federation of datacenters. */
-export function federationRoutes(context: RouteContext): readonly Route[] {
+export function federationRoutes(
+  context: RouteContext,
+  kinds: readonly GlobalKind[],
+): readonly Route[] {
   return [
     {
       path: PATH,
@@ -75,7 +79,7 @@ export function federationRoutes(context: RouteContext): readonly Route[] {
           answerRead(context, request, {
             endpoint: federationSetAside,
             query: {},
-            answer: (items) => json(items.map(setAsideView)),
+            answer: (items) => json(items.map((item) => setAsideView(kinds, item))),
           }),
         PUT: async (request) => {
           const [isForced, isPlan] = [request.isOn('overwrite'), request.isOn('plan')];

@@ -1,13 +1,14 @@
 import { type Item, ItemIndex, type RoleAction, type TakeOver } from '@konsul/replicator/core';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { count, messageCodec, text } from '../../../store/message.js';
 import { emptyState, type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
 import { defineTable } from '../../../store/table.js';
 import { globalKeys, globalValue } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
+import { stateSchema } from '../../state-machine.js';
 import { GlobalItems, stateReader } from './global-items.js';
-import type { GlobalKind } from './global-kind.js';
 import { type FederationChange, reduceFederation } from './reduce.js';
 import { roleOf, setAsideTable, unreadTable } from './table.js';
 
@@ -27,6 +28,7 @@ const lampTable = defineTable<Lamp>({
 /** A kind of global data that log format 3 introduces. */
 const lamps: GlobalKind<Lamp> = {
   number: 77,
+  place: 99,
   format: 3,
   prefix: 'lamp/',
   table: lampTable,
@@ -63,7 +65,7 @@ const pair = itemOf('global/a', 0, globalValue(0n, new Uint8Array(1)));
 
 /** The log of a secondary, applied by servers of one release. */
 class Replica {
-  state: State = emptyState();
+  state: State = emptyState(stateSchema);
   readonly kinds: readonly GlobalKind[];
   #index = 0;
 
@@ -134,8 +136,8 @@ describe('global items of a kind that this release does not know', () => {
     expect(next?.state).toEqual(old?.state);
     const digest = next?.digest();
     next?.act({ type: 'reap', keys: [] }, { format: 3, readKeys: ['lamp/1'] });
-    expect(treeOf(next?.state ?? emptyState(), unreadTable).size).toBe(0);
-    expect(treeOf(next?.state ?? emptyState(), lampTable).size).toBe(1);
+    expect(treeOf(next?.state ?? emptyState(stateSchema), unreadTable).size).toBe(0);
+    expect(treeOf(next?.state ?? emptyState(stateSchema), lampTable).size).toBe(1);
     expect(next?.digest()).toEqual(digest);
   });
 

@@ -1,7 +1,7 @@
 import { formatGoDuration } from '@konsul/runtime';
+import { flagsView } from '../../../kit/plain-views.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { fromByteString } from '../../../store/byte-string.js';
-import { flagsView } from '../../data/kv/view.js';
-import { globalKinds } from './kinds.js';
 import type { FederationReport, JoinForecast } from './messages.js';
 import type { SetAsideItem } from './table.js';
 
@@ -50,12 +50,12 @@ function durationOf(seconds: number | undefined): string | null {
 }
 
 /** JSON of a set-aside item. */
-export function setAsideView(item: SetAsideItem): View {
+export function setAsideView(kinds: readonly GlobalKind[], item: SetAsideItem): View {
   return {
     Key: fromByteString(item.key),
     Reason: item.reason,
     IsDeletion: item.isDeleted,
-    ...(item.isDeleted ? { Value: null } : contentView(item)),
+    ...(item.isDeleted ? { Value: null } : contentView(kinds, item)),
     Version: `${item.run}@${item.index}`,
     Index: item.atIndex,
     SetAsideAt: item.setAsideMs === 0 ? null : new Date(item.setAsideMs).toISOString(),
@@ -66,8 +66,11 @@ export function setAsideView(item: SetAsideItem): View {
  * JSON of a set-aside item's value. If this release cannot decode the value, its raw bytes are
  * shown.
  */
-function contentView({ key, kind: kindNumber, value }: SetAsideItem): View {
-  const kind = globalKinds.find(({ number }) => number === kindNumber);
+function contentView(
+  kinds: readonly GlobalKind[],
+  { key, kind: kindNumber, value }: SetAsideItem,
+): View {
+  const kind = kinds.find(({ number }) => number === kindNumber);
   if (kind === undefined || kind.objectionTo(key, value) !== undefined) {
     return { Value: Buffer.from(value).toString('base64') };
   }

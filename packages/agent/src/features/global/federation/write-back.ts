@@ -3,14 +3,11 @@ import type { Codec } from '../../../store/codec.js';
 import { count, flag, many, messageCodec, text } from '../../../store/message.js';
 import { type State, treeOf } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
-import { changesOfEntry } from '../../governance/global-history/revisions.js';
-import { changeKey, changeTable } from '../../governance/global-history/table.js';
-import { GlobalItems, stateReader } from './global-items.js';
-import { globalKinds } from './kinds.js';
+import { globalItemsOf } from './global-items.js';
+import { globalKindsOf } from './kinds.js';
 import { sharedWith } from './shared-writes.js';
 import { withoutStaged } from './staged-items.js';
 import { type ItemVersion, roleOf, type SetAsideItem, setAsideAt, versionTable } from './table.js';
-import { duplicatesIn } from './unique-names.js';
 
 /** Names a set-aside item. */
 export interface SetAsideName {
@@ -72,7 +69,7 @@ export function planWriteBack(
     const item = items.get(key);
     return item === undefined ? { fate: 'unknown' } : stepOf(state, item, { isForced, datacenter });
   });
-  return withoutDuplicates(withoutStaged(state, globalKinds), steps);
+  return withoutDuplicates(withoutStaged(state, globalKindsOf(state)), steps);
 }
 
 /** Leaves out the writes that would duplicate a name. Such an item keeps its old name, in turn. */
@@ -80,7 +77,11 @@ function withoutDuplicates(state: State, all: readonly WriteBackStep[]): readonl
   const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
   for (let steps = all; ; ) {
     const operations = steps.flatMap(({ operation }) => operation ?? []);
-    const duplicates = duplicatesIn(transaction, operations);
+    const duplicates = new Set(
+      globalKindsOf(state).flatMap((kind) => [
+        ...(kind.duplicateKeys?.(transaction, operations) ?? []),
+      ]),
+    );
     if (duplicates.size === 0) return steps;
     steps = steps.map((step) =>
       step.operation?.type === 'set' && duplicates.has(step.operation.key)
@@ -106,8 +107,10 @@ function isChanged(state: State, item: SetAsideItem, datacenter: string): boolea
  */
 function lastWriteOf(state: State, key: string): ItemVersion | undefined {
   const versions = treeOf(state, versionTable);
-  const change = changesOfEntry(treeOf(state, changeTable), key).at(-1);
-  return versions.get(key) ?? (change && versions.get(changeKey(change)));
+  const [companion] = globalKindsOf(state).flatMap(
+    (kind) => kind.lastCompanionOf?.(state, key) ?? [],
+  );
+  return versions.get(key) ?? (companion === undefined ? undefined : versions.get(companion));
 }
 
 function stepOf(
@@ -116,7 +119,7 @@ function stepOf(
   { isForced, datacenter }: { readonly isForced: boolean; readonly datacenter: string },
 ): WriteBackStep {
   const { key, kind, isDeleted } = item;
-  const present = new GlobalItems(globalKinds, stateReader(state)).get(key);
+  const present = globalItemsOf(state).get(key);
   const value = isDeleted ? undefined : item.value;
   const isThere = present?.value !== undefined;
   if (isDeleted ? !isThere : isSameValue(present?.value, value)) return { fate: 'same' };

@@ -6,11 +6,10 @@ import {
   type AclVerdict,
   demandAll,
 } from '../../../request/access-rule.js';
-import { type State, treeOf } from '../../../store/state.js';
-import { globalTokenKey, tokenTable } from '../../access/acl/table.js';
-import { recordDemands } from '../../governance/rollouts/rights.js';
-import { GlobalItems, stateReader } from './global-items.js';
-import { globalKinds } from './kinds.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
+import type { State } from '../../../store/state.js';
+import { globalItemsOf } from './global-items.js';
+import { globalKindsOf } from './kinds.js';
 import type { FederationWriteCall } from './messages.js';
 import { kindOf } from './replace-items.js';
 
@@ -41,20 +40,23 @@ export function demandsOf(
   if (operation.type === 'check') return [];
   if (operation.type === 'delete-prefix') {
     const { prefix } = operation;
-    return kindOf(globalKinds, prefix)?.treeDemands?.(prefix) ?? [managing];
+    return kindOf(globalKindsOf(state), prefix)?.treeDemands?.(prefix) ?? [managing];
   }
-  const ofRollout = recordDemands(operation, { state, may }, (one) => demandsOf(one, state, may));
-  if (ofRollout !== undefined) return ofRollout;
   const { key } = operation;
-  const held = new GlobalItems(globalKinds, stateReader(state)).get(key)?.value;
+  const kind = kindOf(globalKindsOf(state), key);
+  const special = kind?.operationDemands?.(operation, { state, may }, (one) =>
+    demandsOf(one, state, may),
+  );
+  if (special !== undefined) return special;
+  const held = globalItemsOf(state).get(key)?.value;
   if (operation.type === 'set') {
-    const before = held === undefined ? [] : itemDemands(key, held);
-    return [...before, ...itemDemands(key, operation.value, true)];
+    const before = held === undefined ? [] : itemDemands(kind, key, held);
+    return [...before, ...itemDemands(kind, key, operation.value, true)];
   }
-  if (held !== undefined) return isOwnLogin(key, state, may) ? [] : itemDemands(key, held);
+  if (held !== undefined) return itemDemands(kind, key, held);
   // If the item is missing, a deletion that expects a certain version is refused as a conflict
   // anyway, so it needs no right.
-  return operation.expected === undefined ? itemDemands(key, undefined) : [];
+  return operation.expected === undefined ? itemDemands(kind, key, undefined) : [];
 }
 
 /**
@@ -62,19 +64,13 @@ export function demandsOf(
  * anything, so writing it needs `acl:write`.
  */
 function itemDemands(
+  kind: GlobalKind | undefined,
   key: string,
   value: Uint8Array | undefined,
   isNew = false,
 ): readonly AclDemand[] {
-  const kind = kindOf(globalKinds, key);
   const isRead = value === undefined || kind?.objectionTo(key, value) === undefined;
   const own = isRead ? kind?.writeDemands?.(key, value) : undefined;
   if (own === undefined) return [managing];
   return isNew && value ? [...own, ...(kind?.referenceDemands?.(value) ?? [])] : own;
-}
-
-/** Whether the caller wants to delete the token of its own login, which is a logout. */
-function isOwnLogin(key: string, state: State, { bearer }: AclVerdict): boolean {
-  if (bearer === undefined || key !== globalTokenKey(bearer.accessorId)) return false;
-  return (treeOf(state, tokenTable).get(key)?.authMethod ?? '') !== '';
 }

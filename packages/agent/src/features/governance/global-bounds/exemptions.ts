@@ -1,41 +1,33 @@
 import { itemKinds, type WriteOperation } from '@konsul/replicator/core';
 import { isMalformed } from '../../../store/codec.js';
+import type { State } from '../../../store/state.js';
 import { managementPolicy } from '../../access/acl/built-in.js';
 import { tokenDefinitionCodec } from '../../access/acl/table.js';
 import type { GlobalItems } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import { entryDefinitionCodec, type JsonObject } from '../../mesh/config-entries/table.js';
-import { rolloutIn } from '../rollouts/claims.js';
+import { deferredWritesHook } from './usage.js';
 
 /**
  * Whether a write is exempt from both the quota and the rate limit. Operators must always be able
  * to delete data, revoke rights, stop a rollout, and regain control of the federation.
  */
-export function isExempt(operations: readonly WriteOperation[], items: GlobalItems): boolean {
+export function isExempt(operations: readonly WriteOperation[], state: State): boolean {
+  const items = globalItemsOf(state);
+  const deferred = state.hooks.only(deferredWritesHook);
   const sets = operations.filter((operation) => operation.type === 'set');
   // One operation that stops a rollout exempts the whole write. The reason is that aborting a
   // finished rollout restores the old values in the same write that updates the rollout's record.
   return (
-    sets.some((set) => stopsRollout(set, items)) ||
+    sets.some((set) => deferred?.isStop(set, items)) ||
     sets.every(({ key, value }) => isExemptValue(key, value, items))
   );
 }
 
-/** Whether an operation aborts a rollout, or pauses a running one. */
-function stopsRollout(
-  operation: Extract<WriteOperation, { type: 'set' }>,
-  items: GlobalItems,
-): boolean {
-  const next = rolloutIn(operation)?.state;
-  const value = next === undefined ? undefined : items.get(operation.key)?.value;
-  if (value === undefined || next === 'open') return false;
-  return next !== 'paused' || rolloutIn({ ...operation, value })?.state === 'open';
-}
-
 function isExemptValue(key: string, value: Uint8Array, items: GlobalItems): boolean {
   const exists = (): boolean => items.head(key)?.isDeleted === false;
-  switch (kindOf(globalKinds, key)?.number) {
+  switch (kindOf(items.kinds, key)?.number) {
     // Every change to an existing policy or role is exempt, because it may revoke rights. Even a
     // change that only adds text can do so, for example by adding a deny rule.
     case itemKinds.aclPolicy:

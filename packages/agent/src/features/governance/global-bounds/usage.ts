@@ -1,11 +1,10 @@
 import type { ItemHead, WriteOperation } from '@konsul/replicator/core';
+import { defineHook, type Hook } from '../../../store/hooks.js';
 import type { State } from '../../../store/state.js';
-import { type GlobalItems, stateReader } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import type { GlobalItems } from '../../global/federation/global-items.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { isUsersItem } from '../../global/federation/replace-items.js';
-import { activeRollouts, rolloutIn } from '../rollouts/claims.js';
-import { isActive, type RolloutRecord } from '../rollouts/model.js';
-import { ROLLOUT_KEYS } from '../rollouts/table.js';
 
 /** An amount of global data, or a difference between two amounts. */
 export interface Usage {
@@ -34,59 +33,53 @@ export function addUsage(one: Usage, other: Usage, sign: 1 | -1 = 1): Usage {
   return { bytes: one.bytes + sign * other.bytes, items: one.items + sign * other.items };
 }
 
+/** The part in the limits of a feature whose writes take effect later, as those of rollouts do. */
+export interface DeferredWrites {
+  /** The key prefix of the feature's own records, which count as zero. */
+  readonly recordPrefix: string;
+  /** The growth that a write will cause later. */
+  growthOf(operations: readonly WriteOperation[], items: GlobalItems): Usage;
+  /** The space that accepted writes still need. */
+  pendingGrowth(state: State): Usage;
+  /** Whether an operation stops a deferred write, and so exempts its whole write from the limits. */
+  isStop(operation: Extract<WriteOperation, { type: 'set' }>, items: GlobalItems): boolean;
+}
+
+/** Tells the limits about deferred writes. */
+export const deferredWritesHook: Hook<DeferredWrites> = defineHook('deferredWrites');
+
+type Sized = Pick<ItemHead, 'key' | 'isDeleted' | 'bytes'>;
+
+/** The size of an item; zero for a tombstone. */
+export function sizeOf(head: Sized): Usage {
+  return head.isDeleted ? NO_USAGE : { bytes: head.key.length + head.bytes, items: 1 };
+}
+
 /**
- * The amount that one item counts towards the quota. Tombstones, history entries and rollout
- * records count as zero.
+ * The amount that one item counts towards the quota. History entries and rollout records count as
+ * zero.
  */
-export function usageOf(head: Pick<ItemHead, 'key' | 'isDeleted' | 'bytes'> | undefined): Usage {
-  if (head === undefined || head.isDeleted || !isUsersItem(globalKinds, head.key)) return NO_USAGE;
-  if (head.key.startsWith(ROLLOUT_KEYS)) return NO_USAGE;
-  return { bytes: head.key.length + head.bytes, items: 1 };
+export function usageOf(state: State, head: Sized | undefined): Usage {
+  if (head === undefined || !isUsersItem(globalKindsOf(state), head.key)) return NO_USAGE;
+  const deferred = state.hooks.only(deferredWritesHook);
+  return deferred && head.key.startsWith(deferred.recordPrefix) ? NO_USAGE : sizeOf(head);
 }
 
 /** The growth that a write causes. Deletions of prefixes are not subtracted: counting them is slow. */
-export function growthOf(operations: readonly WriteOperation[], items: GlobalItems): Usage {
+export function growthOf(operations: readonly WriteOperation[], state: State): Usage {
+  const items = globalItemsOf(state);
   const after = new Map<string, Usage>();
   for (const operation of operations) {
     if (operation.type === 'delete') after.set(operation.key, NO_USAGE);
     if (operation.type !== 'set') continue;
     const { key, value } = operation;
-    after.set(key, usageOf({ key, isDeleted: false, bytes: value.length }));
+    after.set(key, usageOf(state, { key, isDeleted: false, bytes: value.length }));
   }
-  const started = operations.flatMap((operation) => rolloutIn(operation) ?? []).filter(isActive);
-  const isNew = ({ id }: RolloutRecord): boolean =>
-    items.head(ROLLOUT_KEYS + id)?.isDeleted !== false;
-  let growth = started
-    .filter(isNew)
-    .map(rolloutGrowth)
-    .reduce((sum, one) => addUsage(sum, one), NO_USAGE);
+  let growth = state.hooks.only(deferredWritesHook)?.growthOf(operations, items) ?? NO_USAGE;
   for (const [key, usage] of after) {
-    growth = addUsage(addUsage(growth, usage), usageOf(items.head(key)), -1);
+    growth = addUsage(addUsage(growth, usage), usageOf(state, items.head(key)), -1);
   }
   return growth;
-}
-
-/** The growth that a rollout causes when it is done. */
-export function rolloutGrowth({ changes }: RolloutRecord): Usage {
-  return changes.reduce((sum, { key, isDeletion, value, base, before }) => {
-    const next = usageOf({ key, isDeleted: isDeletion, bytes: value.length });
-    const old = usageOf({ key, isDeleted: base === undefined, bytes: before.length });
-    return addUsage(addUsage(sum, next), old, -1);
-  }, NO_USAGE);
-}
-
-/**
- * The space that active rollouts will need when they finish. Space that they would free is not
- * subtracted.
- */
-export function pendingGrowth(state: State): Usage {
-  return activeRollouts(stateReader(state))
-    .map(rolloutGrowth)
-    .reduce(
-      (sum, { bytes, items }) =>
-        addUsage(sum, { bytes: Math.max(0, bytes), items: Math.max(0, items) }),
-      NO_USAGE,
-    );
 }
 
 /**

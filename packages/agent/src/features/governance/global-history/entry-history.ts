@@ -1,13 +1,14 @@
 import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
 import type { AclDemand } from '../../../request/access-rule.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import type { Subject } from '../../../request/global-rule.js';
 import { isFailure } from '../../../store/apply-entry.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import { type CommandFailure, commandFailure } from '../../../store/command-failure.js';
 import { type State, treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import { GlobalItems, stateReader } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { objectionTo } from '../../global/federation/replace-items.js';
 import { isFederated } from '../../global/federation/table.js';
 import type { EntryType } from './entry-type.js';
@@ -39,6 +40,7 @@ export class EntryHistory {
   readonly #type: EntryType;
   readonly #name: ByteString;
   readonly #changes: readonly Change[];
+  readonly #kinds: readonly GlobalKind[];
   readonly #present: Uint8Array | undefined;
   readonly #revisions: readonly Revision[];
 
@@ -51,7 +53,8 @@ export class EntryHistory {
     this.#type = type;
     this.#name = name;
     this.#changes = changesOfEntry(treeOf(state, changeTable), key);
-    this.#present = new GlobalItems(globalKinds, stateReader(state)).get(key)?.value;
+    this.#kinds = globalKindsOf(state);
+    this.#present = globalItemsOf(state).get(key)?.value;
     // Hide values that this release cannot decode, such as those of a later release: their secrets
     // could not be redacted.
     this.#revisions = revisionsOf(this.#changes, this.#present).map((revision) =>
@@ -147,6 +150,6 @@ export class EntryHistory {
   }
 
   #isReadable(value: Uint8Array): boolean {
-    return objectionTo(globalKinds, this.key, value) === undefined;
+    return objectionTo(this.#kinds, this.key, value) === undefined;
   }
 }

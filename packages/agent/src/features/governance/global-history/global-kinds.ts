@@ -1,12 +1,16 @@
+import type { GlobalKind } from '../../../request/global-kind.js';
 import type { Indexed } from '../../../store/indexed.js';
+import { demand } from '../../../store/message.js';
+import { treeOf } from '../../../store/state.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { recordChanges } from './record-changes.js';
+import { changesOfEntry } from './revisions.js';
 import {
   CHANGE_PREFIX,
   type Change,
   changeCodec,
+  changeKey,
   changeTable,
   HEAD_KEY,
   HISTORY_FORMAT,
@@ -19,6 +23,7 @@ import {
 
 const changes: GlobalKind<Change & Indexed> = recordKind<Change, 'age' | 'name'>({
   number: 70,
+  place: 8,
   format: HISTORY_FORMAT,
   prefix: CHANGE_PREFIX,
   table: changeTable,
@@ -36,6 +41,10 @@ export const globalChanges: GlobalKind<Change & Indexed> = {
   ...changes,
   isIncidental: true,
   companionsOf: recordChanges,
+  lastCompanionOf(state, key) {
+    const change = changesOfEntry(treeOf(state, changeTable), key).at(-1);
+    return change && changeKey(change);
+  },
   put: (transaction, key, bytes) =>
     measured(transaction, key, () => changes.put(transaction, key, bytes)),
   delete: (transaction, key) => measured(transaction, key, () => changes.delete(transaction, key)),
@@ -51,6 +60,7 @@ export const globalChanges: GlobalKind<Change & Indexed> = {
 export const globalHistoryHead: GlobalKind<HistoryHead & Indexed> = {
   ...recordKind<HistoryHead, never>({
     number: 71,
+    place: 9,
     format: HISTORY_FORMAT,
     prefix: HEAD_KEY,
     table: headTable,
@@ -58,6 +68,8 @@ export const globalHistoryHead: GlobalKind<HistoryHead & Indexed> = {
     view: (head) => head,
   }),
   isIncidental: true,
+  withRolloutId: (bytes, rolloutId) =>
+    headCodec.encode({ ...demand(headCodec.decode(bytes)), rolloutId }),
 };
 
 /** Changes one row, and updates the size of the history. */

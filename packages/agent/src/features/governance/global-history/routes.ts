@@ -4,6 +4,7 @@ import { type ApiResponse, json, text } from '../../../kit/http/api-response.js'
 import { HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter } from '../../../kit/http/index-parameter.js';
 import type { Route } from '../../../kit/http/route.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
 import { historyGet, historyUndo } from './endpoints.js';
@@ -13,7 +14,10 @@ const UNKNOWN = 'No such global entry exists, and the history holds no change of
 const CONFLICT = 'The entry was written meanwhile, so nothing was changed; read its history again';
 
 /** The history of global entries. */
-export function historyRoutes(context: RouteContext): readonly Route[] {
+export function historyRoutes(
+  context: RouteContext,
+  kinds: readonly GlobalKind[],
+): readonly Route[] {
   return [
     {
       path: '/v1/global/history/*',
@@ -26,7 +30,7 @@ export function historyRoutes(context: RouteContext): readonly Route[] {
             answer: (revisions, read) =>
               revisions.length === 0 && read !== undefined
                 ? text(404, `${UNKNOWN}: ${JSON.stringify(fromByteString(entryOf(request)))}`)
-                : json(revisions.map(revisionView)),
+                : json(revisions.map((revision) => revisionView(kinds, revision))),
           }),
       },
     },

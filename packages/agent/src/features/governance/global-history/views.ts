@@ -1,3 +1,5 @@
+import { flagsView } from '../../../kit/plain-views.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import { demand } from '../../../store/message.js';
 import {
@@ -10,8 +12,6 @@ import {
 } from '../../access/acl/table.js';
 import { policyView, roleView, tokenView } from '../../access/acl/views.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
-import { flagsView } from '../../data/kv/view.js';
-import { globalKinds } from '../../global/federation/kinds.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import type { ShownRevision } from './messages.js';
 
@@ -25,7 +25,7 @@ const aclViews: readonly (readonly [prefix: ByteString, view: (value: Uint8Array
 ];
 
 /** JSON of a revision. A key has `Flags` and `Value`, any other entry has `Entry`. */
-export function revisionView(revision: ShownRevision): View {
+export function revisionView(kinds: readonly GlobalKind[], revision: ShownRevision): View {
   const { key, stamp, state } = revision;
   return {
     Key: entryName(key),
@@ -36,7 +36,7 @@ export function revisionView(revision: ShownRevision): View {
     AccessorID: stamp?.accessorId ?? null,
     Datacenter: stamp?.datacenter ?? null,
     ...(stamp?.rolloutId ? { Rollout: stamp.rolloutId } : {}),
-    ...(state === 'present' ? contentView(revision) : {}),
+    ...(state === 'present' ? contentView(kinds, revision) : {}),
     ...(revision.isCurrent ? { Recording: revision.isRecording } : {}),
   };
 }
@@ -47,13 +47,13 @@ function entryName(key: ByteString): string {
   return fromByteString(isOfTable ? key.replace(/\0$/, '').replaceAll('\0', '/') : key);
 }
 
-function contentView({ key, value }: ShownRevision): View {
+function contentView(kinds: readonly GlobalKind[], { key, value }: ShownRevision): View {
   const aclView = aclViews.find(([prefix]) => key.startsWith(prefix))?.[1];
   if (aclView !== undefined) {
     const { CreateIndex, ModifyIndex, Hash, ...entry } = aclView(value);
     return { Entry: entry };
   }
-  const content = kindOf(globalKinds, key)?.contentOf(value) ?? { value };
+  const content = kindOf(kinds, key)?.contentOf(value) ?? { value };
   const bytes = Buffer.from(content.value);
   return content.flags === undefined
     ? { Entry: JSON.parse(bytes.toString()) }

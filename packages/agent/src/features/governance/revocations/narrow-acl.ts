@@ -14,7 +14,7 @@ import {
   tokenDefinitionCodec,
   tokenTable,
 } from '../../access/acl/table.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import { compareRules, type RightsChange } from './compare-rules.js';
 
@@ -170,7 +170,7 @@ function* holdersOf(state: State, { key, kind }: Item): Generator<AclToken | und
 
 function withValue(state: State, key: string, value: Uint8Array | undefined): State {
   const transaction = new StateTransaction(state, Number.MAX_SAFE_INTEGER - 1);
-  const kind = kindOf(globalKinds, key);
+  const kind = kindOf(globalKindsOf(state), key);
   if (value === undefined) kind?.delete(transaction, key);
   else kind?.put(transaction, key, value);
   return transaction.commit().state;

@@ -1,7 +1,7 @@
 import { type Item, itemKinds, type Version, type WriteOperation } from '@konsul/replicator/core';
 import type { State } from '../../../store/state.js';
-import { GlobalItems, stateReader } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf, stateReader } from '../../global/federation/global-items.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { kindOf, objectionTo } from '../../global/federation/replace-items.js';
 import { withoutStaged } from '../../global/federation/staged-items.js';
 import { entryDefinitionCodec, entryKey } from '../../mesh/config-entries/table.js';
@@ -33,21 +33,21 @@ export function* planRevocations(
   report: RevocationReport,
   settings: RightsSettings,
 ): Generator<undefined, readonly Revocation[]> {
-  const items = new GlobalItems(globalKinds, stateReader(state));
+  const items = globalItemsOf(state);
   const applied = new Map(report.applied.map(({ run, index }) => [run, index]));
   const isSeen = ({ run, index }: Version): boolean => index <= (applied.get(run) ?? -1);
-  const acl = new AclNarrower(withoutStaged(state, globalKinds), settings);
+  const acl = new AclNarrower(withoutStaged(state, globalKindsOf(state)), settings);
   const isSetAside = setAsideIn(state);
   const revocations: Revocation[] = [];
   for (const kind of ORDER) {
     for (const reported of report.items) {
       const { key } = reported;
-      if (kindOf(globalKinds, key)?.number !== kind) continue;
+      if (kindOf(globalKindsOf(state), key)?.number !== kind) continue;
       yield;
       const found = items.get(key);
       const present = found?.value && { ...found, value: found.value };
       const values = [present?.value, reported.value];
-      if (values.some((value) => value && objectionTo(globalKinds, key, value))) continue;
+      if (values.some((value) => value && objectionTo(globalKindsOf(state), key, value))) continue;
       let next: Replacement | undefined;
       if (kind === itemKinds.intention) next = narrowEntry(state, { present, reported, isSeen });
       else if (present && isSeen(present.version))
@@ -83,7 +83,7 @@ function narrowEntry(
   const versions = present && sourceVersionsOf(reader, present);
   const isEntrySeen = present !== undefined && isSeen(present.version);
   const added = new Set(reported.newSources);
-  const forAll = new GlobalItems(globalKinds, reader).get(entryKey(INTENTIONS_KIND, WILDCARD));
+  const forAll = globalItemsOf(state).get(entryKey(INTENTIONS_KIND, WILDCARD));
   const sources = narrowIntentions({
     present: ours,
     reported: theirs,

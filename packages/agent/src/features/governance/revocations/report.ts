@@ -9,8 +9,7 @@ import {
 import type { ByteString } from '../../../store/byte-string.js';
 import type { State } from '../../../store/state.js';
 import { GLOBAL_POLICIES, GLOBAL_ROLES, GLOBAL_TOKENS } from '../../access/acl/table.js';
-import { GlobalItems, stateReader } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf, stateReader } from '../../global/federation/global-items.js';
 import { roleOf } from '../../global/federation/table.js';
 import type { ReportedItem, RevocationReport } from './messages.js';
 import { setAsideIn } from './set-aside.js';
@@ -28,7 +27,7 @@ const REPORT_BYTES = 262_144;
 export function reportsBefore(state: State, answer: TakeOver): readonly RevocationReport[] {
   const { line } = roleOf(state);
   const reader = stateReader(state);
-  const items = new GlobalItems(globalKinds, reader);
+  const items = globalItemsOf(state);
   const applied = line.flatMap(({ run, end }) => (end > 0 ? [{ run, index: end }] : []));
   // Without a common run, the data is a first copy, or comes from a backup of another federation.
   const runs = new Set(answer.line.map(({ run }) => run));

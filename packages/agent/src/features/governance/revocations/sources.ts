@@ -10,7 +10,7 @@ import {
   type TableReader,
   transactionReader,
 } from '../../global/federation/global-items.js';
-import type { AppliedChange } from '../../global/federation/global-kind.js';
+import type { AppliedChange } from '../../global/federation/hooks.js';
 import { isForeignSource } from '../../mesh/config-entries/foreign-source.js';
 import {
   type EntryDefinition,

@@ -1,10 +1,11 @@
 import { isSameValue, type WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { State } from '../../../store/state.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
 import { CHANGES_MAX, ROLLOUT_BYTES_MAX } from './limits.js';
 import type { RolloutChange } from './model.js';
 import { nameOf } from './names.js';
-import { bytesOfChanges, itemsOf } from './records.js';
+import { bytesOfChanges } from './records.js';
 
 const NO_BYTES = new Uint8Array(0);
 const TOO_MANY = `a rollout can change at most ${CHANGES_MAX} items`;
@@ -19,7 +20,7 @@ export function changesOf(
   state: State,
   operations: readonly WriteOperation[],
 ): readonly RolloutChange[] | string {
-  const items = itemsOf(state);
+  const items = globalItemsOf(state);
   const values = new Map<ByteString, Uint8Array | undefined>();
   for (const operation of operations) {
     if (operation.type === 'set') values.set(operation.key, operation.value);

@@ -1,6 +1,6 @@
 import { type Command, defineCommand } from '../../../store/command.js';
 import { count, messageCodec, text } from '../../../store/message.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { isSameRollout, type RolloutName } from './model.js';
 import { stageRollouts, takeBack } from './staging.js';
 import { ROLLOUT_FORMAT, standingTable } from './table.js';
@@ -30,7 +30,7 @@ export const takeBackCommand: Command<'rollout-take-back', TakeBack> = defineCom
     const standing = transaction.table(standingTable).get(name.id);
     if (standing === undefined || !isSameRollout(standing, name)) return undefined;
     takeBack(transaction, name, reason);
-    stageRollouts(transaction, { datacenter, kinds: globalKinds });
+    stageRollouts(transaction, { datacenter, kinds: globalKindsOf(transaction) });
     return undefined;
   },
 });

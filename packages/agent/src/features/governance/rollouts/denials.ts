@@ -1,7 +1,8 @@
 import { isSameValue, type Version, type WriteOperation } from '@konsul/replicator/core';
 import type { State } from '../../../store/state.js';
 import { StateTransaction } from '../../../store/state-transaction.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import {
   DRY_RUN_INDEX,
@@ -14,7 +15,7 @@ import { type Claim, firstClaim } from './claims.js';
 import { describeItem } from './item-types.js';
 import type { RolloutChange } from './model.js';
 import { progressOf } from './progress.js';
-import { itemsOf, takenBack, updateOperation } from './records.js';
+import { takenBack, updateOperation } from './records.js';
 
 /**
  * Returns the further operations that carry a denial into the rollout of its item, if there is one. The denial
@@ -39,7 +40,7 @@ export function withDenial(
   const repeated = operations.length === 0 ? writesBetween(state, state, [change.key]) : [];
   const written = [...operations, ...repeated].find((one) => one.type === 'set');
   // If somebody else has written the item, leave the base: the rollout must still notice and halt.
-  const isRebased = written !== undefined && progressOf(itemsOf(state), change) === 'base';
+  const isRebased = written !== undefined && progressOf(globalItemsOf(state), change) === 'base';
   const rebased = isRebased ? { base: version, before: written.value } : {};
   const denied = { ...change, ...rebased, isDeletion: false, value };
   const changes = rollout.changes.map((one) => (one.key === change.key ? denied : one));
@@ -51,7 +52,7 @@ function deniedValue(
   { key, isDeletion, value }: RolloutChange,
   deny: (transaction: StateTransaction) => void,
 ): Uint8Array {
-  const kind = kindOf(globalKinds, key);
+  const kind = kindOf(globalKindsOf(state), key);
   // No datacenter of this release serves or writes a value that it cannot read.
   if (kind === undefined || (!isDeletion && kind.objectionTo(key, value) !== undefined))
     return value;

@@ -1,11 +1,11 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { itemTypeOf } from './item-types.js';
 import { ROLLOUT_STATES, type Rollout, type RolloutPrefix, type RolloutRecord } from './model.js';
 import { objectionToWrite } from './objections.js';
 import { settingProblem } from './prefixes.js';
-import { afterChange } from './staging.js';
+import { recordDemands } from './rights.js';
 import {
   PREFIX_KEYS,
   prefixSettingCodec,
@@ -23,6 +23,7 @@ import {
 export const globalRollouts: GlobalKind<Rollout> = {
   ...recordKind({
     number: itemKinds.rollout,
+    place: 10,
     format: ROLLOUT_FORMAT,
     prefix: ROLLOUT_KEYS,
     table: rolloutTable,
@@ -36,12 +37,13 @@ export const globalRollouts: GlobalKind<Rollout> = {
     }),
   }),
   objectionToWrite,
-  afterChange,
+  operationDemands: recordDemands,
 };
 
 /** Rollout prefixes as global data. Keys below such a prefix can be changed only by a rollout. */
 export const globalRolloutPrefixes: GlobalKind<RolloutPrefix> = recordKind({
   number: itemKinds.rolloutPrefix,
+  place: 11,
   format: ROLLOUT_FORMAT,
   prefix: PREFIX_KEYS,
   table: prefixTable,

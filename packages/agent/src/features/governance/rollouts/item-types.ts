@@ -1,24 +1,27 @@
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
-import { GLOBAL_POLICIES, GLOBAL_ROLES } from '../../access/acl/table.js';
-import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
-import { ENTRY_PREFIX } from '../../mesh/config-entries/table.js';
+import { globalPolicies, globalRoles } from '../../access/acl/global-acl.js';
+import { globalKeys } from '../../data/kv/global-keys.js';
+import { globalEntries } from '../../mesh/config-entries/global-entries.js';
 import type { RolloutChange } from './model.js';
 
 /** The kinds of global data that a rollout can change. Intentions are parts of config entries. */
 export type ItemType = 'key' | 'config-entry' | 'policy' | 'role';
 
-// The key prefixes of the items that a rollout can change. Tokens are left out on purpose: a
-// revocation must never wait for a rollout.
-const types: readonly (readonly [ByteString, ItemType])[] = [
-  [GLOBAL_PREFIX, 'key'],
-  [ENTRY_PREFIX, 'config-entry'],
-  [GLOBAL_POLICIES, 'policy'],
-  [GLOBAL_ROLES, 'role'],
+// Tokens are left out on purpose: a revocation must never wait for a rollout.
+const types: readonly (readonly [GlobalKind, ItemType])[] = [
+  [globalKeys, 'key'],
+  [globalEntries, 'config-entry'],
+  [globalPolicies, 'policy'],
+  [globalRoles, 'role'],
 ];
+
+/** The kinds of the items that a rollout can change. */
+export const changeableKinds: readonly GlobalKind[] = types.map(([kind]) => kind);
 
 /** The type of a global item; undefined: no rollout can change it. */
 export function itemTypeOf(key: ByteString): ItemType | undefined {
-  return types.find(([prefix]) => key.startsWith(prefix))?.[1];
+  return types.find(([{ prefix }]) => key.startsWith(prefix))?.[1];
 }
 
 /** Names the item of a change in a message, for example `policy "web"`. */

@@ -1,6 +1,7 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import { type State, treeOf } from '../../../store/state.js';
 import { stateReader } from '../../global/federation/global-items.js';
+import type { Conversion } from '../../global/federation/requests/rollout-hook.js';
 import { stagedTable } from '../../global/federation/table.js';
 import { changesOf } from './changes.js';
 import { activeRollouts, claimOn, claimText, isOnRollout, targetsOf } from './claims.js';
@@ -25,13 +26,6 @@ const DRAWN_ID_LENGTH = 10;
 /** Derives a rollout's id from a random id, such as that of a write, whose retry gets the same one. */
 export function rolloutIdOf(drawnId: string): string {
   return drawnId.slice(0, DRAWN_ID_LENGTH);
-}
-
-/** The operations that replace a plain write below a rollout prefix. */
-export interface Conversion {
-  readonly operations: readonly WriteOperation[];
-  /** The id of the new rollout; absent: the write changes no value, so it needs none. */
-  readonly rolloutId?: string;
 }
 
 /**

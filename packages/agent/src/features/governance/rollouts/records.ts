@@ -6,8 +6,8 @@ import {
 } from '@konsul/replicator/core';
 import { isMalformed } from '../../../store/codec.js';
 import { type State, treeOf } from '../../../store/state.js';
-import { GlobalItems, stateReader } from '../../global/federation/global-items.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import { describeItem } from './item-types.js';
 import { ENDED_BYTES_MAX, ENDED_MAX, SHOWN_BYTES_MAX } from './limits.js';
@@ -22,11 +22,6 @@ import { progressOf, rivalText } from './progress.js';
 import { rolloutKey, rolloutRecordCodec, rolloutTable } from './table.js';
 import type { Decision } from './wave-core.js';
 
-/** The federation's data in a state, without staged values. */
-export function itemsOf(state: State): GlobalItems {
-  return new GlobalItems(globalKinds, stateReader(state));
-}
-
 /**
  * Finds a rollout by id. This also works while the record is stored undecoded because a server in
  * this datacenter runs an older release.
@@ -34,7 +29,7 @@ export function itemsOf(state: State): GlobalItems {
 export function findRollout(state: State, id: string): RolloutRecord | undefined {
   const key = rolloutKey(id);
   const row = treeOf(state, rolloutTable).get(key);
-  const bytes = row === undefined ? itemsOf(state).get(key)?.value : undefined;
+  const bytes = row === undefined ? globalItemsOf(state).get(key)?.value : undefined;
   const record = bytes && rolloutRecordCodec.decode(bytes);
   return record === undefined || isMalformed(record) ? row : record;
 }
@@ -65,7 +60,7 @@ export function startOperations(record: RolloutRecord): readonly WriteOperation[
  * that it has in `state`.
  */
 export function updateOperation(state: State, record: RolloutRecord): WriteOperation {
-  return setRecord(record, itemsOf(state).head(rolloutKey(record.id))?.version ?? 'absent');
+  return setRecord(record, globalItemsOf(state).head(rolloutKey(record.id))?.version ?? 'absent');
 }
 
 function setRecord(record: RolloutRecord, expected: Expectation): WriteOperation {
@@ -92,7 +87,7 @@ export function takenBack(
  * final write, and must complete it.
  */
 export function rivalOf(state: State, rollout: RolloutRecord): string | undefined {
-  const items = itemsOf(state);
+  const items = globalItemsOf(state);
   const isLastWave = rollout.openWaveCount >= rollout.waves.length;
   const rival = rollout.changes.find((change) => {
     const progress = progressOf(items, change);
@@ -138,7 +133,7 @@ export function revertOperations(
   state: State,
   { changes }: RolloutRecord,
 ): readonly WriteOperation[] | string {
-  const items = itemsOf(state);
+  const items = globalItemsOf(state);
   const changed = changes.find(
     ({ key, isDeletion, value }) =>
       !isSameValue(items.get(key)?.value, isDeletion ? undefined : value),
@@ -156,10 +151,16 @@ function replaceOperation(
   key: string,
   value: Uint8Array | undefined,
 ): WriteOperation {
-  const head = itemsOf(state).head(key);
+  const head = globalItemsOf(state).head(key);
   const expected = head === undefined || head.isDeleted ? 'absent' : head.version;
   if (value !== undefined) {
-    return { type: 'set', key, kind: kindOf(globalKinds, key)?.number ?? 0, value, expected };
+    return {
+      type: 'set',
+      key,
+      kind: kindOf(globalKindsOf(state), key)?.number ?? 0,
+      value,
+      expected,
+    };
   }
   return expected === 'absent'
     ? { type: 'check', key, expected }

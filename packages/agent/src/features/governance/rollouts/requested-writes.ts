@@ -15,7 +15,7 @@ import {
 import { kvApply } from '../../data/kv/endpoints.js';
 import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import { kvTable } from '../../data/kv/table.js';
-import { globalKinds } from '../../global/federation/kinds.js';
+import { globalKindsOf } from '../../global/federation/kinds.js';
 import { type Plan, planOf, targetsOf } from '../../global/federation/requests/plan.js';
 import { withoutStaged } from '../../global/federation/staged-items.js';
 import { configApply, configDelete } from '../../mesh/config-entries/endpoints.js';
@@ -90,7 +90,7 @@ export function operationsOf(
   shown: State,
 ): readonly WriteOperation[] | string {
   const all: WriteOperation[] = [];
-  let state = withoutStaged(shown, globalKinds);
+  let state = withoutStaged(shown, globalKindsOf(shown));
   for (const [at, write] of writes.entries()) {
     const plan = tryWrite(write, state);
     if (typeof plan === 'string') return `change ${at + 1}: ${plan}`;

@@ -2,12 +2,13 @@ import { covers, isSameVersion, type WriteOperation } from '@konsul/replicator/c
 import type { AclDemand, AclVerdict } from '../../../request/access-rule.js';
 import type { State } from '../../../store/state.js';
 import { isSame } from '../../../store/structural-equality.js';
+import { globalItemsOf } from '../../global/federation/global-items.js';
 import { roleOf } from '../../global/federation/table.js';
 import { kindNamed } from '../../mesh/config-entries/kinds.js';
 import { rolloutIn } from './claims.js';
 import { itemTypeOf } from './item-types.js';
 import { isActive, type RolloutChange, type RolloutRecord } from './model.js';
-import { findRollout, itemsOf } from './records.js';
+import { findRollout } from './records.js';
 
 export const operatorRead: AclDemand = { resource: 'operator', name: '', access: 'read' };
 export const operatorWrite: AclDemand = { resource: 'operator', name: '', access: 'write' };
@@ -71,7 +72,7 @@ export function recordDemands(
   }
   if (expected === undefined || expected === 'absent') return [managing];
   const held = findRollout(state, record.id);
-  const version = itemsOf(state).head(key)?.version;
+  const version = globalItemsOf(state).head(key)?.version;
   if (held !== undefined && version !== undefined && isSameVersion(version, expected)) {
     return isSteered(held, record) ? steerDemands(held, may) : [managing];
   }

@@ -1,8 +1,9 @@
+import type { GlobalKind } from '../../../request/global-kind.js';
 import type { ByteString } from '../../../store/byte-string.js';
 import type { StateTransaction } from '../../../store/state-transaction.js';
 import type { AnyTable } from '../../../store/table.js';
 import { GlobalItems, transactionReader } from '../../global/federation/global-items.js';
-import type { AppliedChange, GlobalKind } from '../../global/federation/global-kind.js';
+import type { AppliedChange } from '../../global/federation/hooks.js';
 import { clearBelow, objectionTo } from '../../global/federation/replace-items.js';
 import { type Staging, stageItem, unstageItem } from '../../global/federation/staged-items.js';
 import { currentRole, stagedTable } from '../../global/federation/table.js';

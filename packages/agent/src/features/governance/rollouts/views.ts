@@ -1,8 +1,7 @@
 import { formatGoDuration } from '@konsul/runtime';
 import { fromByteString } from '../../../store/byte-string.js';
-import { globalKinds } from '../../global/federation/kinds.js';
 import { kindOf } from '../../global/federation/replace-items.js';
-import { itemTypeOf } from './item-types.js';
+import { changeableKinds, itemTypeOf } from './item-types.js';
 import type { Overview } from './messages.js';
 import {
   isActive,
@@ -55,7 +54,7 @@ function changeView({ key, name, isDeletion, base, value, before }: RolloutChang
 
 function contentOf(key: string, bytes: Uint8Array): string | null {
   if (bytes.length === 0) return null;
-  const kind = kindOf(globalKinds, key);
+  const kind = kindOf(changeableKinds, key);
   const isReadable = kind !== undefined && kind.objectionTo(key, bytes) === undefined;
   return Buffer.from(isReadable ? kind.contentOf(bytes).value : bytes).toString('base64');
 }

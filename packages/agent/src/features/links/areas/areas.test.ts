@@ -5,7 +5,7 @@ import { writtenFormat } from '../../../store/log-format.js';
 import { readValues } from '../../../store/read-table.js';
 import { emptyState } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
-import { applyCommand } from '../../state-machine.js';
+import { applyCommand, stateSchema } from '../../state-machine.js';
 import { areaTable } from './table.js';
 
 function create(id: string, peerDatacenter: string): Command {
@@ -20,7 +20,7 @@ function create(id: string, peerDatacenter: string): Command {
 }
 
 describe('network areas', () => {
-  const { state } = applyCommand(emptyState(), encodeCommand(create('one', 'dc2')), 5);
+  const { state } = applyCommand(emptyState(stateSchema), encodeCommand(create('one', 'dc2')), 5);
   const apply = (command: Command): ReturnType<typeof applyCommand> =>
     applyCommand(state, encodeCommand(command), 6);
 

@@ -1,7 +1,13 @@
 import { parseEndpoint } from '@konsul/runtime/core';
 import { DATACENTER_NAME, DATACENTER_NAME_WORDS } from '../../../config/datacenter-name.js';
 import { isJoinQuery, storedQueryProblem } from '../../../config/join-query.js';
-import { outcomeCodec } from '../../../kit/plain-codecs.js';
+import {
+  type NameRequest,
+  type NoRequest,
+  nameRequestCodec,
+  noRequestCodec,
+  outcomeCodec,
+} from '../../../kit/plain-codecs.js';
 import { outcomeOf } from '../../../kit/write-outcome.js';
 import { type AclDemand, demandAll } from '../../../request/access-rule.js';
 import type {
@@ -16,12 +22,6 @@ import { type CommandFailure, commandFailure } from '../../../store/command-fail
 import { entryCodec } from '../../../store/command-set.js';
 import { listCodec } from '../../../store/message.js';
 import { listValue, readValues } from '../../../store/read-table.js';
-import {
-  type NameRequest,
-  type NodesRequest,
-  nameRequestCodec,
-  nodesRequestCodec,
-} from '../../data/catalog/messages.js';
 import { type AreaCommand, changeArea, createArea, deleteArea, updateArea } from './commands.js';
 import {
   type AreaJoinRequest,
@@ -45,11 +45,11 @@ const areaCommandCodec: Codec<AreaCommand> = entryCodec(
 );
 
 /** Lists all network areas, sorted by id. The request's fields are ignored. */
-export const areaList: ReadEndpoint<NodesRequest, readonly Area[]> = {
+export const areaList: ReadEndpoint<NoRequest, readonly Area[]> = {
   name: 'Area.List',
   kind: 'read',
   rule: demandAll(() => [operatorRead]),
-  request: nodesRequestCodec,
+  request: noRequestCodec,
   response: listCodec(areaTable.record),
   read: (state, _request, watch) => readValues(state, areaTable, watch),
 };

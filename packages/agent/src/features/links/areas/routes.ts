@@ -36,7 +36,7 @@ export function areaRoutes(context: RouteContext): readonly Route[] {
         GET: (request) =>
           answerRead(context, request, {
             endpoint: areaList,
-            query: { nodeMeta: {}, near: '' },
+            query: {},
             answer: (areas) => json(areas.map(areaView)),
           }),
       },

@@ -10,12 +10,15 @@ import {
   caSign,
   caSignIntermediate,
 } from './endpoints.js';
+import { globalRoots } from './global-roots.js';
+import { forgettingWrite, rootWrite } from './own-writes.js';
+import type { AuthorityContext } from './routes.js';
 import { authorityRoutes } from './routes.js';
 import { authorityServer } from './server/authority-server.js';
 import { rootTable, settingsTable, signerTable } from './table.js';
 
 /** The certificate authority. */
-export const authority: Feature = defineFeature({
+export const authority: Feature<AuthorityContext> = defineFeature({
   tables: [rootTable, signerTable, settingsTable],
   commands: [activateRoot, replaceSigner, forgetRoots, configureAuthority],
   endpoints: [
@@ -28,6 +31,8 @@ export const authority: Feature = defineFeature({
     agentCertify,
     autoEncryptSign,
   ],
+  globalKinds: [globalRoots],
+  ownWrites: [rootWrite, forgettingWrite],
   routes: authorityRoutes,
   server: authorityServer,
 });

@@ -1,5 +1,5 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
 import { ROOT_PREFIX, type Root, rootContentCodec, rootTable } from './table.js';
 
@@ -9,6 +9,7 @@ import { ROOT_PREFIX, type Root, rootContentCodec, rootTable } from './table.js'
  */
 export const globalRoots: GlobalKind<Root> = recordKind({
   number: itemKinds.caCert,
+  place: 7,
   format: 2,
   prefix: ROOT_PREFIX,
   table: rootTable,

@@ -10,13 +10,17 @@ import { changeOf, configurationBody } from './configuration-body.js';
 import { caConfiguration, caConfigure, caFound, caRoots } from './endpoints.js';
 import { knownRoots } from './leaves/known-roots.js';
 import { Leaves, leafIssuer } from './leaves/leaves.js';
+import type { ServedLeaves } from './leaves/served-leaves.js';
 import type { Roots } from './messages.js';
 import { configurationView, leafView, rootsPem, rootsView } from './views.js';
+
+/** The context of these routes. */
+export type AuthorityContext = RouteContext<{ readonly servedLeaves: ServedLeaves }>;
 
 const PEM_CHAIN = 'application/pem-certificate-chain';
 
 /** The routes of the certificate authority, for proxies, services and operators. */
-export function authorityRoutes(context: RouteContext): readonly Route[] {
+export function authorityRoutes(context: AuthorityContext): readonly Route[] {
   const { gateway, config } = context;
   const served = context.local.servedLeaves;
   const leaves = new Leaves({ ...context, served }, leafIssuer(context, config.datacenter));
@@ -59,7 +63,7 @@ export function authorityRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function answerRoots(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function answerRoots(context: AuthorityContext, request: ApiRequest): Promise<ApiResponse> {
   let isFounded = false;
   const isPem = request.isOn('pem');
   const read = (): Promise<ApiResponse> =>
@@ -81,7 +85,10 @@ async function answerRoots(context: RouteContext, request: ApiRequest): Promise<
  * Answers with the roots from the agent's cache. A blocking query waits on the servers, and gets
  * the cached roots if they do not answer.
  */
-async function answerKnownRoots(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function answerKnownRoots(
+  context: AuthorityContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, { ...context.config, maxStaleMs: 0 });
   const { options } = request;
   const isPem = request.isOn('pem');
@@ -107,7 +114,7 @@ function show(roots: Roots, isPem: boolean): ApiResponse {
 }
 
 async function answerLeaf(
-  context: RouteContext,
+  context: AuthorityContext,
   request: ApiRequest,
   leaves: Leaves,
 ): Promise<ApiResponse> {

@@ -1,6 +1,8 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { deleteEntry, setEntry } from './commands.js';
 import { configApply, configDelete, configGet, configList } from './endpoints.js';
+import { globalEntries } from './global-entries.js';
+import { firstEntryWrite } from './own-writes.js';
 import { configRoutes } from './routes.js';
 import { configServer } from './server/config-server.js';
 import { configTable } from './table.js';
@@ -10,6 +12,8 @@ export const configEntries: Feature = defineFeature({
   tables: [configTable],
   commands: [setEntry, deleteEntry],
   endpoints: [configGet, configList, configApply, configDelete],
+  globalKinds: [globalEntries],
+  ownWrites: [firstEntryWrite],
   routes: configRoutes,
   server: configServer,
 });

@@ -1,22 +1,19 @@
 import { itemKinds } from '@konsul/replicator/core';
-import type { GlobalKind } from '../../global/federation/global-kind.js';
+import type { GlobalKind } from '../../../request/global-kind.js';
 import { recordKind } from '../../global/federation/record-kind.js';
-import { noteSourceVersions } from '../../governance/revocations/sources.js';
 import { destinationDemands } from './destination-demands.js';
 import { kindNamed } from './kinds.js';
 import { type ConfigEntry, configTable, ENTRY_PREFIX, entryDefinitionCodec } from './table.js';
 
 /** Config entries, which include intentions. They are the same in every datacenter of a federation. */
-export const globalEntries: GlobalKind<ConfigEntry> = {
-  ...recordKind({
-    number: itemKinds.intention,
-    format: 2,
-    prefix: ENTRY_PREFIX,
-    table: configTable,
-    content: entryDefinitionCodec,
-    demands: ({ kind, name }) => kindNamed(kind)?.write(name),
-    referenceDemands: destinationDemands,
-    view: ({ kind, name, content }) => ({ Kind: kind, Name: name, ...content }),
-  }),
-  afterChange: noteSourceVersions,
-};
+export const globalEntries: GlobalKind<ConfigEntry> = recordKind({
+  number: itemKinds.intention,
+  place: 6,
+  format: 2,
+  prefix: ENTRY_PREFIX,
+  table: configTable,
+  content: entryDefinitionCodec,
+  demands: ({ kind, name }) => kindNamed(kind)?.write(name),
+  referenceDemands: destinationDemands,
+  view: ({ kind, name, content }) => ({ Kind: kind, Name: name, ...content }),
+});

@@ -8,14 +8,14 @@ import { checkView } from '../../data/catalog/check-view.js';
 import { checkSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { CheckStatus } from '../../data/catalog/model.js';
-import type { RouteContext } from '../../route-context.js';
+import type { AgentRouteContext } from './local-agent.js';
 import { demandOwn, listOwn, onCheck, toRegisterCheck, unknownCheck } from './local-rights.js';
 
 /** The rights to change a check: on its service, or on the node if the check has no service. */
 const changing: readonly AclRight[] = ['service:write', 'node:write'];
 
 /** The routes of this agent's checks. */
-export function agentCheckRoutes(context: RouteContext): readonly Route[] {
+export function agentCheckRoutes(context: AgentRouteContext): readonly Route[] {
   const { config } = context;
   const { services } = context.local;
   const report = (path: string, status: CheckStatus): Route => ({
@@ -76,7 +76,7 @@ export function agentCheckRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function listChecks(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listChecks(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   return await listOwn(context, request, {
     things: context.local.services.checks(),
     demandOf: (check) => onCheck(check, 'read'),
@@ -86,7 +86,7 @@ async function listChecks(context: RouteContext, request: ApiRequest): Promise<A
 }
 
 async function demandCheck(
-  { local, config }: RouteContext,
+  { local, config }: AgentRouteContext,
   request: ApiRequest,
   id: string,
 ): Promise<void> {
@@ -97,7 +97,7 @@ async function demandCheck(
   });
 }
 
-async function updateCheck(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function updateCheck(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const id = request.requiredTail('Missing check ID');
   const body = await request.json(ttlReportBody);
   await demandCheck(context, request, id);

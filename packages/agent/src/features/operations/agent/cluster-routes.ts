@@ -5,15 +5,14 @@ import type { AclDemand } from '../../../request/access-rule.js';
 import { CONSUL_VERSION } from '../../../version.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import { positionView } from '../../data/coordinates/routes.js';
-import type { RouteContext } from '../../route-context.js';
-import type { AgentSelf } from './local-agent.js';
+import type { AgentRouteContext, AgentSelf } from './local-agent.js';
 import { memberSchema, memberView } from './member-view.js';
 
 /** The value of the parameter `segment` that selects the members of all segments. */
 const ALL_SEGMENTS = '_all';
 
 /** The routes of the agent as a member of the cluster. */
-export function agentClusterRoutes(context: RouteContext): readonly Route[] {
+export function agentClusterRoutes(context: AgentRouteContext): readonly Route[] {
   const { control } = context.local;
   const onAgent = (access: 'read' | 'write'): AclDemand => ({
     resource: 'agent',
@@ -97,7 +96,10 @@ export function agentClusterRoutes(context: RouteContext): readonly Route[] {
  * Lists the members that match the filter and that the caller may see. Answers null for a gossip
  * pool that this agent is not in, so that clients can tell it from an empty pool.
  */
-async function listMembers({ local }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listMembers(
+  { local }: AgentRouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const filter = filterOf(request, memberSchema);
   const segment = request.text('segment');
   const members = local.control.members({

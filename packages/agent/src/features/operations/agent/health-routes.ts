@@ -2,10 +2,10 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../../kit/http/api-response.js';
 import type { Route } from '../../../kit/http/route.js';
 import { checkView } from '../../data/catalog/check-view.js';
+import type { LocalCheck } from '../../data/catalog/local-services.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
-import type { RouteContext } from '../../route-context.js';
-import type { LocalCheck } from './local-agent.js';
+import type { AgentRouteContext } from './local-agent.js';
 import { onService } from './local-rights.js';
 
 /** The health of a local service: the worst status of its own checks and those of the node. */
@@ -23,7 +23,7 @@ const statusCodes: Readonly<Record<AggregatedStatus, number>> = {
 };
 
 /** Routes that report the health of local services, by id and by name. */
-export function agentHealthRoutes(context: RouteContext): readonly Route[] {
+export function agentHealthRoutes(context: AgentRouteContext): readonly Route[] {
   return [
     {
       path: '/v1/agent/health/service/id/*',
@@ -40,7 +40,7 @@ export function agentHealthRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function healthOfId(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function healthOfId(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const id = request.requiredTail('Missing serviceID');
   const service = context.local.services.services().get(id);
   await request.demand(...(service === undefined ? [] : [onService(service.service, 'read')]));
@@ -56,7 +56,7 @@ async function healthOfId(context: RouteContext, request: ApiRequest): Promise<A
   return answer(request, { code: statusCodes[status], word: status, reason: status, view });
 }
 
-async function healthOfName(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function healthOfName(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const name = request.requiredTail('Missing service Name');
   await request.demand(onService(name, 'read'));
   const services = [...context.local.services.services().values()].filter(
@@ -77,7 +77,7 @@ async function healthOfName(context: RouteContext, request: ApiRequest): Promise
  * The checks of this machine by the id of their service, which is empty for those of the node. They
  * are grouped in one pass, since a machine may have thousands of checks.
  */
-function checksByService({ local }: RouteContext): ReadonlyMap<string, readonly LocalCheck[]> {
+function checksByService({ local }: AgentRouteContext): ReadonlyMap<string, readonly LocalCheck[]> {
   const groups = new Map<string, LocalCheck[]>();
   for (const check of local.services.checks().values()) {
     const group = groups.get(check.serviceId);
@@ -88,7 +88,7 @@ function checksByService({ local }: RouteContext): ReadonlyMap<string, readonly 
 }
 
 function serviceHealth(
-  { config }: RouteContext,
+  { config }: AgentRouteContext,
   service: ServiceDefinition,
   byService: ReadonlyMap<string, readonly LocalCheck[]>,
 ): { readonly status: AggregatedStatus; readonly view: object } {

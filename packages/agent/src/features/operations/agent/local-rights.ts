@@ -4,10 +4,14 @@ import { type ApiResponse, asMap, jsonList } from '../../../kit/http/api-respons
 import type { AclDemand } from '../../../request/access-rule.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { ListFilter } from '../../data/catalog/list-query.js';
+import type {
+  LocalCheck,
+  LocalServices,
+  ServiceRegistration,
+} from '../../data/catalog/local-services.js';
 import { connectNameOf } from '../../data/catalog/mesh.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 import type { RouteContext } from '../../route-context.js';
-import type { LocalCheck, LocalServices, ServiceRegistration } from './local-agent.js';
 
 type Access = 'read' | 'write';
 type Services = Pick<LocalServices, 'services' | 'checks'>;

@@ -3,17 +3,17 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { Route } from '../../../kit/http/route.js';
+import { waitForChange } from '../../../kit/http/wait-for-change.js';
 import { serviceSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
+import type { MaintenanceRequest, ServiceRegistration } from '../../data/catalog/local-services.js';
 import { serviceRegistrationBody } from '../../data/catalog/service-body.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
-import type { RouteContext } from '../../route-context.js';
-import type { MaintenanceRequest, ServiceRegistration } from './local-agent.js';
+import type { AgentRouteContext } from './local-agent.js';
 import { demandOwn, listOwn, onService, toRegister, unknownService } from './local-rights.js';
-import { waitForLocalChange } from './wait-for-local-change.js';
 
 /** The routes of this agent's services. */
-export function agentServiceRoutes(context: RouteContext): readonly Route[] {
+export function agentServiceRoutes(context: AgentRouteContext): readonly Route[] {
   const { config } = context;
   const { services } = context.local;
   return [
@@ -77,7 +77,7 @@ export function agentServiceRoutes(context: RouteContext): readonly Route[] {
 }
 
 async function demandService(
-  { local, config }: RouteContext,
+  { local, config }: AgentRouteContext,
   request: ApiRequest,
   id: string,
 ): Promise<void> {
@@ -88,7 +88,7 @@ async function demandService(
   });
 }
 
-async function listServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listServices(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { local, config } = context;
   return await listOwn(context, request, {
     things: local.services.services(),
@@ -102,7 +102,7 @@ async function listServices(context: RouteContext, request: ApiRequest): Promise
  * Answers with one service. If the request has the hash of an earlier answer, waits until the
  * service differs from it.
  */
-async function getService(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function getService(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const id = request.requiredTail('Missing service ID');
   const known = request.text('hash');
   const read = (): FoundService | undefined => {
@@ -113,7 +113,10 @@ async function getService(context: RouteContext, request: ApiRequest): Promise<A
   };
   if (known !== '') {
     await demandSight(request, read());
-    await waitForLocalChange(context, request, () => read()?.hash !== known);
+    await waitForChange(context, request, {
+      isSo: () => read()?.hash !== known,
+      onChange: (listener) => context.local.services.onChange(listener),
+    });
   }
   const found = read();
   await demandSight(request, found);
@@ -136,7 +139,10 @@ function contentHash(view: object): string {
   return createHash('sha256').update(JSON.stringify(view)).digest('hex').slice(0, 16);
 }
 
-async function registerService({ local }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function registerService(
+  { local }: AgentRouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse> {
   const body = await request.json(serviceRegistrationBody);
   const registration: ServiceRegistration = {
     service: body.service,

@@ -15,10 +15,10 @@ import { isAtLeast } from '../../../telemetry/log-buffer.js';
 import { metricsJson } from '../../../telemetry/metrics-json.js';
 import { PROMETHEUS_CONTENT_TYPE, prometheusText } from '../../../telemetry/prometheus-text.js';
 import { VERSION } from '../../../version.js';
-import type { RouteContext } from '../../route-context.js';
+import type { AgentRouteContext } from './local-agent.js';
 
 /** The agent's metrics, its log and version, and the machine it runs on. */
-export function agentTelemetryRoutes(context: RouteContext): readonly Route[] {
+export function agentTelemetryRoutes(context: AgentRouteContext): readonly Route[] {
   return [
     {
       path: '/v1/agent/metrics',
@@ -64,11 +64,11 @@ export function agentTelemetryRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function demandAgentRead({ config }: RouteContext, request: ApiRequest): Promise<void> {
+async function demandAgentRead({ config }: AgentRouteContext, request: ApiRequest): Promise<void> {
   await request.demand({ resource: 'agent', name: config.nodeName, access: 'read' });
 }
 
-async function getMetrics(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function getMetrics(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { local } = context;
   await demandAgentRead(context, request);
   if (!wantsPrometheus(request)) return json(metricsJson(local.control.metrics()));
@@ -115,7 +115,7 @@ const logLevels: ReadonlyMap<string, LogLevel> = new Map([
  * Streams the log, beginning with recent lines, until the client disconnects or loses the right to
  * read it.
  */
-async function monitor(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function monitor(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
   const { local } = context;
   await demandAgentRead(context, request);
   const given = request.text('loglevel');
@@ -153,7 +153,11 @@ const RIGHTS_INTERVAL_MS = 30_000;
  * this agent.
  * @returns a function that stops the checks.
  */
-function whileAllowed(context: RouteContext, request: ApiRequest, onEnd: () => void): () => void {
+function whileAllowed(
+  context: AgentRouteContext,
+  request: ApiRequest,
+  onEnd: () => void,
+): () => void {
   const { clock } = context;
   let cancel: () => void = () => undefined;
   let isOver = false;
@@ -176,7 +180,7 @@ function whileAllowed(context: RouteContext, request: ApiRequest, onEnd: () => v
   };
 }
 
-function hostView({ clock }: RouteContext): object {
+function hostView({ clock }: AgentRouteContext): object {
   const total = totalmem();
   const available = freemem();
   return {

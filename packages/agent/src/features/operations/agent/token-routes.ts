@@ -2,8 +2,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, text } from '../../../kit/http/api-response.js';
 import { record, text as textField } from '../../../kit/http/json-decode.js';
 import type { Route } from '../../../kit/http/route.js';
-import type { RouteContext } from '../../route-context.js';
-import type { AgentTokenName } from './local-agent.js';
+import type { AgentRouteContext, AgentTokenName } from './local-agent.js';
 
 /** The API's names of the agent's tokens, including older ones. Source: Consul. */
 const tokenNames: ReadonlyMap<string, AgentTokenName> = new Map([
@@ -23,7 +22,7 @@ const tokenNames: ReadonlyMap<string, AgentTokenName> = new Map([
 const tokenBody = record({ Token: textField });
 
 /** The route that sets the tokens of the agent itself. */
-export function agentTokenRoutes(context: RouteContext): readonly Route[] {
+export function agentTokenRoutes(context: AgentRouteContext): readonly Route[] {
   return [
     {
       path: '/v1/agent/token/*',
@@ -35,7 +34,7 @@ export function agentTokenRoutes(context: RouteContext): readonly Route[] {
 }
 
 async function setToken(
-  { local, config }: RouteContext,
+  { local, config }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<ApiResponse> {
   const { bearer } = await request.verdict();

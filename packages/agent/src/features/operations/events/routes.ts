@@ -4,11 +4,15 @@ import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { parseWait } from '../../../kit/http/read-options.js';
 import type { Route } from '../../../kit/http/route.js';
+import { waitForChange } from '../../../kit/http/wait-for-change.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { RouteContext } from '../../route-context.js';
-import { waitForChange } from '../agent/wait-for-local-change.js';
 import { eventFire } from './endpoints.js';
+import type { RecentEvents } from './recent-events.js';
 import { EVENT_VERSION, eventIndex, eventObjection, type UserEvent } from './user-event.js';
+
+/** The context of these routes. */
+export type EventContext = RouteContext<{ readonly events: RecentEvents }>;
 
 /**
  * The maximum size of an event's payload in an HTTP request. It is far above gossip's size limit,
@@ -23,7 +27,7 @@ const PAYLOAD_LIMIT = {
  * Routes that send events to this datacenter or another one, and list the events that this agent
  * received.
  */
-export function eventRoutes(context: RouteContext): readonly Route[] {
+export function eventRoutes(context: EventContext): readonly Route[] {
   return [
     {
       path: '/v1/event/fire/*',
@@ -39,7 +43,7 @@ export function eventRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function fire({ gateway, rng }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function fire({ gateway, rng }: EventContext, request: ApiRequest): Promise<ApiResponse> {
   const event: UserEvent = {
     id: randomUuid(rng),
     name: request.requiredTail('Missing name'),
@@ -60,7 +64,7 @@ async function fire({ gateway, rng }: RouteContext, request: ApiRequest): Promis
  * Lists events. A blocking query waits until the last event differs from the one that the caller
  * has seen.
  */
-async function list(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function list(context: EventContext, request: ApiRequest): Promise<ApiResponse> {
   const { events } = context.local;
   const name = request.text('name');
   const known = indexOf(request.text('index'));

@@ -1,6 +1,6 @@
+import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
 import { SERF_CHECK_ID } from '../../data/catalog/reserved-names.js';
-import type { Cause } from './causes.js';
 
 /** Matches the ids of the checks that put a node or a service into maintenance. */
 const MAINTENANCE = /^_(?:node|service)_maintenance/;

@@ -1,4 +1,4 @@
-import { type Cause, type CauseName, sortCauses } from './causes.js';
+import { type Cause, type CauseName, sortCauses } from '../../../request/causes.js';
 import { blameGateways, isOfGateway } from './explain-gateways.js';
 import type { DatacenterFindings, ServerFinding } from './findings.js';
 

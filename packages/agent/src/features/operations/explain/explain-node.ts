@@ -1,5 +1,5 @@
+import type { Cause } from '../../../request/causes.js';
 import type { HealthCheck } from '../../data/catalog/model.js';
-import type { Cause } from './causes.js';
 import { checkCauses } from './check-causes.js';
 import type { Verdict } from './explain-datacenter.js';
 import type { LinkFailure } from './findings.js';

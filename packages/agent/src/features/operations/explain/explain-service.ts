@@ -1,4 +1,5 @@
 import type { AclVerdict } from '../../../request/access-rule.js';
+import type { Cause } from '../../../request/causes.js';
 import { allOf } from '../../../store/sifted.js';
 import type { State } from '../../../store/state.js';
 import { ignoredWatches } from '../../../store/watch-set.js';
@@ -8,7 +9,6 @@ import { meshInstancesOf } from '../../data/catalog/mesh-instances.js';
 import type { FailoverTarget } from '../../data/catalog/model.js';
 import { type ServiceHealth, worstOf } from '../../data/catalog/service-health.js';
 import { instancesOfService, withChecks } from '../../data/catalog/services.js';
-import type { Cause } from './causes.js';
 import { checkCauses } from './check-causes.js';
 import type { Verdict } from './explain-datacenter.js';
 

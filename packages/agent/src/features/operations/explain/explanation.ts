@@ -1,4 +1,4 @@
-import { type Cause, causeTable, causeText, sortCauses } from './causes.js';
+import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
 import type { Verdict } from './explain-datacenter.js';
 import type { Explanation } from './messages.js';
 

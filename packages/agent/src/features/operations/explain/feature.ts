@@ -1,10 +1,11 @@
 import { defineFeature, type Feature } from '../../feature.js';
 import { explainName, explainRelay, statusCondition } from './endpoints.js';
+import type { ExplainContext } from './routes.js';
 import { explainRoutes } from './routes.js';
 import { explainServer } from './server/explain-server.js';
 
 /** Diagnoses why a datacenter, a service or a node does not work, and suggests a remedy. */
-export const explain: Feature = defineFeature({
+export const explain: Feature<ExplainContext> = defineFeature({
   endpoints: [explainName, explainRelay, statusCondition],
   routes: explainRoutes,
   server: explainServer,

@@ -2,13 +2,23 @@ import { answerWithin } from '../../../cluster/answer-within.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
 import type { Route } from '../../../kit/http/route.js';
+import type { AgentAuthorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';
+import type { LocalServices } from '../../data/catalog/local-services.js';
 import type { RouteContext } from '../../route-context.js';
 import { explainName } from './endpoints.js';
 import { explainDatacenter } from './explain-datacenter.js';
 import { explanationOf, explanationView } from './explanation.js';
 import type { Explanation } from './messages.js';
+import type { Prober } from './server/prober.js';
 import { subjectOf } from './subject.js';
+
+/** The context of these routes. */
+export type ExplainContext = RouteContext<{
+  readonly authorizer: AgentAuthorizer;
+  readonly prober: Pick<Prober, 'lookAt'>;
+  readonly services: LocalServices;
+}>;
 
 /**
  * The timeout for the servers' answer. It leaves the agent time to probe the servers itself if they
@@ -19,7 +29,7 @@ const SERVERS_TIMEOUT_MS = 7500;
 const PATIENCE_MS = 1000;
 
 /** The route that explains failures. */
-export function explainRoutes(context: RouteContext): readonly Route[] {
+export function explainRoutes(context: ExplainContext): readonly Route[] {
   return [
     {
       path: '/v1/internal/explain/*',
@@ -34,7 +44,7 @@ export function explainRoutes(context: RouteContext): readonly Route[] {
  * Requests an explanation from the servers of the datacenter that the request names. If they do not
  * answer, explains instead why that datacenter cannot be reached.
  */
-async function explain(context: RouteContext, request: ApiRequest): Promise<Explanation> {
+async function explain(context: ExplainContext, request: ApiRequest): Promise<Explanation> {
   const { config } = context;
   const { name, datacenter = request.datacenter } = subjectOf(request.tail, config);
   const isFar = datacenter !== '' && datacenter !== config.datacenter;
@@ -64,7 +74,7 @@ async function explain(context: RouteContext, request: ApiRequest): Promise<Expl
  * to explain why.
  */
 async function askOrLook(
-  { gateway, local, config, clock }: RouteContext,
+  { gateway, local, config, clock }: ExplainContext,
   { options }: ApiRequest,
   name: string,
 ): Promise<Explanation> {
@@ -112,7 +122,7 @@ function isRefusal(error: unknown): boolean {
  * `not-registered`.
  */
 function withOwnService(
-  { config, local }: RouteContext,
+  { config, local }: ExplainContext,
   name: string,
   explanation: Explanation,
 ): Explanation {

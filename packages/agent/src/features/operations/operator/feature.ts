@@ -10,12 +10,13 @@ import {
   statusPing,
   statusReady,
 } from './endpoints.js';
+import type { OperatorContext } from './raft-routes.js';
 import { operatorRaftRoutes } from './raft-routes.js';
 import { operatorServer } from './server/operator-server.js';
 import { statusRoutes } from './status-routes.js';
 
 /** The API by which operators see and change the Raft group. */
-export const operator: Feature = defineFeature({
+export const operator: Feature<OperatorContext> = defineFeature({
   endpoints: [
     operatorRaftConfiguration,
     operatorRaftRemovePeer,

@@ -14,11 +14,16 @@ import type { RaftServer } from './messages.js';
 import { withProgress } from './raft-progress.js';
 import type { Recovery, RecoveryPlan, RecoveryServer } from './recovery.js';
 
+/** The context of these routes. */
+export type OperatorContext = RouteContext<{
+  readonly control: { readonly recovery?: Recovery | undefined };
+}>;
+
 /** The version of Consul's Raft protocol that answers contain. */
 const RAFT_PROTOCOL_VERSION = '3';
 
 /** Routes by which operators see and change the Raft group. */
-export function operatorRaftRoutes(context: RouteContext): readonly Route[] {
+export function operatorRaftRoutes(context: OperatorContext): readonly Route[] {
   const { gateway } = context;
   const onTransfer = async (request: ApiRequest): Promise<ApiResponse> => {
     const peer = { id: request.text('id'), address: '' };
@@ -74,7 +79,7 @@ export function operatorRaftRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function removePeer({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function removePeer({ gateway }: OperatorContext, request: ApiRequest): Promise<ApiResponse> {
   const id = request.text('id');
   const address = request.text('address');
   if (id === '' && address === '') {
@@ -94,7 +99,7 @@ async function removePeer({ gateway }: RouteContext, request: ApiRequest): Promi
  * Returns the quorum recovery of the agent that received the request. Recovery is always local,
  * since a request cannot be forwarded without a leader.
  */
-function recoveryOf({ local, config }: RouteContext, request: ApiRequest): Recovery {
+function recoveryOf({ local, config }: OperatorContext, request: ApiRequest): Recovery {
   const datacenter = request.options.datacenter || config.datacenter;
   if (datacenter.toLowerCase() !== config.datacenter) {
     throw new HttpError(403, `Ask a server of "${datacenter}": this is decided there alone`);
@@ -104,7 +109,7 @@ function recoveryOf({ local, config }: RouteContext, request: ApiRequest): Recov
   return recovery;
 }
 
-async function recover(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function recover(context: OperatorContext, request: ApiRequest): Promise<ApiResponse> {
   await request.demand({ resource: 'operator', name: '', access: 'write' });
   const recovery = recoveryOf(context, request);
   const plan = recovery.plan();

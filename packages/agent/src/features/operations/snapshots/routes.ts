@@ -3,7 +3,7 @@ import { type ApiResponse, done } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { Route } from '../../../kit/http/route.js';
 import { hasTrailer } from '../../../store/snapshot-contents.js';
-import { decidedDatacenter } from '../../decided-datacenter.js';
+import { decidedDatacenter } from '../../global/federation/decided-datacenter.js';
 import type { RouteContext } from '../../route-context.js';
 import { ArchiveError, type Image, openImage, packImage } from './archive.js';
 import { snapshotCheck, snapshotRestore, snapshotSave } from './endpoints.js';

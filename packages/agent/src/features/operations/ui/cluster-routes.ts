@@ -2,7 +2,7 @@ import type { ApiRequest } from '../../../kit/http/api-request.js';
 import type { Route } from '../../../kit/http/route.js';
 import { federationStatus } from '../../global/federation/endpoints.js';
 import { reachList } from '../../links/reach/endpoints.js';
-import type { RouteContext } from '../../route-context.js';
+import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { uiChanges } from './endpoints.js';
@@ -20,10 +20,10 @@ import {
 } from './views.js';
 import { answerView } from './wait-views.js';
 
-type MakeView = (context: RouteContext, request: ApiRequest) => Promise<object>;
+type MakeView = (context: AgentRouteContext, request: ApiRequest) => Promise<object>;
 
 /** The routes that tell whether the cluster works. They need no leader. */
-export function clusterRoutes(context: RouteContext): readonly Route[] {
+export function clusterRoutes(context: AgentRouteContext): readonly Route[] {
   const answering = (make: MakeView): Route['methods'] => ({
     GET: (request) => answerView(context, request, () => make(context, request)),
   });
@@ -55,7 +55,7 @@ export function clusterRoutes(context: RouteContext): readonly Route[] {
 }
 
 async function serversAndOpinions(
-  { gateway, clock }: RouteContext,
+  { gateway, clock }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<object> {
   const options = partOptions(request, clock);
@@ -68,7 +68,7 @@ async function serversAndOpinions(
 }
 
 async function mapView(
-  { gateway, config, clock }: RouteContext,
+  { gateway, config, clock }: AgentRouteContext,
   request: ApiRequest,
 ): Promise<object> {
   const [reached, globalData] = await Promise.all([
@@ -82,7 +82,7 @@ async function mapView(
   };
 }
 
-async function changesView({ gateway }: RouteContext, request: ApiRequest): Promise<object> {
+async function changesView({ gateway }: AgentRouteContext, request: ApiRequest): Promise<object> {
   const [service, node] = [request.text('of-service'), request.text('of-node')];
   const all = await gateway.serve(uiChanges, {}, request.options);
   const changes = node === '' ? all : historyOfNode(all, node);

@@ -1,10 +1,14 @@
-import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import {
+  type NameRequest,
+  type NoRequest,
+  nameRequestCodec,
+  noRequestCodec,
+} from '../../../kit/plain-codecs.js';
 import { type AclDemand, listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint, ServerEndpoint } from '../../../request/endpoint.js';
 import { toByteString } from '../../../store/byte-string.js';
 import { listCodec } from '../../../store/message.js';
 import type { Sifted } from '../../../store/sifted.js';
-import { type NameRequest, nameRequestCodec } from '../../data/catalog/messages.js';
 import { visibleReason } from '../../governance/rollouts/visible-reason.js';
 import { kindNamed } from '../../mesh/config-entries/kinds.js';
 import { showCauses, singleCauses } from './causes.js';

@@ -1,4 +1,5 @@
 import { defineFeature, type Feature } from '../../feature.js';
+import type { AgentRouteContext } from '../agent/local-agent.js';
 import { clusterRoutes } from './cluster-routes.js';
 import { uiCauses, uiChanges, uiInstances, uiServices } from './endpoints.js';
 import { uiKeys } from './key-search.js';
@@ -9,7 +10,7 @@ import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
 
 /** The web interface: its pages, and the compact API responses that they use. */
-export const ui: Feature = defineFeature({
+export const ui: Feature<AgentRouteContext> = defineFeature({
   endpoints: [
     uiServices,
     uiInstances,

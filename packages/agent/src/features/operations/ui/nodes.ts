@@ -1,4 +1,9 @@
-import { type NoRequest, noRequestCodec } from '../../../kit/plain-codecs.js';
+import {
+  type NameRequest,
+  type NoRequest,
+  nameRequestCodec,
+  noRequestCodec,
+} from '../../../kit/plain-codecs.js';
 import { listOf } from '../../../request/access-rule.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import { tableKey } from '../../../store/byte-string.js';
@@ -8,7 +13,6 @@ import { type Sifted, sift } from '../../../store/sifted.js';
 import { type State, tablesIndex, treeOf } from '../../../store/state.js';
 import type { WatchSet } from '../../../store/watch-set.js';
 import { ownChecks } from '../../data/catalog/checks.js';
-import { type NameRequest, nameRequestCodec } from '../../data/catalog/messages.js';
 import { checkTable, nodeTable, serviceTable } from '../../data/catalog/table.js';
 import { type ShortInstance, shortInstanceCodec } from './messages.js';
 import { decidingCheck, instanceShortener, outputOf } from './short-instances.js';

@@ -4,7 +4,7 @@ import { rolloutList } from '../../governance/rollouts/endpoints.js';
 import { isActive, type Rollout } from '../../governance/rollouts/model.js';
 import { rolloutView } from '../../governance/rollouts/views.js';
 import { reachList } from '../../links/reach/endpoints.js';
-import type { RouteContext } from '../../route-context.js';
+import type { AgentRouteContext } from '../agent/local-agent.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import { statusLeader } from '../operator/endpoints.js';
 import { uiCauses, uiChanges, uiServices } from './endpoints.js';
@@ -31,7 +31,7 @@ const HALT_SHOWN_MS = 3_600_000;
  * Collects everything that the web interface's start page shows. Each part comes from its own
  * request, and may be missing.
  */
-export async function nowView(context: RouteContext, request: ApiRequest): Promise<object> {
+export async function nowView(context: AgentRouteContext, request: ApiRequest): Promise<object> {
   const { gateway, config, local, clock } = context;
   const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
@@ -90,7 +90,7 @@ function isNews(rollout: Rollout, nowMs: number): boolean {
   );
 }
 
-async function membersView({ local }: RouteContext, request: ApiRequest): Promise<object> {
+async function membersView({ local }: AgentRouteContext, request: ApiRequest): Promise<object> {
   const members = local.control.members({ isWan: false }) ?? [];
   const visible = await request.visible(members, ({ name }) => ({
     resource: 'node',

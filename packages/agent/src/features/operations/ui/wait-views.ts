@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { parseWait } from '../../../kit/http/read-options.js';
-import type { RouteContext } from '../../route-context.js';
+import type { AgentRouteContext } from '../agent/local-agent.js';
 
 /**
  * The polling interval of a blocking request. Servers and pools do not announce their changes, so
@@ -27,7 +27,7 @@ const VOLATILE: ReadonlySet<string> = new Set([
  * the view changes or the wait time is over.
  */
 export async function answerView(
-  context: RouteContext,
+  context: AgentRouteContext,
   request: ApiRequest,
   make: () => Promise<object>,
 ): Promise<ApiResponse> {
@@ -49,7 +49,7 @@ function hashOf(view: object): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-function pause({ clock }: RouteContext, signal: AbortSignal): Promise<void> {
+function pause({ clock }: AgentRouteContext, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const finish = (): void => {
       cancel();

@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import { emptyState, treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { anonymousToken, emptyToken, managementPolicy } from '../built-in.js';
 import type { AclToken } from '../model.js';
 import { tokenTable } from '../table.js';
@@ -42,7 +42,7 @@ function tokens(): readonly AclToken[] {
 
 beforeEach(() => {
   clock = new VirtualClock();
-  holder = new StateHolder(applyCommand);
+  holder = new StateHolder(stateSchema);
   index = 0;
 });
 
@@ -63,7 +63,7 @@ test('a leader creates the built-in tokens and policies once, and again after a 
   clock.advanceBy(60_000);
   await settled();
   expect(index).toBe(1);
-  holder.abandon(emptyState(), 7);
+  holder.abandon(emptyState(stateSchema), 7);
   await settled();
   expect(tokens()).toHaveLength(2);
   keeper.stop();

@@ -1,15 +1,12 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
-import {
-  federationServer,
-  globalLogOf,
-} from '../../../global/federation/server/federation-server.js';
-import { aclBootstrap, aclReplication } from '../endpoints.js';
+import { globalLogOf } from '../../../global/federation/server/federation-server.js';
+import { aclBootstrap } from '../endpoints.js';
 import { bootstrap } from './acl-bootstrap.js';
 import { AclKeeper } from './acl-keeper.js';
 
 /** Bootstraps access control, creates built-in policies and tokens, and deletes expired tokens. */
 export function aclServer(server: ServerParts): ServerHalf {
-  const { context, use } = server;
+  const { context } = server;
   const { config, disk, logger } = context;
   const log = globalLogOf(server);
   const keeper = new AclKeeper({ ...context, ...log });
@@ -23,7 +20,6 @@ export function aclServer(server: ServerParts): ServerHalf {
           token,
         );
       }),
-      bind(aclReplication, () => use(federationServer).federation.aclReplication()),
     ],
     begin: () => keeper.begin(),
     end: () => keeper.end(),

@@ -11,7 +11,7 @@ import type { CommandResult } from '../../../../store/command-result.js';
 import { allOf } from '../../../../store/sifted.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { TombstoneReaper } from '../../kv/server/kv-server.js';
 import { dumpNodes } from '../nodes.js';
 import { CatalogKeeper } from './catalog-keeper.js';
@@ -31,7 +31,7 @@ function server(
  * state.
  */
 class FakeConsensus {
-  readonly holder = new StateHolder(applyCommand);
+  readonly holder = new StateHolder(stateSchema);
   readonly changes: MembershipChange[] = [];
   readonly removed: string[] = [];
   isRefusingChanges = false;

@@ -4,7 +4,7 @@ import { WAN_AREA_ID } from '../../../../cluster/gossip/pools.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import type { Coordinate } from '../coordinate.js';
+import type { Coordinate } from '../../catalog/coordinates.js';
 import { coordinateDatacenters, type DatacenterMap } from '../endpoints.js';
 
 /**

@@ -5,13 +5,12 @@ import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/ser
 import { RequestError } from '../../../../request/request-error.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
-import { stateReader } from '../../../global/federation/global-items.js';
 import { NAMED_MAX } from '../../../global/federation/reduce.js';
+import { rolloutHook } from '../../../global/federation/requests/rollout-hook.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { refusalText } from '../../../global/federation/server/refusal-texts.js';
 import { roleOf } from '../../../global/federation/table.js';
-import { allPrefixes, prefixesOf } from '../../../governance/rollouts/prefixes.js';
 import { GLOBAL_PREFIX } from '../global-keys.js';
 import { kvDeleteUnlocked, type UnlockedKeysCall } from '../unlocked-endpoint.js';
 import {
@@ -84,13 +83,13 @@ async function deleteAsPrimary(
     throw new RequestError('DENIED', text);
   }
   const { federation } = use(federationServer);
-  const prefixes = allPrefixes(stateReader(holder.state));
+  const rollouts = holder.state.hooks.only(rolloutHook);
   const operations = keys.flatMap(({ key, run, index }): readonly WriteOperation[] => {
     const head = key.startsWith(GLOBAL_PREFIX) ? federation.store.head(key) : undefined;
     // After a promotion, the key can have an earlier version than the last one under its lock.
     const isUnchanged = head?.version.run === run && head.version.index <= index;
     // Keys that have come below a rollout prefix since change only by rollouts.
-    const isInWaves = prefixesOf(prefixes, { key }).some((prefix) => prefix !== undefined);
+    const isInWaves = rollouts?.isRolloutOnly(holder.state, key) === true;
     const isDeleted = isUnchanged && !head.isDeleted && !isInWaves;
     return isDeleted ? [{ type: 'delete', key, expected: head.version }] : [];
   });

@@ -5,7 +5,7 @@ import { encodeCommand } from '../../../../../test/support/commands.js';
 import { queryWith } from '../../../../../test/support/definitions.js';
 import type { ReadOptions, RequestGateway } from '../../../../request/gateway.js';
 import { emptyState } from '../../../../store/state.js';
-import { applyCommand } from '../../../state-machine.js';
+import { applyCommand, stateSchema } from '../../../state-machine.js';
 import { GradualReturn } from '../../summary/gradual-return.js';
 import { QueryRunner } from './query-runner.js';
 
@@ -18,7 +18,7 @@ const query = queryWith({
 });
 
 const entry = encodeCommand({ type: 'query-set', query, isNew: true, isCalledLocal: false });
-const { state } = applyCommand(emptyState(), entry, 1);
+const { state } = applyCommand(emptyState(stateSchema), entry, 1);
 const logger: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 const freshness = { index: 1, lastContactMs: 0, isLeaderKnown: true, consistency: 'leader' };
 const datacenters = (): Promise<unknown> => Promise.resolve(['dc1', 'dc2', 'dc3', 'dc4']);

@@ -1,5 +1,5 @@
 import { type Deadline, DeadlineQueue } from '@konsul/runtime/core';
-import type { LockDelay } from '../../kv/table.js';
+import type { LockDelay } from '../lock-delays.js';
 
 /** Time until another attempt to end a delay. */
 const RETRY_MS = 1000;

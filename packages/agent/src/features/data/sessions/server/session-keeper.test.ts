@@ -5,15 +5,16 @@ import { type Command, encodeCommand } from '../../../../../test/support/command
 import type { CommandResult } from '../../../../store/command-result.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
-import { kvTable, lockDelayTable } from '../../kv/table.js';
+import { stateSchema } from '../../../state-machine.js';
+import { kvTable } from '../../kv/table.js';
+import { lockDelayTable } from '../lock-delays.js';
 import { SessionKeeper } from './session-keeper.js';
 
 let clock: VirtualClock;
 
 /** A server that applies all committed entries, and commits its own proposals at once. */
 class FakeServer {
-  readonly holder = new StateHolder(applyCommand);
+  readonly holder = new StateHolder(stateSchema);
   readonly keeper: SessionKeeper;
   isCutOff = false;
 

@@ -6,13 +6,17 @@ import { isMalformed } from '../../../../store/codec.js';
 import { passedOver } from '../../../../store/sifted.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import type {
+  CoveredDatacenter,
+  GlobalLookup,
+  GlobalPiece,
+} from '../../catalog/lookup-messages.js';
 import type { FailoverTarget } from '../../catalog/model.js';
 import { type ServiceHealth, worstOf } from '../../catalog/service-health.js';
 import { hasTags, instancesOfService, withChecks } from '../../catalog/services.js';
 import { serviceIndexOf } from '../../catalog/table.js';
 import type { GradualReturn } from '../gradual-return.js';
 import type { HeardSummary } from '../known-summaries.js';
-import type { CoveredDatacenter, GlobalLookup, GlobalPiece } from '../lookup-messages.js';
 import { serviceSummaryCodec } from '../service-summary.js';
 import { healthOfTold } from '../told-instance.js';
 import type { SummaryKeeper } from './summary-keeper.js';

@@ -8,11 +8,11 @@ import type { ServerHalf, ServerParts } from '../../../../cluster/server-half.js
 import type { RequestGateway, RequestOptions } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { catalogDatacenters } from '../../catalog/endpoints.js';
+import { summaryInstances, summaryServices } from '../../catalog/lookup-endpoints.js';
+import type { GlobalLookup, GlobalPiece } from '../../catalog/lookup-messages.js';
 import type { ServiceDefinition } from '../../catalog/model.js';
-import { summaryInstances, summaryServices } from '../endpoints.js';
-import type { GlobalLookup, GlobalPiece } from '../lookup-messages.js';
 import { summaryServer } from './summary-server.js';
 
 const NAMES = ['dc1', 'dc2', 'dc3'];
@@ -59,7 +59,7 @@ function answerOf({ half }: Site, name: string): (request: unknown, asker: objec
 }
 
 function createSite(datacenter: string): Site {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   const gateway = {
     async serve(
       { name }: { readonly name: string },

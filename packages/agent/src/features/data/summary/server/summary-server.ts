@@ -1,7 +1,8 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isByMember } from '../../../global/federation/server/member-proof.js';
-import { statusSummary, summaryInstances, summaryPlaces, summaryServices } from '../endpoints.js';
+import { summaryInstances, summaryServices } from '../../catalog/lookup-endpoints.js';
+import { statusSummary, summaryPlaces } from '../endpoints.js';
 import { GradualReturn } from '../gradual-return.js';
 import { START, type SummaryPage, type SummaryRequest } from '../messages.js';
 import { InstanceFinder } from './instance-finder.js';

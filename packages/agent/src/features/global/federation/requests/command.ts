@@ -1,12 +1,11 @@
 import { levelOf, refuseWrite, type WriteOperation } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../../../request/global-kind.js';
 import { type Command, defineCommand } from '../../../../store/command.js';
-import { demand } from '../../../../store/message.js';
 import type { StateTransaction } from '../../../../store/state-transaction.js';
-import { HEAD_KEY, headCodec } from '../../../governance/global-history/table.js';
-import { globalKinds } from '../kinds.js';
+import { globalKindsOf } from '../kinds.js';
 import type { GlobalWriteResult } from '../messages.js';
 import { reduceFederation } from '../reduce.js';
-import { REQUEST_FORMAT } from '../replace-items.js';
+import { kindOf, REQUEST_FORMAT } from '../replace-items.js';
 import { currentRole } from '../table.js';
 import { decide, refused } from './decide.js';
 import { NO_VERSION } from './indexes.js';
@@ -38,9 +37,10 @@ function execute(transaction: StateTransaction, logged: LoggedRequest): GlobalWr
   let decision = decide(transaction.base, logged, transaction.index);
   if (decision.operations.length > 0) {
     if (logged.isFailing === true) return { refusal: OVERTAKEN, ...NO_VERSION };
-    const added = logged.added.map((one) => withRolloutId(one, decision.rolloutId));
+    const kinds = globalKindsOf(transaction);
+    const added = logged.added.map((one) => withRolloutId(kinds, one, decision.rolloutId));
     const operations = [...decision.operations, ...added];
-    const written = reduceFederation(transaction, globalKinds, {
+    const written = reduceFederation(transaction, kinds, {
       datacenter,
       command: { action: { type: 'write', claim, id, operations }, random: id, pool: [] },
       format: formatOf(logged),
@@ -57,11 +57,12 @@ function execute(transaction: StateTransaction, logged: LoggedRequest): GlobalWr
   return result;
 }
 
-/** Completes the history's stamp: the leader could not know that the request becomes a rollout. */
-function withRolloutId(operation: WriteOperation, rolloutId: string | undefined): WriteOperation {
-  if (rolloutId === undefined || operation.type !== 'set' || operation.key !== HEAD_KEY) {
-    return operation;
-  }
-  const head = demand(headCodec.decode(operation.value));
-  return { ...operation, value: headCodec.encode({ ...head, rolloutId }) };
+function withRolloutId(
+  kinds: readonly GlobalKind[],
+  operation: WriteOperation,
+  rolloutId: string | undefined,
+): WriteOperation {
+  if (rolloutId === undefined || operation.type !== 'set') return operation;
+  const value = kindOf(kinds, operation.key)?.withRolloutId?.(operation.value, rolloutId);
+  return value === undefined ? operation : { ...operation, value };
 }

@@ -2,14 +2,12 @@ import { nextVersion, type Version, type WriteOperation } from '@konsul/replicat
 import type { GlobalRule } from '../../../../request/global-rule.js';
 import { isFailure } from '../../../../store/apply-entry.js';
 import type { State } from '../../../../store/state.js';
-import { claimConflict } from '../../../governance/rollouts/claims.js';
-import { withDenial } from '../../../governance/rollouts/denials.js';
-import { convertWrite, rolloutIdOf } from '../../../governance/rollouts/plain-writes.js';
 import { roleOf } from '../table.js';
 import { indexesOf, NO_VERSION, versionAt } from './indexes.js';
 import type { LoggedRequest, Outcome } from './messages.js';
-import { basisOf, type Plan, type PlanBasis, planOf, targetsOf } from './plan.js';
+import { basisOf, type Plan, type PlanBasis, planOf } from './plan.js';
 import { readRequest } from './registry.js';
+import { rolloutHook } from './rollout-hook.js';
 
 const NO_OUTCOME: Outcome = {
   response: new Uint8Array(0),
@@ -39,17 +37,18 @@ export function refused(refusal: string): Decision {
 /** Decides a request on a state of the primary, as the log entry with this index. */
 export function decide(shown: State, logged: LoggedRequest, index: number): Decision {
   const { sent, nowMs } = logged;
-  const read = readRequest(sent);
+  const read = readRequest(shown, sent);
   if (read === undefined) return refused(`the primary cannot read the request ${sent.endpoint}`);
   const { global: rule, response: responseCodec } = read.endpoint;
   const basis = basisOf(rule, read.request, shown);
-  const { state, subjects } = basis;
+  const { state } = basis;
   // The caller's datacenter cannot know that an id which it lacks names local data of the primary.
   if (rule.isGlobal?.(read.request, state) === false) {
     return refused('the request names no global data of the primary; it may have been deleted');
   }
   const deny = rule.denialOf?.(read.request);
-  const claim = deny === undefined ? claimConflict(state, targetsOf(subjects)) : undefined;
+  const rollouts = state.hooks.only(rolloutHook);
+  const claim = deny === undefined ? rollouts?.conflict(basis) : undefined;
   if (claim !== undefined) return refused(claim);
 
   const request = withOwnIndexes(rule, read.request, { state, versions: sent.versions });
@@ -72,15 +71,10 @@ export function decide(shown: State, logged: LoggedRequest, index: number): Deci
   const outcome = { ...NO_OUTCOME, response: responseCodec.encode(response), versions };
 
   if (deny !== undefined && after !== undefined) {
-    const records = withDenial(plan, deny, version);
+    const records = rollouts?.carryDenial(plan, deny, version) ?? [];
     return { outcome, operations: [...operations, ...records], plan, isDenial: true };
   }
-  const conversion = convertWrite(state, operations, () => ({
-    id: rolloutIdOf(sent.id),
-    description: '',
-    startedBy: logged.accessorId,
-    startedAtMs: nowMs,
-  }));
+  const conversion = rollouts?.convert(state, operations, logged);
   if (typeof conversion === 'string') return refused(conversion);
   return { outcome, operations, plan, ...conversion };
 }

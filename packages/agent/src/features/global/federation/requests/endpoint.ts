@@ -22,7 +22,7 @@ export const federationExecute: ServerEndpoint<FederationWriteCall, GlobalWriteR
       // answer "ACL support disabled".
       if (may.bearer === undefined) return undefined;
       const sent = globalRequestCodec.decode(command);
-      const read = isMalformed(sent) ? undefined : readRequest(sent);
+      const read = isMalformed(sent) ? undefined : readRequest(state, sent);
       // The handler refuses what cannot be read.
       if (read === undefined) return undefined;
       const { rule } = read.endpoint;

@@ -1,9 +1,9 @@
 import type { WriteOperation } from '@konsul/replicator/core';
+import type { GlobalKind } from '../../../../request/global-kind.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { count, flag, messageCodec } from '../../../../store/message.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { defineTable, type Table } from '../../../../store/table.js';
-import type { GlobalKind } from '../global-kind.js';
 import { recordKind } from '../record-kind.js';
 import { REQUEST_FORMAT } from '../replace-items.js';
 import { unreadTable } from '../table.js';
@@ -35,6 +35,7 @@ export const markTable: Table<Mark & Indexed> = defineTable({
 export const executionMark: GlobalKind<Mark & Indexed> = {
   ...recordKind<Mark, never>({
     number: 72,
+    place: 12,
     format: REQUEST_FORMAT,
     prefix: MARK_KEY,
     table: markTable,

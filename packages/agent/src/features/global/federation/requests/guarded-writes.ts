@@ -1,8 +1,8 @@
 import type { WriteOperation } from '@konsul/replicator/core';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { State } from '../../../../store/state.js';
-import { GlobalItems, stateReader } from '../global-items.js';
-import { globalKinds } from '../kinds.js';
+import type { GlobalItems } from '../global-items.js';
+import { globalItemsOf } from '../global-items.js';
 import { NAMED_MAX } from '../reduce.js';
 import { type Plan, type PlanBasis, targetsOf, writesBetween } from './plan.js';
 
@@ -15,7 +15,7 @@ export function guardedWrites(
   plan: Plan & PlanBasis & { readonly after: State },
 ): readonly WriteOperation[] {
   const { state, after, subjects, operations } = plan;
-  const items = new GlobalItems(globalKinds, stateReader(state));
+  const items = globalItemsOf(state);
   const checked = new Set<ByteString>();
   const overwritten = new Set<ByteString>();
   const checkedTrees: ByteString[] = [];

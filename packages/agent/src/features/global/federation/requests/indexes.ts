@@ -2,8 +2,8 @@ import { isSameVersion, type Version } from '@konsul/replicator/core';
 import type { ByteString } from '../../../../store/byte-string.js';
 import type { Indexed } from '../../../../store/indexed.js';
 import { type State, treeOf } from '../../../../store/state.js';
-import { GlobalItems, stateReader } from '../global-items.js';
-import { globalKinds } from '../kinds.js';
+import { globalItemsOf } from '../global-items.js';
+import { globalKindsOf } from '../kinds.js';
 import { kindOf } from '../replace-items.js';
 import { stagedTable } from '../table.js';
 
@@ -17,9 +17,9 @@ export const NO_VERSION: Version = { run: '', index: 0 };
 export const OUTDATED: Indexed = { createIndex: 1, modifyIndex: 1 };
 
 function find(state: State, key: ByteString): { row: Indexed; version: Version } | undefined {
-  const kind = kindOf(globalKinds, key);
+  const kind = kindOf(globalKindsOf(state), key);
   const row = (kind && treeOf(state, kind.table).get(key)) as Indexed | undefined;
-  const head = new GlobalItems(globalKinds, stateReader(state)).head(key);
+  const head = globalItemsOf(state).head(key);
   return row === undefined || head?.isDeleted !== false
     ? undefined
     : { row, version: head.version };

@@ -5,10 +5,9 @@ import type { ByteString } from '../../../../store/byte-string.js';
 import type { CommandFailure } from '../../../../store/command-failure.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';
-import { GLOBAL_PREFIX } from '../../../data/kv/global-keys.js';
 import { changedItems } from '../changed-items.js';
-import { GlobalItems, stateReader } from '../global-items.js';
-import { globalKinds } from '../kinds.js';
+import { globalItemsOf } from '../global-items.js';
+import { globalKindsOf } from '../kinds.js';
 import { kindOf } from '../replace-items.js';
 import { withoutStaged } from '../staged-items.js';
 import { federationRoleTable } from '../table.js';
@@ -40,9 +39,10 @@ export function basisOf<Request>(
 ): PlanBasis {
   const subjects = rule.subjects(request, shown);
   const places = subjects.map((one) => ('key' in one ? one.key : one.prefix));
-  // Requests about keys read nothing but their subjects, so they need not pay for other rollouts.
-  const isAboutKeys = places.length > 0 && places.every((one) => one.startsWith(GLOBAL_PREFIX));
-  const state = withoutStaged(shown, globalKinds, isAboutKeys ? places : ['']);
+  const kinds = globalKindsOf(shown);
+  // A request that reads nothing but its subjects need not pay for other rollouts.
+  const isNarrow = places.length > 0 && places.every((one) => kindOf(kinds, one)?.isSelfContained);
+  const state = withoutStaged(shown, kinds, isNarrow ? places : ['']);
   return { state, subjects: state === shown ? subjects : rule.subjects(request, state) };
 }
 
@@ -64,7 +64,10 @@ export function planOf<Request, Response>(
   const { state: after, touched } = transaction.commit();
   // A deleted tree stays one operation, so that its cost does not depend on its size.
   const trees = targetsOf(subjects).filter((one) => 'prefix' in one && hasRows(state, one.prefix));
-  const operations = [...trees, ...writesBetween(state, after, changedItems(touched))];
+  const operations = [
+    ...trees,
+    ...writesBetween(state, after, changedItems(globalKindsOf(state), touched)),
+  ];
   return { response, after, operations };
 }
 
@@ -77,7 +80,7 @@ export function targetsOf(subjects: readonly Subject[]): readonly WriteOperation
 }
 
 function hasRows(state: State, prefix: ByteString): boolean {
-  const kind = kindOf(globalKinds, prefix);
+  const kind = kindOf(globalKindsOf(state), prefix);
   return kind !== undefined && treeOf(state, kind.table).count(prefix) > 0;
 }
 
@@ -87,9 +90,9 @@ export function writesBetween(
   after: State,
   keys: readonly ByteString[],
 ): readonly WriteOperation[] {
-  const items = new GlobalItems(globalKinds, stateReader(before));
+  const items = globalItemsOf(before);
   return keys.flatMap((key): readonly WriteOperation[] => {
-    const kind = kindOf(globalKinds, key);
+    const kind = kindOf(items.kinds, key);
     if (kind === undefined) return [];
     const head = items.head(key);
     const expected = head?.isDeleted === false ? head.version : 'absent';

@@ -8,15 +8,13 @@ import { policyCreate } from '../../../access/acl/write-endpoints.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
 import { globalValue } from '../../../data/kv/global-keys.js';
 import { kvTable } from '../../../data/kv/table.js';
-import { allEndpoints } from '../../../registry.js';
-import { globalKinds } from '../kinds.js';
+import { globalEndpoints, globalKinds } from '../../../registry.js';
 import { stageItem } from '../staged-items.js';
 import { roleOf, stagedTable } from '../table.js';
 import { requestCommand } from './command.js';
 import { federationExecute } from './endpoint.js';
 import { globalRequestCodec } from './messages.js';
 import { basisOf } from './plan.js';
-import { globalEndpoints } from './registry.js';
 import {
   ANSWER_BYTES_MAX,
   ANSWERS_BYTES_MAX,
@@ -35,10 +33,43 @@ beforeEach(() => {
   log.act({ type: 'found', secret: 'f' });
 });
 
-test('the primary knows every endpoint that has a global rule', () => {
-  const declared = [...allEndpoints.values()].filter((one) => 'global' in one);
-  expect(declared.length).toBeGreaterThan(15);
-  for (const endpoint of declared) expect(globalEndpoints.get(endpoint.name)).toBe(endpoint);
+test('the kinds of global data keep the order on which the results of log entries depend', () => {
+  expect(globalKinds.map(({ number }) => number)).toEqual([0, 6, 1, 5, 2, 4, 3, 70, 71, 7, 8, 72]);
+});
+
+test('the primary knows every request that a log can name', () => {
+  expect([...globalEndpoints.keys()].sort()).toMatchInlineSnapshot(`
+    [
+      "ACL.Logout",
+      "ACL.PolicyCreate",
+      "ACL.PolicyDelete",
+      "ACL.PolicyImport",
+      "ACL.PolicyUpdate",
+      "ACL.RoleCreate",
+      "ACL.RoleDelete",
+      "ACL.RoleImport",
+      "ACL.RoleUpdate",
+      "ACL.TokenCreate",
+      "ACL.TokenDelete",
+      "ACL.TokenImport",
+      "ACL.TokenUpdate",
+      "ConfigEntry.Apply",
+      "ConfigEntry.Delete",
+      "GlobalHistory.Undo",
+      "Intention.Apply",
+      "Intention.Edit",
+      "KVS.Apply",
+      "PreparedQuery.Apply",
+      "Txn.Apply",
+      "acl-bootstrap",
+      "acl-built-ins",
+      "acl-login",
+      "acl-token-reap",
+      "authority-activate",
+      "authority-forget",
+      "config-set",
+    ]
+  `);
 });
 
 test('a request that changes nothing makes no version', () => {

@@ -4,12 +4,10 @@ import type { Committed, GlobalCaller, GlobalRule } from '../../../../request/gl
 import { RequestError } from '../../../../request/request-error.js';
 import { type CommandFailure, commandFailure } from '../../../../store/command-failure.js';
 import type { State } from '../../../../store/state.js';
-import { claimText, firstClaim } from '../../../governance/rollouts/claims.js';
-import { abortFor, withDenial } from '../../../governance/rollouts/denials.js';
-import { steerDemands } from '../../../governance/rollouts/rights.js';
 import { guardedWrites } from '../requests/guarded-writes.js';
 import { indexesOf, NO_VERSION, OUTDATED, versionAt } from '../requests/indexes.js';
-import { basisOf, DRY_RUN_INDEX, planOf, targetsOf } from '../requests/plan.js';
+import { basisOf, DRY_RUN_INDEX, planOf } from '../requests/plan.js';
+import { rolloutHook } from '../requests/rollout-hook.js';
 import type { Delivery } from './global-writer.js';
 
 /** A request that other writers keep overtaking is planned at most this often. */
@@ -102,23 +100,18 @@ export class CopyPlanner {
     const before = this.#holder.state;
     const nowMs = Math.round(this.#clock.wallMs());
     const basis = basisOf(rule, request, before);
-    const claim = firstClaim(basis.state, targetsOf(basis.subjects));
+    const rollouts = before.hooks.only(rolloutHook);
     const deny = rule.denialOf?.(request);
-    if (claim !== undefined && deny === undefined)
-      throw new RequestError('INVALID', claimText(claim));
+    const conflict = deny === undefined ? rollouts?.conflict(basis) : undefined;
+    if (conflict !== undefined) throw new RequestError('INVALID', conflict);
     const plan = { ...basis, ...planOf(rule, request, { ...basis, nowMs }) };
     const { response, after } = plan;
     if (after === undefined) return { answer: response, isHeld: true };
-    if (
-      claim !== undefined &&
-      deny !== undefined &&
-      withDenial(plan, deny, NO_VERSION).length > 0
-    ) {
-      // Such a primary writes no item of an active rollout, so the rollout must give way.
-      if (may === undefined || !steerDemands(claim.rollout, may).every(may)) {
-        throw new RequestError('INVALID', claimText(claim));
-      }
-      await write([abortFor(before, claim, nowMs)]);
+    // Such a primary writes no item of an active rollout, so the rollout must give way to a denial.
+    const abort = deny && rollouts?.abortForDenial(plan, deny, { shown: before, may, nowMs });
+    if (typeof abort === 'string') throw new RequestError('INVALID', abort);
+    if (abort !== undefined) {
+      await write([abort]);
       return undefined;
     }
     const { isDone, isHeld, rolloutId, version } = await write(guardedWrites({ ...plan, after }));

@@ -2,7 +2,7 @@ import type { ReplicatorStatus } from '@konsul/replicator';
 import { expect, test } from 'vitest';
 import { type Command, encodeCommand } from '../../../../../test/support/commands.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { leaderlessReport, reportOf } from './federation-report.js';
 
 const found: Command = {
@@ -22,7 +22,7 @@ const status: ReplicatorStatus = {
 };
 
 test('a secondary is up to date only after its primary has answered', () => {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   holder.apply(encodeCommand(found), 1);
   const [dc1, dc2] = ['dc1', 'dc2'].map((datacenter) => ({
     datacenter,
@@ -36,7 +36,7 @@ test('a secondary is up to date only after its primary has answered', () => {
 });
 
 test('a member that lost its data and may not return by itself names the command that readmits it', () => {
-  const { state } = new StateHolder(applyCommand);
+  const { state } = new StateHolder(stateSchema);
   const listed = { ...status, listedBy: 'dc2' };
   const errorOf = (isJoinExplicit: boolean): string =>
     reportOf({ datacenter: 'dc1', isJoinExplicit, hindrance: undefined }, state, listed).lastError;
@@ -45,7 +45,7 @@ test('a member that lost its data and may not return by itself names the command
 });
 
 test('without a leader, a server reports the state of its data and its age', () => {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   holder.apply(encodeCommand(found), 1);
   const reporter = { datacenter: 'dc1', isJoinExplicit: false, hindrance: undefined };
   expect(leaderlessReport(reporter, holder.state, 90_000)).toMatchObject({

@@ -12,7 +12,7 @@ import {
 import type { Rng } from '@konsul/runtime';
 import { RequestError } from '../../../../request/request-error.js';
 import { type State, treeOf } from '../../../../store/state.js';
-import { globalKinds } from '../kinds.js';
+import { globalKindsOf } from '../kinds.js';
 import { type FederationReport, type FederationWish, LEADERLESS } from '../messages.js';
 import { roleOf, setAsideTable, unreadTable } from '../table.js';
 import { wayBack } from './federation-rule.js';
@@ -113,7 +113,7 @@ export function primaryOfTokens(state: State, configured: string | undefined): s
 
 /** The number of global items that would be set aside if this datacenter joined a federation. */
 export function ownItemCount(state: State): number {
-  return globalKinds.reduce((count, { table, prefix, commonKeys = [], isIncidental }) => {
+  return globalKindsOf(state).reduce((count, { table, prefix, commonKeys = [], isIncidental }) => {
     if (isIncidental === true) return count - treeOf(state, unreadTable).count(prefix);
     const rows = treeOf(state, table);
     const common = commonKeys.filter((key) => rows.get(key) !== undefined);

@@ -1,6 +1,7 @@
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
+import { aclReplication } from '../acl-replication.js';
 import {
   federationAct,
   federationCall,
@@ -45,6 +46,7 @@ export function federationServer(server: ServerParts): FederationHalf {
     federation,
     fallbackReason: () => fallbackReason(server, federation),
     answers: [
+      bind(aclReplication, () => federation.aclReplication()),
       bind(federationCall, (call) => federation.handle(call)),
       bind(federationWrite, (call, { token }) => federation.take(call, token)),
       bind(federationExecute, (call, { token }) => federation.requests.take(call, token)),
@@ -71,7 +73,6 @@ export function federationServer(server: ServerParts): FederationHalf {
       setting.stop();
       federation.stop();
     },
-    globalRequests: federation.requests,
   };
 }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { FederationStore } from './federation-store.js';
 
 test('the digests learn of every global key that is deleted with its prefix', () => {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   const store = new FederationStore({
     datacenter: 'dc1',
     holder,

@@ -9,14 +9,16 @@ import type {
   Version,
 } from '@konsul/replicator';
 import type { Cancel, Clock } from '@konsul/runtime';
+import type { GlobalKind } from '../../../../request/global-kind.js';
 import type { CommandResult } from '../../../../store/command-result.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { changedItems, droppedItems } from '../changed-items.js';
 import { dateSetAsideCommand, federationCommand } from '../commands.js';
-import { GlobalItems, stateReader } from '../global-items.js';
-import { globalKinds } from '../kinds.js';
+import type { GlobalItems } from '../global-items.js';
+import { globalItemsOf } from '../global-items.js';
+import { globalKindsOf } from '../kinds.js';
 import { type FederationResult, NAMED_MAX } from '../reduce.js';
 import { knownWriteTable, roleOf } from '../table.js';
 import { refusalText } from './refusal-texts.js';
@@ -47,6 +49,10 @@ export class FederationStore implements ReplicationTarget {
     return roleOf(this.#options.holder.state);
   }
 
+  get kinds(): readonly GlobalKind[] {
+    return globalKindsOf(this.#options.holder.state);
+  }
+
   get(key: string): Item | undefined {
     return this.#items().get(key);
   }
@@ -65,7 +71,7 @@ export class FederationStore implements ReplicationTarget {
 
   watch(listener: (keys: readonly string[], many?: Iterable<string>) => void): Cancel {
     return this.#options.holder.onChanged((touched = []) => {
-      listener(changedItems(touched), droppedItems(touched));
+      listener(changedItems(this.kinds, touched), droppedItems(this.kinds, touched));
     });
   }
 
@@ -80,7 +86,9 @@ export class FederationStore implements ReplicationTarget {
     }
     const { datacenter, propose, startsExecuting } = this.#options;
     const isMarked = command.action.type === 'found' ? startsExecuting?.() : undefined;
-    const result = await propose(entryOf(federationCommand, { datacenter, command, isMarked }));
+    const result = await propose(
+      entryOf(federationCommand(this.kinds), { datacenter, command, isMarked }),
+    );
     if (result.type === 'value') {
       const taken = result.value as FederationResult;
       if (taken.setAside.length > 0) this.#noteTime(taken.atIndex);
@@ -115,6 +123,6 @@ export class FederationStore implements ReplicationTarget {
   }
 
   #items(): GlobalItems {
-    return new GlobalItems(globalKinds, stateReader(this.#options.holder.state));
+    return globalItemsOf(this.#options.holder.state);
   }
 }

@@ -1,8 +1,7 @@
 import { drawId, isPrimary, type RoleRefusal, reduceRole } from '@konsul/replicator';
 import type { Rng } from '@konsul/runtime';
 import type { State } from '../../../../store/state.js';
-import { GlobalItems, stateReader } from '../global-items.js';
-import { globalKinds } from '../kinds.js';
+import { globalItemsOf } from '../global-items.js';
 import type { FederationWish } from '../messages.js';
 import { NAMED_MAX } from '../reduce.js';
 import { roleOf } from '../table.js';
@@ -38,7 +37,7 @@ export function objectionToWish(
   return reduceRole(role, command, {
     datacenter,
     index: Number.MAX_SAFE_INTEGER,
-    items: new GlobalItems(globalKinds, stateReader(state)),
+    items: globalItemsOf(state),
     isKnownWrite: () => false,
     namedMax: NAMED_MAX,
   }).refusal;

@@ -10,13 +10,13 @@ import type { Consensus } from '../../../../cluster/consensus.js';
 import type { PoolContext } from '../../../../cluster/gossip/pools.js';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { TombstoneClock } from '../../../../cluster/tombstone-clock.js';
+import type { GlobalKind } from '../../../../request/global-kind.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { writtenFormat } from '../../../../store/log-format.js';
 import { type State, treeOf } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import { federationCommand } from '../commands.js';
-import type { GlobalKind } from '../global-kind.js';
-import { globalKinds } from '../kinds.js';
+import { globalKindsOf } from '../kinds.js';
 import { NAMED_MAX } from '../reduce.js';
 import { kindOf, objectionTo } from '../replace-items.js';
 import {
@@ -31,10 +31,6 @@ import {
 const BATCH_BYTES = 262_144;
 /** Time between two scans for undecoded items that have become decodable. */
 const READ_INTERVAL_MS = 5000;
-
-const KINDS_BY_FORMAT: readonly (readonly GlobalKind[])[] = [
-  ...new Set(globalKinds.map(({ format }) => format).sort((one, other) => one - other)),
-].map((format) => globalKinds.filter((kind) => kind.format === format));
 
 export interface FederationUpkeepOptions {
   readonly context: PoolContext;
@@ -120,7 +116,7 @@ export class FederationUpkeep {
     if (replicator() === undefined) return;
     const pace = paceOf(context.clock);
     // Decode older formats first, and apart: the log may still refuse a newer one.
-    for (const kinds of KINDS_BY_FORMAT) {
+    for (const kinds of byFormat(globalKindsOf(holder.state))) {
       for await (const readKeys of readableKeys(holder.state, kinds, pace)) {
         if (replicator() === undefined) return;
         await this.#propose([], { readKeys });
@@ -135,15 +131,21 @@ export class FederationUpkeep {
       readonly readKeys?: readonly string[];
     } = {},
   ): Promise<void> {
-    const { consensus, context } = this.#options;
+    const { consensus, context, holder } = this.#options;
     const { datacenter } = context.config;
     const action = { type: 'reap', keys } as const;
     const command = { action, random: drawId(context.rng), pool: [] };
     const result = await consensus.propose(
-      entryOf(federationCommand, { datacenter, command, ...parts }),
+      entryOf(federationCommand(globalKindsOf(holder.state)), { datacenter, command, ...parts }),
     );
     if (result.type === 'failure') throw new Error(result.message);
   }
+}
+
+/** Groups kinds by their log formats, the oldest first. */
+function byFormat(kinds: readonly GlobalKind[]): readonly (readonly GlobalKind[])[] {
+  const formats = [...new Set(kinds.map(({ format }) => format))].sort((one, other) => one - other);
+  return formats.map((format) => kinds.filter((kind) => kind.format === format));
 }
 
 /**
@@ -151,7 +153,7 @@ export class FederationUpkeep {
  * datacenter has written so far.
  */
 function isWaiting(state: State, key: string): boolean {
-  const format = kindOf(globalKinds, key)?.format ?? 0;
+  const format = kindOf(globalKindsOf(state), key)?.format ?? 0;
   return format > writtenFormat(state) && treeOf(state, unreadTable).get(key) !== undefined;
 }
 

@@ -7,7 +7,7 @@ import type { CommandResult } from '../../../../store/command-result.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
 import { globalValue } from '../../../data/kv/global-keys.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import type { GlobalWriteResult } from '../messages.js';
 import { knownWriteTable, versionTable } from '../table.js';
 import { Federation, type FederationOptions } from './federation.js';
@@ -16,7 +16,7 @@ const LARGEST_ENTRY_BYTES = 1_048_576;
 
 /** The leader of a single-server datacenter that has created a federation. */
 class Site {
-  readonly holder = new StateHolder(applyCommand);
+  readonly holder = new StateHolder(stateSchema);
   readonly federation: Federation;
   /** Called after a command was applied, and before the proposer gets the result. */
   afterApplied: () => void = () => undefined;

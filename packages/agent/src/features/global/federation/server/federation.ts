@@ -16,9 +16,8 @@ import type { PoolContext } from '../../../../cluster/gossip/pools.js';
 import type { RequestGateway } from '../../../../request/gateway.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
-import type { AclReplication } from '../../../access/acl/endpoints.js';
+import type { AclReplication } from '../acl-replication.js';
 import { federationCall, isGuest } from '../endpoints.js';
-import { globalKinds } from '../kinds.js';
 import type {
   FederationCall,
   FederationReport,
@@ -180,7 +179,7 @@ export class Federation {
       },
       config: { answerBytesMax: ANSWER_BYTES_MAX },
       isJoinExplicit: this.#isJoinExplicit,
-      checkItem: ({ key, value }) => value && objectionTo(globalKinds, key, value),
+      checkItem: ({ key, value }) => value && objectionTo(this.#store.kinds, key, value),
       clock,
       rng,
       logger,
@@ -315,7 +314,7 @@ export class Federation {
 
   /** Forecasts what joining another datacenter would do to the global data of this one. */
   preview(datacenter: string): Promise<JoinForecast> {
-    const isListed = (key: string): boolean => isUsersItem(globalKinds, key);
+    const isListed = (key: string): boolean => isUsersItem(this.#store.kinds, key);
     return reasoned(datacenter, this.#leading().preview(datacenter, isListed));
   }
 

@@ -7,7 +7,7 @@ import type { CommandResult } from '../../../../store/command-result.js';
 import { entryOf, formatOfEntry } from '../../../../store/command-set.js';
 import type { State } from '../../../../store/state.js';
 import { isSameBytes } from '../../../../store/structural-equality.js';
-import { tokensOf } from '../../../access/acl/lookup.js';
+import { accessorHook } from '../hooks.js';
 import type { GlobalWriteResult } from '../messages.js';
 import { requestCommand } from '../requests/command.js';
 import { decide } from '../requests/decide.js';
@@ -48,7 +48,7 @@ export async function executeRequest(
 ): Promise<GlobalWriteResult> {
   const { state } = holder;
   if (!canExecute(state)) return { refusal: NOT_EXECUTING, ...NO_VERSION };
-  const { sent, endpoint, request } = readWhole(bytes);
+  const { sent, endpoint, request } = readWhole(state, bytes);
   const earlier = storedResult(state, sent.id);
   if (earlier !== undefined) return earlier;
   const entry = endpoint.command?.(request, undefined, state);
@@ -56,7 +56,7 @@ export async function executeRequest(
   const logged: LoggedRequest = {
     sent,
     datacenter,
-    accessorId: tokensOf(state).bySecret(writer.token)?.accessorId ?? '',
+    accessorId: state.hooks.only(accessorHook)?.(state, writer.token) ?? '',
     nowMs: Math.round(clock.wallMs()),
     format: entry === undefined ? 0 : formatOfEntry(entry),
     added: gates.flatMap((gate) => gate.beforeCommit?.(writer) ?? []),
@@ -81,9 +81,12 @@ export async function executeRequest(
  * Decodes a request, and refuses one with fields of a later release. Without such a field, which
  * may be a condition, the request would mean something else.
  */
-function readWhole(bytes: Uint8Array): ReadRequest & { readonly sent: GlobalRequest } {
+function readWhole(
+  state: State,
+  bytes: Uint8Array,
+): ReadRequest & { readonly sent: GlobalRequest } {
   const sent = globalRequestCodec.decode(bytes);
-  const read = isMalformed(sent) ? undefined : readRequest(sent);
+  const read = isMalformed(sent) ? undefined : readRequest(state, sent);
   if (!isMalformed(sent) && sent.id !== '' && read !== undefined) {
     const request = read.endpoint.request.encode(read.request);
     const known = globalRequestCodec.encode({ ...sent, request });

@@ -6,8 +6,14 @@ import { tokensOf } from '../../../access/acl/lookup.js';
 import type { ArrivedWrite, WriteGate } from '../../../global/federation/server/write-gate.js';
 import { knownWriteTable, roleOf } from '../../../global/federation/table.js';
 import { isExempt } from '../exemptions.js';
-import { addUsage, growthOf, NO_USAGE, pendingGrowth, quotaRefusal, type Usage } from '../usage.js';
-import { itemsOf } from './usage-meter.js';
+import {
+  addUsage,
+  deferredWritesHook,
+  growthOf,
+  NO_USAGE,
+  quotaRefusal,
+  type Usage,
+} from '../usage.js';
 import { WriteRates } from './write-rates.js';
 
 export interface BoundsGateOptions {
@@ -51,10 +57,9 @@ export class BoundsGate implements WriteGate {
     // Skip the limits for a retry, which must get the same answer as its first attempt.
     const isRepeated =
       this.#reserved.has(write.id) || treeOf(state, knownWriteTable).get(write.id) !== undefined;
-    const items = itemsOf(state);
     // A request that fails is never exempt: it costs a log entry, and helps nobody to clean up.
-    if (isRepeated || (write.isFailing !== true && isExempt(write.operations, items))) return;
-    const growth = growthOf(write.operations, items);
+    if (isRepeated || (write.isFailing !== true && isExempt(write.operations, state))) return;
+    const growth = growthOf(write.operations, state);
     this.#checkQuota(growth);
     this.#checkRate(write, state);
     // Reserve space for a write that adds data. Do not count the space that a write would free,
@@ -81,7 +86,9 @@ export class BoundsGate implements WriteGate {
   get used(): Usage | undefined {
     const { usage, state } = this.#options;
     const stored = usage();
-    return stored && addUsage(addUsage(stored, this.#reservedSum), pendingGrowth(state()));
+    if (stored === undefined) return undefined;
+    const pending = state().hooks.only(deferredWritesHook)?.pendingGrowth(state()) ?? NO_USAGE;
+    return addUsage(addUsage(stored, this.#reservedSum), pending);
   }
 
   #checkQuota(growth: Usage): void {

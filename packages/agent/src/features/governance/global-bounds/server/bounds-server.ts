@@ -2,6 +2,7 @@ import { drawId } from '@konsul/replicator';
 import { createRepeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { RequestError } from '../../../../request/request-error.js';
+import type { ServerRole } from '../../../../request/server-role.js';
 import { treeOf } from '../../../../store/state.js';
 import { federationServer } from '../../../global/federation/server/federation-server.js';
 import { isFederated, roleOf } from '../../../global/federation/table.js';
@@ -18,6 +19,8 @@ const REPORT_INTERVAL_MS = 1000;
 export interface BoundsHalf extends ServerHalf {
   /** This server's quotas and their use; undefined while the use is unknown. */
   quotaUse(): (Usage & Quotas) | undefined;
+  /** Applies the limits to a write that the primary makes through its own log, under a lock. */
+  readonly withinBounds: NonNullable<ServerRole['withinBounds']>;
 }
 
 /** Measures global data on the leader, and applies the limits if the datacenter is the primary. */

@@ -3,8 +3,7 @@ import type { State } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { TouchedKeys } from '../../../../store/watch-set.js';
 import { changedItems, droppedItems } from '../../../global/federation/changed-items.js';
-import { GlobalItems, stateReader } from '../../../global/federation/global-items.js';
-import { globalKinds } from '../../../global/federation/kinds.js';
+import { globalItemsOf } from '../../../global/federation/global-items.js';
 import { isUsersItem } from '../../../global/federation/replace-items.js';
 import { addUsage, NO_USAGE, type Usage, usageOf } from '../usage.js';
 
@@ -47,17 +46,22 @@ export class UsageMeter {
   }
 
   #note(touched: readonly TouchedKeys[] | undefined): void {
-    const [before, after] = [itemsOf(this.#last), itemsOf(this.#holder.state)];
-    this.#last = this.#holder.state;
+    const { state } = this.#holder;
+    const [before, after] = [globalItemsOf(this.#last), globalItemsOf(state)];
+    this.#last = state;
     // A restore or the deletion of a large prefix changes too many items to process in one turn of
     // the event loop, so count everything again in steps.
-    if (touched === undefined || droppedItems(touched) !== undefined) {
+    if (touched === undefined || droppedItems(after.kinds, touched) !== undefined) {
       this.#recount();
       return;
     }
-    for (const key of changedItems(touched)) {
-      if (!isUsersItem(globalKinds, key)) continue;
-      const growth = addUsage(usageOf(after.head(key)), usageOf(before.head(key)), -1);
+    for (const key of changedItems(after.kinds, touched)) {
+      if (!isUsersItem(after.kinds, key)) continue;
+      const growth = addUsage(
+        usageOf(state, after.head(key)),
+        usageOf(state, before.head(key)),
+        -1,
+      );
       this.#usage = addUsage(this.#usage, growth);
     }
   }
@@ -70,17 +74,12 @@ export class UsageMeter {
 
   async #count(state: State): Promise<void> {
     const pace = paceOf(this.#clock);
-    for (const head of itemsOf(state).heads()) {
+    for (const head of globalItemsOf(state).heads()) {
       const { unreadBytes } = head;
-      this.#usage = addUsage(this.#usage, usageOf(head));
+      this.#usage = addUsage(this.#usage, usageOf(state, head));
       await pace.spend(unreadBytes);
       if (this.#counted !== state) return;
     }
     this.#counted = undefined;
   }
-}
-
-/** The global items of a state. */
-export function itemsOf(state: State): GlobalItems {
-  return new GlobalItems(globalKinds, stateReader(state));
 }

@@ -10,7 +10,7 @@ import type {
   WriteGate,
 } from '../../../global/federation/server/write-gate.js';
 import { roleOf } from '../../../global/federation/table.js';
-import { quotaRefusal, rolloutGrowth } from '../../global-bounds/usage.js';
+import { quotaRefusal } from '../../global-bounds/usage.js';
 import { changesOf } from '../changes.js';
 import { rolloutIn } from '../claims.js';
 import { quoteKey } from '../item-types.js';
@@ -26,6 +26,7 @@ import {
   stagedObjection,
 } from '../plain-writes.js';
 import { allPrefixes, prefixOver, settingProblem } from '../prefixes.js';
+import { rolloutGrowth } from '../quota.js';
 import { findRollout, startOperations } from '../records.js';
 import type { DatacenterReport } from '../reports.js';
 import { operationsOf } from '../requested-writes.js';

@@ -1,10 +1,10 @@
 import { answerWithin } from '../../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
+import { causeTable } from '../../../../request/causes.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { roleOf } from '../../../global/federation/table.js';
-import { causeTable } from '../../../operations/explain/causes.js';
 import { rolloutReport, rolloutSurvey } from '../endpoints.js';
 import type { MemberQuestion } from '../messages.js';
 import type { DatacenterReport } from '../reports.js';

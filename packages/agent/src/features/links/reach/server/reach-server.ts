@@ -5,10 +5,9 @@ import { tableKey } from '../../../../store/byte-string.js';
 import { readValues } from '../../../../store/read-table.js';
 import { treeOf } from '../../../../store/state.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
-import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../areas/server/area-server.js';
 import { areaTable } from '../../areas/table.js';
-import { reachList } from '../endpoints.js';
+import { membersHook, reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
 import { HopsGauge } from './hops-gauge.js';
 import { areLinked } from './linked-datacenters.js';
@@ -70,7 +69,7 @@ export function reachServer({ context, router, connections, holder, use }: Serve
     answers: [
       bind(reachList, (_, { neighbour }) => {
         // The members of a federation know of each other, also where they may not call each other.
-        const { members = [] } = roleOf(holder.state).record ?? {};
+        const members = holder.state.hooks.only(membersHook)?.(holder.state) ?? [];
         const known = members.includes(neighbour ?? own) ? members : [];
         return list().filter(
           ({ datacenter }) => known.includes(datacenter) || mayLearn(neighbour, datacenter),

@@ -5,8 +5,8 @@ import { lifeFrom } from '../../../../certificates/certificate-life.js';
 import type { AgentConfig } from '../../../../config/agent-config.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import type { TtlReport } from '../../../operations/agent/local-agent.js';
-import { applyCommand } from '../../../state-machine.js';
+import type { TtlReport } from '../../../data/catalog/local-services.js';
+import { stateSchema } from '../../../state-machine.js';
 import { activateRoot } from '../commands.js';
 import { ServedLeaves } from '../leaves/served-leaves.js';
 import { certificateHealth, reportCertificates } from './certificate-health.js';
@@ -29,7 +29,7 @@ describe('the check of the certificates', () => {
   it('covers the certificates of services and the authorities that sign them, while these are in use', async () => {
     const clock = new VirtualClock();
     const startMs = clock.wallMs();
-    const holder = new StateHolder(applyCommand);
+    const holder = new StateHolder(stateSchema);
     const servedLeaves = new ServedLeaves();
     const gauges = new Map<string, number>();
     const checks = new Map<string, unknown>();

@@ -6,7 +6,7 @@ import type { AgentConfig } from '../../../../config/agent-config.js';
 import { isSound, readPem } from '../../../../config/pem-text.js';
 import type { ServerRole } from '../../../../request/server-role.js';
 import { type State, treeOf } from '../../../../store/state.js';
-import type { LocalServices, TtlReport } from '../../../operations/agent/local-agent.js';
+import type { LocalServices, TtlReport } from '../../../data/catalog/local-services.js';
 import type { ServedLeaf, ServedLeaves } from '../leaves/served-leaves.js';
 import { signerTable } from '../table.js';
 import { activeRoot } from '../trusted-roots.js';

@@ -5,7 +5,7 @@ import type { CommandResult } from '../../../../store/command-result.js';
 import { entryOf } from '../../../../store/command-set.js';
 import { treeOf } from '../../../../store/state.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { deleteEntry, setEntry } from '../commands.js';
 import { configTable, entryKey, type JsonObject } from '../table.js';
 import { FirstEntries } from './first-entries.js';
@@ -19,7 +19,7 @@ let isRefusing: boolean;
 let clock: VirtualClock;
 
 beforeEach(() => {
-  holder = new StateHolder(applyCommand);
+  holder = new StateHolder(stateSchema);
   index = 0;
   isRefusing = false;
   clock = new VirtualClock();

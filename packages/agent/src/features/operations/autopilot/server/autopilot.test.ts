@@ -6,7 +6,7 @@ import { encodeCommand } from '../../../../../test/support/commands.js';
 import { encodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import type { PoolMember, PoolMemberStatus } from '../../../../cluster/gossip/pool-member.js';
 import { StateHolder } from '../../../../store/state-holder.js';
-import { applyCommand } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import { autopilotApply } from '../endpoints.js';
 import { Autopilot } from './autopilot.js';
 
@@ -54,7 +54,7 @@ async function pass(seconds: number): Promise<void> {
 
 beforeEach(() => {
   clock = new VirtualClock();
-  holder = new StateHolder(applyCommand);
+  holder = new StateHolder(stateSchema);
   expectCount = 0;
   stabilizationMs = 10_000;
   learners = [];

@@ -1,6 +1,7 @@
 import type { PoolMember } from '../../../../cluster/gossip/pool-member.js';
 import type { ServerParts } from '../../../../cluster/server-half.js';
 import { GLOBAL_DATA_SERVICE } from '../../../../config/agent-services.js';
+import type { Cause } from '../../../../request/causes.js';
 import type { Asker } from '../../../../request/server-role.js';
 import { readValues } from '../../../../store/read-table.js';
 import { ignoredWatches } from '../../../../store/watch-set.js';
@@ -9,7 +10,6 @@ import { roleOf } from '../../../global/federation/table.js';
 import { areaServer } from '../../../links/areas/server/area-server.js';
 import { areaTable } from '../../../links/areas/table.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import type { Cause } from '../causes.js';
 import { explainDatacenter, type Verdict } from '../explain-datacenter.js';
 import { ownGatewayCauses } from '../explain-own-gateways.js';
 import { explainService } from '../explain-service.js';

@@ -3,11 +3,15 @@ import { expect, test } from 'vitest';
 import { encodeCommand } from '../../../../../test/support/commands.js';
 import type { ServerParts } from '../../../../cluster/server-half.js';
 import { emptyState } from '../../../../store/state.js';
-import { applyCommand } from '../../../state-machine.js';
+import { applyCommand, stateSchema } from '../../../state-machine.js';
 import { RelayInquiry } from './relay-inquiry.js';
 
 const area = { id: 'a', datacenter: 'dc1', peerDatacenter: 'hub', retryJoin: [], useTls: false };
-const { state } = applyCommand(emptyState(), encodeCommand({ type: 'area-create', ...area }), 1);
+const { state } = applyCommand(
+  emptyState(stateSchema),
+  encodeCommand({ type: 'area-create', ...area }),
+  1,
+);
 
 interface Hub {
   /** The cause that the hub gives when it is asked about dc3. */

@@ -1,7 +1,7 @@
 import type { ServerParts } from '../../../../cluster/server-half.js';
+import type { Cause } from '../../../../request/causes.js';
 import type { Asker } from '../../../../request/server-role.js';
 import { reachServer } from '../../../links/reach/server/reach-server.js';
-import type { Cause } from '../causes.js';
 import type { Verdict } from '../explain-datacenter.js';
 import type { ServiceVerdict } from '../explain-service.js';
 import { placesOf } from './service-elsewhere.js';

@@ -9,7 +9,7 @@ import {
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import type { BackupSettings } from '../../../../config/server-settings.js';
 import type { Turns } from '../../../../request/turns.js';
-import type { TtlReport } from '../../agent/local-agent.js';
+import type { TtlReport } from '../../../data/catalog/local-services.js';
 import { type ImageOrigin, openImage, packImage } from '../archive.js';
 import {
   type BackupOwner,

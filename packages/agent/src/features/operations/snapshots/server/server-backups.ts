@@ -2,7 +2,7 @@ import type { PoolContext } from '../../../../cluster/gossip/pools.js';
 import type { Server } from '../../../../cluster/server.js';
 import { BACKUP_CHECK_ID } from '../../../../config/backup-service.js';
 import type { DataDirectory } from '../../../../config/data-directory.js';
-import type { LocalServices } from '../../agent/local-agent.js';
+import type { LocalServices } from '../../../data/catalog/local-services.js';
 import { Backups } from './backups.js';
 
 /** Starts the automatic backups if they are configured. @returns a function that stops them. */

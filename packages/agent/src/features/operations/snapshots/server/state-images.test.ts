@@ -14,7 +14,7 @@ import { ignoredWatches } from '../../../../store/watch-set.js';
 import { nodeTable } from '../../../data/catalog/table.js';
 import { listKv } from '../../../data/kv/pairs.js';
 import { areaTable } from '../../../links/areas/table.js';
-import { applyCommand, stateSchema } from '../../../state-machine.js';
+import { stateSchema } from '../../../state-machine.js';
 import type { RestorePiece } from '../endpoints.js';
 import { StateImages, type StateImagesOptions } from './state-images.js';
 
@@ -31,7 +31,7 @@ const found: Command = {
 };
 
 function holderOf(commands: readonly Command[], firstIndex = 1): StateHolder {
-  const holder = new StateHolder(applyCommand);
+  const holder = new StateHolder(stateSchema);
   for (const [at, command] of commands.entries()) {
     holder.apply(encodeCommand(command), firstIndex + at);
   }

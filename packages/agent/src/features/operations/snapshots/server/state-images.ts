@@ -15,7 +15,7 @@ import type { State } from '../../../../store/state.js';
 import type { StateHolder } from '../../../../store/state-holder.js';
 import type { StateSchema } from '../../../../store/state-schema.js';
 import { StateTransaction } from '../../../../store/state-transaction.js';
-import { globalKinds } from '../../../global/federation/kinds.js';
+import { globalKindsOf } from '../../../global/federation/kinds.js';
 import { reduceFederation } from '../../../global/federation/reduce.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { IMAGE_BYTES_MAX, type ImagePiece, type RestorePiece } from '../endpoints.js';
@@ -191,7 +191,7 @@ export class StateImages {
     }
     const action = { type: 'restore', record, revision } as const;
     const command = { action, random: drawId(), pool: [] };
-    reduceFederation(transaction, globalKinds, { datacenter, command });
+    reduceFederation(transaction, globalKindsOf(transaction), { datacenter, command });
     return transaction.commit().state;
   }
 }

@@ -13,9 +13,9 @@ import type {
   LocalServices,
   ServiceRegistration,
   TtlReport,
-} from '../../../operations/agent/local-agent.js';
-import type { FederationReport } from '../messages.js';
-import { isolationOf } from './isolation.js';
+} from '../../../data/catalog/local-services.js';
+import type { FederationReport } from '../../../global/federation/messages.js';
+import { isolationOf } from '../../../global/federation/server/isolation.js';
 
 /**
  * The service that shows the state of a datacenter's global data in the catalogue. The leader

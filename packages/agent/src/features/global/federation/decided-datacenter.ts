@@ -1,7 +1,7 @@
-import type { ApiRequest } from '../kit/http/api-request.js';
-import { HttpError } from '../kit/http/http-error.js';
-import { aclReplication } from './access/acl/endpoints.js';
-import type { RouteContext } from './route-context.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { HttpError } from '../../../kit/http/http-error.js';
+import type { RouteContext } from '../../route-context.js';
+import { aclReplication } from './acl-replication.js';
 
 /**
  * Returns the datacenter whose configuration a request wants to change or see. A remote datacenter

@@ -1,9 +1,9 @@
 import { hostOutputs, seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
+import type { TtlReport } from '../../../data/catalog/local-services.js';
 import type { ServiceDefinition } from '../../../data/catalog/model.js';
-import type { TtlReport } from '../../../operations/agent/local-agent.js';
-import type { FederationReport } from '../messages.js';
+import type { FederationReport } from '../../../global/federation/messages.js';
 import { federationHealth, reportFederationHealth } from './federation-health.js';
 
 const level: FederationReport = {

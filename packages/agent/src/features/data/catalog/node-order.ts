@@ -1,9 +1,8 @@
 import { tableKey } from '../../../store/byte-string.js';
 import { passedOver, type Sifted } from '../../../store/sifted.js';
 import { type State, treeOf } from '../../../store/state.js';
-import { estimateRttSeconds } from './commands.js';
-import type { NetworkPosition } from './coordinate.js';
-import { coordinateTable } from './table.js';
+import type { NetworkPosition } from './coordinates.js';
+import { coordinateTable, estimateRttSeconds } from './coordinates.js';
 
 /**
  * Sorts items by the estimated round-trip time between their node and `near`. Items at the same

@@ -10,10 +10,10 @@ import {
   text,
   texts,
 } from '../../../store/message.js';
-import { serviceHealthCodec } from '../catalog/messages.js';
-import type { FailoverTarget } from '../catalog/model.js';
-import { failoverTargetCodec } from '../catalog/records.js';
-import type { ServiceHealth } from '../catalog/service-health.js';
+import { serviceHealthCodec } from './messages.js';
+import type { FailoverTarget } from './model.js';
+import { failoverTargetCodec } from './records.js';
+import type { ServiceHealth } from './service-health.js';
 
 /** Asks for the instances of a service in several datacenters. */
 export interface GlobalLookup {

@@ -23,13 +23,10 @@ import {
   secretKey,
   tokenDefinitionCodec,
   tokenTable,
-} from '../../access/acl/table.js';
+} from './table.js';
 
 /** The first log format in which the primary refuses duplicates in any write of items. */
 const FORMAT = 4;
-
-/** Matches the errors with which the primary refuses a duplicate. */
-export const DUPLICATE_ERROR: RegExp = /another (policy|role|token) .* exists already/;
 
 /** A name that only one item may have, although it is not the item's key. */
 interface UniqueName {

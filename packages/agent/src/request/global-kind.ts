@@ -2,13 +2,14 @@ import type {
   Item,
   ItemReader,
   RoleAction,
-  RoleState,
+  RoleOutcome,
   WriteOperation,
 } from '@konsul/replicator/core';
-import type { AclDemand } from '../../../request/access-rule.js';
-import type { ByteString } from '../../../store/byte-string.js';
-import type { StateTransaction } from '../../../store/state-transaction.js';
-import type { AnyTable, Table } from '../../../store/table.js';
+import type { ByteString } from '../store/byte-string.js';
+import type { State } from '../store/state.js';
+import type { StateTransaction } from '../store/state-transaction.js';
+import type { AnyTable, Table } from '../store/table.js';
+import type { AclDemand, AclVerdict } from './access-rule.js';
 
 /**
  * A kind of data that is the same in every datacenter of a federation. The feature that owns the
@@ -21,6 +22,11 @@ export interface GlobalKind<Value = unknown> {
    * `itemKinds` of the replicator.
    */
   readonly number: number;
+  /**
+   * The position among the kinds, in which their items are listed and their methods are called. It
+   * must be unique, and never change: log entries would give other results.
+   */
+  readonly place: number;
   /**
    * The log format that introduced the kind, or that changed which items count as readable. Until
    * every server of a datacenter reads this format, the datacenter keeps the items as raw bytes.
@@ -40,6 +46,8 @@ export interface GlobalKind<Value = unknown> {
    * replication discards them instead of setting them aside for operators to review.
    */
   readonly isIncidental?: boolean;
+  /** Whether a request about items of this kind reads no other items than those that it names. */
+  readonly isSelfContained?: boolean;
   /** Encodes a value. The same value must always give the same bytes. */
   encode(value: Value): Uint8Array;
   /**
@@ -55,6 +63,17 @@ export interface GlobalKind<Value = unknown> {
   writeDemands?(key: string, bytes: Uint8Array | undefined): readonly AclDemand[] | undefined;
   /** The rights on what a valid value refers to. Writing the value needs them; removing it does not. */
   referenceDemands?(bytes: Uint8Array): readonly AclDemand[];
+  /**
+   * The rights needed for an operation whose rights depend on more than the item's values. If the
+   * method is absent or returns undefined, {@link writeDemands} decides.
+   *
+   * @param demandsOf - gives the rights needed for an operation on another item.
+   */
+  operationDemands?(
+    operation: WriteOperation,
+    caller: { readonly state: State; readonly may: AclVerdict },
+    demandsOf: (operation: WriteOperation) => readonly AclDemand[],
+  ): readonly AclDemand[] | undefined;
   /** The rights needed to delete everything below a prefix. */
   treeDemands?(prefix: string): readonly AclDemand[];
   /**
@@ -89,8 +108,27 @@ export interface GlobalKind<Value = unknown> {
    * if the log already uses the kind's format.
    */
   companionsOf?(transaction: StateTransaction, write: AcceptedWrite): readonly Companion[];
-  /** Called in every datacenter at the end of each log entry about the federation. */
-  afterChange?(transaction: StateTransaction, change: AppliedChange): void;
+  /**
+   * Returns the key of this kind's item that was stored with the last write of any other item, and
+   * so has the version of that write.
+   */
+  lastCompanionOf?(state: State, key: ByteString): ByteString | undefined;
+  /**
+   * Completes a value that a gate has added to a request, once the request has become a rollout. The
+   * leader could not know that when it proposed the request.
+   */
+  withRolloutId?(bytes: Uint8Array, rolloutId: string): Uint8Array;
+  /** The keys of the items to which these operations would give a name that must be unique. */
+  duplicateKeys?(
+    transaction: StateTransaction,
+    operations: readonly WriteOperation[],
+  ): Iterable<ByteString>;
+  /** Corrects the outcome of an action before it is applied, such as a merge that duplicates a name. */
+  resolveConflicts?(
+    transaction: StateTransaction,
+    outcome: RoleOutcome,
+    cause: { readonly action: RoleAction; readonly items: ItemReader },
+  ): RoleOutcome;
 }
 
 /** A write that the primary is about to apply. */
@@ -105,18 +143,3 @@ export interface AcceptedWrite {
 
 /** An item that is added to a write; a value of undefined deletes it. */
 export type Companion = Pick<Item, 'key' | 'value'>;
-
-/** The changes that one log entry has made to the federation's data in a datacenter. */
-export interface AppliedChange {
-  readonly datacenter: string;
-  readonly kinds: readonly GlobalKind[];
-  readonly action: RoleAction;
-  /** The datacenter's role before the entry. */
-  readonly before: RoleState;
-  /**
-   * Keys of the items that were written, deleted or decoded individually, rather than by prefix.
-   */
-  readonly keys: readonly ByteString[];
-  /** Prefixes below which all items were deleted. */
-  readonly cleared: readonly ByteString[];
-}

@@ -5,12 +5,12 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
 import type { AnswerContext } from '../../../kit/http/route.js';
 import { cancelled } from '../../../request/local-read.js';
-import type { ListFilter } from '../catalog/list-query.js';
-import type { AddressView } from '../catalog/reachable-address.js';
-import type { ServiceHealth } from '../catalog/service-health.js';
-import { summaryInstances, summaryServices } from './endpoints.js';
 import { ListIndexes } from './list-indexes.js';
+import type { ListFilter } from './list-query.js';
+import { summaryInstances, summaryServices } from './lookup-endpoints.js';
 import type { GlobalLookup, GlobalPiece } from './lookup-messages.js';
+import type { AddressView } from './reachable-address.js';
+import type { ServiceHealth } from './service-health.js';
 
 /** The datacenters in which a request looks for a service. */
 export type GlobalScope = Pick<GlobalLookup, 'scope' | 'targets'>;

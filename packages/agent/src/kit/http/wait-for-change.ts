@@ -1,8 +1,8 @@
-import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { parseWait } from '../../../kit/http/read-options.js';
-import { cancelled } from '../../../request/local-read.js';
-import { jitteredWaitMs } from '../../../request/wait-time.js';
-import type { RouteContext } from '../../route-context.js';
+import { cancelled } from '../../request/local-read.js';
+import { jitteredWaitMs } from '../../request/wait-time.js';
+import type { ApiRequest } from './api-request.js';
+import { parseWait } from './read-options.js';
+import type { AnswerContext } from './route.js';
 
 /** A condition to wait for. */
 export interface AwaitedChange {
@@ -14,19 +14,6 @@ export interface AwaitedChange {
   readonly onChange: (listener: () => void) => () => void;
 }
 
-/** Waits until a condition on this agent's services is true; see {@link waitForChange}. */
-export function waitForLocalChange(
-  context: RouteContext,
-  request: ApiRequest,
-  isSo: () => boolean,
-): Promise<void> {
-  const { services } = context.local;
-  return waitForChange(context, request, {
-    isSo,
-    onChange: (listener) => services.onChange(listener),
-  });
-}
-
 /**
  * Waits until a condition is true, or until the caller's maximum waiting time is over. The function
  * does not report which of the two happened, so the caller must check the condition again.
@@ -35,7 +22,7 @@ export function waitForLocalChange(
  * disconnected.
  */
 export function waitForChange(
-  { config, clock, rng }: RouteContext,
+  { config, clock, rng }: AnswerContext,
   request: ApiRequest,
   { isSo, onChange }: AwaitedChange,
 ): Promise<void> {
