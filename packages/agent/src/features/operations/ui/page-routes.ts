@@ -90,7 +90,7 @@ export function answerFile(files: readonly PageFile[], path: string, root: strin
   const name = path === '' ? 'index.html' : path;
   const file = files.find((one) => one.path === name);
   if (file === undefined) return text(404, 'The web interface has no such file.');
-  const toApi = `${'../../'.repeat(root.split('/').length - 2)}v1/`;
+  const toApi = `${'../'.repeat(root.split('/').length - 2)}v1/`;
   return {
     type: 'bytes',
     contentType: file.contentType,
