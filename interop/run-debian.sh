@@ -43,9 +43,19 @@ if [ "${1:-}" = --tools ]; then
   node interop/consul-template.mjs
   exec node interop/patroni.mjs
 fi
-node interop/serf-agent.mjs
-node interop/mixed-cluster.mjs
-node interop/serf-command.mjs
+
+# The tests with Serf mostly wait and have addresses of their own, so they run beside the others.
+serf_log=$(mktemp)
+{ node interop/serf-agent.mjs && node interop/mixed-cluster.mjs && node interop/serf-command.mjs; } >"$serf_log" 2>&1 &
+serf_tests=$!
+finish() {
+  local status=$?
+  wait "$serf_tests" || status=$?
+  cat "$serf_log"
+  rm "$serf_log"
+  exit "$status"
+}
+trap finish EXIT
 node interop/dig.mjs
 node interop/consul-clients.mjs
 node interop/go-connect.mjs

@@ -8,10 +8,10 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 export class ProgramsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    // Keep the test files of a package together, because a worker can reuse its loaded modules only
-    // within one package.
-    const packages = new Set(sorted.map(({ project }) => project));
-    return [...packages].flatMap((ofOne) => {
+    // Keep the test files of a project together, because a worker can reuse its loaded modules only
+    // within one project.
+    const projects = new Set(sorted.map(({ project }) => project));
+    return [...projects].flatMap((ofOne) => {
       const own = sorted.filter(({ project }) => project === ofOne);
       return [...own.filter((file) => !isBesideSource(file)), ...own.filter(isBesideSource)];
     });
@@ -19,5 +19,5 @@ export class ProgramsFirst extends BaseSequencer {
 }
 
 function isBesideSource({ moduleId, project }: TestSpecification): boolean {
-  return moduleId.startsWith(`${project.config.root}/src/`);
+  return moduleId.slice(project.config.root.length).includes('/src/');
 }

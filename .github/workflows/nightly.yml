@@ -14,11 +14,11 @@ jobs:
       - run: node tools/prepare-tests.mjs
       - run: npx vitest run .property.test
         env: { PROPERTY_SEED: random, READY_RUNS: 2000 }
-      - run: npx vitest run test/cluster/durability
+      - run: npm run e2e -- processes test/cluster/durability
         env: { KILL_COUNT: 20 }
-      - run: npx vitest run test/cluster/closing
+      - run: npm run e2e -- processes test/cluster/closing
         env: { CLOSING: 1 }
-      - run: npx vitest run test/cluster/rotations
+      - run: npm run e2e -- processes test/cluster/rotations
         env: { ROTATIONS: 4 }
       - run: npm run sim
       - run: npm run sim:deep -w packages/raft
@@ -28,20 +28,21 @@ jobs:
       - run: npm run fuzz
       - run: npm run raft-kv:faults
       - run: npm run soak
-      - run: npm run traffic-upgrade-test
-      - run: npm run cut-off-test
+      - run: npm run e2e -- upgrade
+      - run: npm run e2e -- traffic-upgrade
+      - run: npm run e2e -- cut-off
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
-      - run: npm run rollout-test
-      - run: npm run rollout-upgrade-test
-      - run: npm run mixed-federation-test
-      - run: npm run explain-test
-      - run: sudo apt-get install -y nftables && npm run gateway-test
-      - run: npm run topology-test
-      - run: npm run restore-test
-      - run: npm run authorities-test
-      - run: npm run history-test
-      - run: npm run large-values-test
-      - run: npm run demo-test
+      - run: npm run e2e -- rollout
+      - run: npm run e2e -- rollout-upgrade
+      - run: npm run e2e -- mixed-federation
+      - run: npm run e2e -- explain
+      - run: sudo apt-get install -y nftables && npm run e2e -- gateway
+      - run: npm run e2e -- topology
+      - run: npm run e2e -- restore
+      - run: npm run e2e -- authorities
+      - run: npm run e2e -- history
+      - run: npm run e2e -- large-values
+      - run: npm run e2e -- demo
       - run: sudo --preserve-env=PATH npm run peers-test
       - run: sudo --preserve-env=PATH bash interop/run-debian.sh --tools

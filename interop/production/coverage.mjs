@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { ownCheckout } from '../releases/agent-process.mjs';
 
 /** Commands that have no case here, each with the reason. */
-const EXEMPT = { demo: 'It starts a cluster of its own; `npm run demo-test` runs it.' };
+const EXEMPT = { demo: 'It starts a cluster of its own; `npm run e2e -- demo` runs it.' };
 
 const SOURCE = `
   export { allRoutes } from './src/features/registry.js';

@@ -1,4 +1,4 @@
-// Helpers that ../rollout-test.mjs and ../rollout-upgrade-test.mjs share.
+// Helpers that ../e2e/rollout.mjs and ../e2e/rollout-upgrade.mjs share.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';

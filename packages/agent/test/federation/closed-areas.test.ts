@@ -130,7 +130,10 @@ test('a change of the primary warns of exactly the datacenters that it cuts off'
     (await konsul(dc1, 'datacenter switch dc2')).stdout,
     (await konsul(dc1, 'datacenter federate -primary=dc2 -secondary=dc1')).stdout,
   ];
-  for (const plan of await plans()) expect(plan).toContain('No way leads from dc3 to dc2');
+  // The plan names dc1, too, until dc1 and dc2 have a route to each other.
+  await eventually(async () => {
+    for (const plan of await plans()) expect(plan).toContain('No way leads from dc3 to dc2');
+  });
   await link(dc2, dc3);
   await eventually(async () => {
     for (const plan of await plans()) {

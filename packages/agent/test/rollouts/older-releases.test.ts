@@ -1,5 +1,5 @@
 // Tests rollouts beside servers of a release without them, which the simulation cannot run.
-// `interop/rollout-upgrade-test.mjs` does so with real agents of such a release.
+// `interop/e2e/rollout-upgrade.mjs` does so with real agents of such a release.
 import type { WriteOperation } from '@konsul/replicator/core';
 import { expect, test } from 'vitest';
 import { kvApply } from '../../src/features/data/kv/endpoints.js';

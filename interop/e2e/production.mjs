@@ -1,21 +1,21 @@
 // Tries every route, command, round trip and runbook in a federation that is closed and full:
-//   npm run production-test -- [--only reads,writes,round-trips,runbooks] [--keep]
+//   npm run e2e -- production [--only reads,writes,round-trips,runbooks] [--keep]
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ip, isInOwnNetwork } from './federation/separate-network.mjs';
-import { accessCases } from './production/access.mjs';
-import { commandCases } from './production/commands.mjs';
-import { Coverage } from './production/coverage.mjs';
-import { fill } from './production/data.mjs';
-import { Fleet } from './production/fleet.mjs';
-import { dnsCases, readCases } from './production/reads.mjs';
-import { copyCases, rotationCases } from './production/round-trips.mjs';
-import { runbookCases } from './production/runbooks.mjs';
-import { writeCases } from './production/writes.mjs';
-import { eventually } from './releases/agent-process.mjs';
+import { ip, isInOwnNetwork } from '../federation/separate-network.mjs';
+import { accessCases } from '../production/access.mjs';
+import { commandCases } from '../production/commands.mjs';
+import { Coverage } from '../production/coverage.mjs';
+import { fill } from '../production/data.mjs';
+import { Fleet } from '../production/fleet.mjs';
+import { dnsCases, readCases } from '../production/reads.mjs';
+import { copyCases, rotationCases } from '../production/round-trips.mjs';
+import { runbookCases } from '../production/runbooks.mjs';
+import { writeCases } from '../production/writes.mjs';
+import { eventually } from '../releases/agent-process.mjs';
 
 /** The parts of the test. They run in this order, and the runbooks destroy datacenters. */
 const PARTS = {

@@ -1,14 +1,14 @@
 // Breaks clusters of real agents in many ways, and asks `konsul explain` for the cause each time:
-//   npm run explain-test -- [--only NAME]
-// See "The explain test" in README.md. Ends with 1 when a cause is not named in time.
+//   npm run e2e -- explain [--only NAME]
+// See "The explain test" in ../README.md. Ends with 1 when a cause is not named in time.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { openLoopback } from './explain/firewall.mjs';
-import { Judge } from './explain/judge.mjs';
-import { worlds } from './explain/worlds.mjs';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
+import { openLoopback } from '../explain/firewall.mjs';
+import { Judge } from '../explain/judge.mjs';
+import { worlds } from '../explain/worlds.mjs';
+import { isInOwnNetwork } from '../federation/separate-network.mjs';
 
 if (isInOwnNetwork()) {
   const options = { only: { type: 'string' }, 'in-own-network': { type: 'boolean' } };

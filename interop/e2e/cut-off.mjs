@@ -1,14 +1,14 @@
 // Cuts a datacenter off from its primary, and meanwhile kills its servers twice:
-//   npm run cut-off-test -- [--seconds 60]
-// See "The cut-off test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- cut-off [--seconds 60]
+// See "The cut-off test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { isInOwnNetwork, WideLink } from './federation/separate-network.mjs';
-import { AgentProcess, eventually, leaderOf } from './releases/agent-process.mjs';
+import { isInOwnNetwork, WideLink } from '../federation/separate-network.mjs';
+import { AgentProcess, eventually, leaderOf } from '../releases/agent-process.mjs';
 
 const FAR_HOSTS = [11, 12, 13, 14];
 const KEYS = 600;

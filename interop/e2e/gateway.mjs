@@ -1,16 +1,16 @@
 // Federates two datacenters that have only port 8443 open. Under traffic, it then kills a service
 // instance, a proxy, a gateway and a leader:
-//   npm run gateway-test
-// See "The gateway test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- gateway
+// See "The gateway test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
-import { ClosedDatacenter, konsul } from './gateways/closed-datacenter.mjs';
-import { createClosedSites, GATEWAY_PORT, hasNftables } from './gateways/closed-sites.mjs';
-import { openEcho, SteadyCalls } from './gateways/steady-calls.mjs';
-import { endProgram, eventually } from './releases/agent-process.mjs';
+import { isInOwnNetwork } from '../federation/separate-network.mjs';
+import { ClosedDatacenter, konsul } from '../gateways/closed-datacenter.mjs';
+import { createClosedSites, GATEWAY_PORT, hasNftables } from '../gateways/closed-sites.mjs';
+import { openEcho, SteadyCalls } from '../gateways/steady-calls.mjs';
+import { endProgram, eventually } from '../releases/agent-process.mjs';
 
 const DB_PORTS = [9001, 9002, 9003];
 const SHUT_PORTS = [8300, 8301, 8302, 8500, 8501, 9001, 21_000, 21_001];

@@ -1,17 +1,17 @@
 // Writes global data from both sides of a closed federation of this checkout and the last release:
-//   npm run mixed-federation-test -- [--from 5c0f5d65]
-// See "The mixed federation test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- mixed-federation [--from 5c0f5d65]
+// See "The mixed federation test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { openLoopback } from './explain/firewall.mjs';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
-import { Fleet } from './production/fleet.mjs';
-import { eventually, ownCheckout } from './releases/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
-import { GlobalLoad } from './releases/global-load.mjs';
+import { openLoopback } from '../explain/firewall.mjs';
+import { isInOwnNetwork } from '../federation/separate-network.mjs';
+import { Fleet } from '../production/fleet.mjs';
+import { eventually, ownCheckout } from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
+import { GlobalLoad } from '../releases/global-load.mjs';
 
 const FEDERATION = 'operator/federation';
 /** The number of writes of each kind that each datacenter must get acknowledged in each step. */

@@ -1,16 +1,16 @@
 // Tests calls between five datacenters, some of which relay calls for others, while links fail:
-//   npm run topology-test -- [--only hub] [--rounds 1] [--cut 8]
-// See "The topology test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- topology [--only hub] [--rounds 1] [--cut 8]
+// See "The topology test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { FaultProxy } from './federation/fault-proxy.mjs';
-import { isReachable, topologies } from './federation/topologies.mjs';
-import { Traffic } from './federation/traffic.mjs';
-import { AgentProcess, eventually, leaderOf } from './releases/agent-process.mjs';
+import { FaultProxy } from '../federation/fault-proxy.mjs';
+import { isReachable, topologies } from '../federation/topologies.mjs';
+import { Traffic } from '../federation/traffic.mjs';
+import { AgentProcess, eventually, leaderOf } from '../releases/agent-process.mjs';
 
 const ONE_WAY_MS = 10;
 const CALM_MS = 6_000;

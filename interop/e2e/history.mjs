@@ -1,14 +1,14 @@
 // Tests the history and the limits of global data beside an older release that supports neither:
-//   npm run history-test
-// See "The history test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- history
+// See "The history test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openLoopback } from './explain/firewall.mjs';
-import { isInOwnNetwork } from './federation/separate-network.mjs';
-import { AgentProcess, eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
+import { openLoopback } from '../explain/firewall.mjs';
+import { isInOwnNetwork } from '../federation/separate-network.mjs';
+import { AgentProcess, eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
 
 const OLD_RELEASE = '63a8915a';
 const FEDERATION = '/v1/operator/federation';

@@ -1,11 +1,11 @@
 // Rolls bad values out to three datacenters, of which the first wave is behind a relay:
-//   npm run rollout-test -- [--tries 20]
-// See "The rollout tests" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- rollout [--tries 20]
+// See "The rollout tests" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
-import { AgentProcess, eventually, leaderOf } from './releases/agent-process.mjs';
-import { FAULTS, FragileService, KEY } from './rollouts/fragile-service.mjs';
-import { federate, konsul, log, runScript } from './rollouts/script.mjs';
+import { AgentProcess, eventually, leaderOf } from '../releases/agent-process.mjs';
+import { FAULTS, FragileService, KEY } from '../rollouts/fragile-service.mjs';
+import { federate, konsul, log, runScript } from '../rollouts/script.mjs';
 
 const ABORT_COUNT = 6;
 const ABORT_MS_MAX = 1000;

@@ -1,5 +1,5 @@
 // Runs `konsul demo` with each network model, and ends with 1 when a step of one fails:
-//   npm run demo-test -- [--only wan]
+//   npm run e2e -- demo [--only wan]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,7 @@ import { parseArgs } from 'node:util';
 const MODELS = ['lan', 'segments', 'wan', 'areas', 'hub'];
 /** The time limit for the demo of one network model, long enough for a busy machine. */
 const TIMEOUT_MS = 60_000;
-const program = fileURLToPath(new URL('../packages/agent/bin/konsul.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../../packages/agent/bin/konsul.mjs', import.meta.url));
 
 const { values } = parseArgs({ options: { only: { type: 'string' } } });
 const failed = [];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
-const PROGRAM = fileURLToPath(new URL('../bin/konsul.mjs', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../bin/konsul.mjs', import.meta.url));
 /** The model with the fewest agents. */
 const SMALL = ['--model', 'areas'];
 const SMALL_AGENT_COUNT = 3;
@@ -93,7 +93,7 @@ test('every step of the demo succeeds, and nothing is left behind', async () => 
   expect(text).toMatch(/Global keys were written again \d+\.\d s after the loss/);
 });
 
-// `npm run demo-test` runs the demos of the other network models.
+// `npm run e2e -- demo` runs the demos of the other network models.
 test('a model of network areas shows that datacenters are connected in pairs', async () => {
   const text = await untilDone(SMALL, { steps: 6, agents: SMALL_AGENT_COUNT });
   expect(text).toContain('No path to datacenter "singapore"');

@@ -1,17 +1,17 @@
 // Upgrades two datacenters of an earlier release to this checkout, agent by agent, and downgrades
 // them again:
-//   npm run upgrade-test -- [--from fb859ea]
-// See "The upgrade test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- upgrade [--from fb859ea]
+// See "The upgrade test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
-import { CatalogWatch, SteadyWriters } from './releases/steady-load.mjs';
-import { UpgradeCluster } from './releases/upgrade-cluster.mjs';
+import { eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
+import { CatalogWatch, SteadyWriters } from '../releases/steady-load.mjs';
+import { UpgradeCluster } from '../releases/upgrade-cluster.mjs';
 
 /** The first release. */
 const FIRST_RELEASE = 'fb859ea';

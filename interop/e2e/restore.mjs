@@ -1,7 +1,7 @@
 // Restores a datacenter that has lost all its servers from a snapshot, on servers at other
 // addresses:
-//   npm run restore-test -- [--keys 100000] [--services 5000]
-// See "The restore test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- restore [--keys 100000] [--services 5000]
+// See "The restore test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,8 +9,8 @@ import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { AgentProcess, eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
-import { SteadyWriters } from './releases/steady-load.mjs';
+import { AgentProcess, eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
+import { SteadyWriters } from '../releases/steady-load.mjs';
 
 const OLD_HOSTS = ['127.0.10.1', '127.0.10.2', '127.0.10.3'];
 const NEW_HOSTS = ['127.0.10.11', '127.0.10.12', '127.0.10.13'];

@@ -1,6 +1,6 @@
 // Replaces and kills the leader of a primary with large global values, many times:
-//   npm run large-values-test -- [--values 500] [--bytes 524288] [--rounds 10]
-// See "The test of large values" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- large-values [--values 500] [--bytes 524288] [--rounds 10]
+// See "The test of large values" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
-import { AgentProcess, eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
+import { AgentProcess, eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
 
 const HOSTS = ['127.0.13.1', '127.0.13.2', '127.0.13.3'];
 const FAR_HOST = '127.0.13.4';
@@ -19,7 +19,7 @@ const FEDERATION = '/v1/operator/federation';
 const PAUSE_MS_MAX = 1_000;
 /** The longest permitted turn of a server's event loop. */
 const TURN_MS_MAX = 50;
-const METER = fileURLToPath(new URL('releases/turn-meter.mjs', import.meta.url));
+const METER = fileURLToPath(new URL('../releases/turn-meter.mjs', import.meta.url));
 /** The time for which writes are watched after a leader is gone. */
 const WATCH_MS = 1_500;
 

@@ -1,13 +1,13 @@
 // Starts clusters of real agents with certificates of every kind of authority:
-//   npm run authorities-test -- [--only consul]
-// See "The authorities test" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- authorities [--only consul]
+// See "The authorities test" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { AgentProcess, eventually, leaderOf, ownCheckout } from './releases/agent-process.mjs';
+import { AgentProcess, eventually, leaderOf, ownCheckout } from '../releases/agent-process.mjs';
 
 // Remove these variables: they would make Node trust more authorities than the configuration names.
 for (const name of ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'])

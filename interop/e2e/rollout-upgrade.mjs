@@ -1,13 +1,13 @@
 // Upgrades a federation server by server while global data is written, and tries a rollout after
 // each step:
-//   npm run rollout-upgrade-test -- [--from 63a8915a]
-// See "The rollout tests" in README.md. Ends with 1 when a check fails.
+//   npm run e2e -- rollout-upgrade [--from 63a8915a]
+// See "The rollout tests" in ../README.md. Ends with 1 when a check fails.
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
-import { AgentProcess, eventually, leaderOf } from './releases/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
-import { SteadyWriters } from './releases/steady-load.mjs';
-import { federate, log, runScript } from './rollouts/script.mjs';
+import { AgentProcess, eventually, leaderOf } from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
+import { SteadyWriters } from '../releases/steady-load.mjs';
+import { federate, log, runScript } from '../rollouts/script.mjs';
 
 /** The last release without rollouts. */
 const RELEASE = '63a8915a';

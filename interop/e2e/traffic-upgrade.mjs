@@ -1,6 +1,6 @@
 // Upgrades three servers from an earlier release to this checkout, one by one, while services call each other
 // through proxies that get their certificates and intentions from these servers:
-//   npm run traffic-upgrade-test -- [--from 63a8915a]
+//   npm run e2e -- traffic-upgrade [--from 63a8915a]
 // Ends with 1 when a call fails, or when an intention does not end an open connection afterwards.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -17,8 +17,8 @@ import {
   leaderOf,
   ownCheckout,
   startProgram,
-} from './releases/agent-process.mjs';
-import { builtRelease } from './releases/build-release.mjs';
+} from '../releases/agent-process.mjs';
+import { builtRelease } from '../releases/build-release.mjs';
 
 const HOSTS = ['127.0.27.11', '127.0.27.12', '127.0.27.13'];
 const UPSTREAM = { host: HOSTS[0], port: 9191 };

@@ -1,0 +1,61 @@
+// Runs a long test with real processes: npm run e2e -- NAME [ARGUMENTS]
+import { fileURLToPath } from 'node:url';
+import { prepare } from './prepare.mjs';
+
+const root = new URL('..', import.meta.url);
+const VITEST = 'node_modules/vitest/vitest.mjs';
+
+/**
+ * Each test's name, its minutes on two cores, and its subject. The test is the program
+ * `interop/e2e/NAME.mjs`, unless the line ends with another program and its arguments.
+ *
+ * @type {readonly [string, number, string, string[]?][]}
+ */
+const TESTS = [
+  [
+    'processes',
+    3,
+    'the slow test files that start processes: clusters, demo, guides, campaign',
+    [VITEST, 'run', '--config', 'tools/suite/processes.config.ts'],
+  ],
+  ['production', 4, 'every route, command and runbook in a secured federation with much data'],
+  ['authorities', 1, 'certificates of every kind of authority'],
+  ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
+  ['demo', 2, '`konsul demo` with each network model'],
+  ['explain', 5, 'whether `konsul explain` names the causes of many faults'],
+  ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
+  ['history', 1, 'the history of global data, while one datacenter runs an older release'],
+  ['large-values', 3, 'how soon a leader is replaced when values are large'],
+  ['mixed-federation', 2, 'global writes in a federation of this checkout and the last release'],
+  ['restore', 2, 'a datacenter that is restored from its snapshot on other servers'],
+  ['rollout', 2, 'rollouts of bad values, which must reach only the first datacenter'],
+  ['rollout-upgrade', 1, 'rollouts while a federation is upgraded server by server'],
+  ['topology', 3, 'five datacenters that reach each other through relays, while links fail'],
+  ['traffic-upgrade', 1, 'an upgrade while services call each other through proxies'],
+  ['upgrade', 3, 'an upgrade and a downgrade of two datacenters, while clients write'],
+];
+
+function describeTests() {
+  const width = Math.max(...TESTS.map(([name]) => name.length));
+  const lines = TESTS.map(
+    ([name, minutes, subject]) => `  ${name.padEnd(width)}  ${minutes} min  ${subject}\n`,
+  );
+  const more = 'interop/README.md describes the tests and their arguments.';
+  return `Usage: npm run e2e -- NAME [ARGUMENTS]\n\n${lines.join('')}\n${more}\n`;
+}
+
+const [, , wanted, ...args] = process.argv;
+const test = TESTS.find(([name]) => name === wanted);
+if (wanted === undefined || wanted === '--help' || wanted === '-h') {
+  process.stdout.write(describeTests());
+} else if (test === undefined) {
+  process.stderr.write(`There is no end-to-end test "${wanted}".\n\n${describeTests()}`);
+  process.exitCode = 1;
+} else {
+  const [name, , , [program, ...ownArgs] = [`interop/e2e/${name}.mjs`]] = test;
+  await prepare({ withTools: true });
+  const url = new URL(program, root);
+  process.chdir(fileURLToPath(root));
+  process.argv = [process.execPath, fileURLToPath(url), ...ownArgs, ...args];
+  await import(url);
+}

@@ -1,0 +1,69 @@
+// `npm test` and `npm run e2e -- processes` divide all test files between them.
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { rootDirectory } from '../checkout.js';
+import { packageTests } from '../package-tests.js';
+import { ProgramsFirst } from '../programs-first.js';
+import { useTemporaryFolder } from '../temporary-folder.mjs';
+
+/** The folders that have a `vitest.config.ts`. */
+export const TEST_FOLDERS = [
+  'packages/*',
+  'test-support',
+  'tools',
+  'examples',
+  'interop',
+  'experiments',
+  'ui',
+];
+
+/** The slow tests that start processes. A start costs more than a second of CPU time. */
+export const PROCESS_TESTS = [
+  'packages/agent/test/cluster/**/*.test.ts',
+  'packages/agent/test/campaign/campaign.test.ts',
+  'packages/agent/test/federation/one-sided-areas.test.ts',
+  'examples/guides.test.ts',
+  'examples/raft-kv.test.ts',
+];
+
+/** Many tests wait half of their time, so two cores need four workers to stay busy. */
+const WORKERS = 4;
+
+/** Test files that run with the same settings, by patterns from the root of the checkout. */
+export interface TestGroup {
+  readonly name: string;
+  readonly include: readonly string[];
+  readonly exclude?: readonly string[];
+  readonly hasRealClock?: boolean;
+}
+
+/** The patterns of all test files in these folders. */
+export function testsIn(folders: readonly string[]): string[] {
+  const patterns = packageTests('any').test?.include ?? [];
+  return folders.flatMap((folder) => patterns.map((pattern) => `${folder}/${pattern}`));
+}
+
+/**
+ * A run with one project for each group, and not for each package. Vitest transforms and loads the
+ * sources anew for each project, and that takes as long as the tests of most packages.
+ */
+export function suite(groups: readonly TestGroup[]): ViteUserConfig {
+  useTemporaryFolder();
+  const projects = groups.map(({ name, include, exclude = [], hasRealClock = false }) => {
+    const config = packageTests(name, { hasRealClock });
+    const files = { root: rootDirectory, include: [...include], exclude: [...exclude] };
+    return { ...config, test: { ...config.test, ...files } };
+  });
+  return defineConfig({
+    root: rootDirectory,
+    test: {
+      projects,
+      maxWorkers: WORKERS,
+      sequence: { sequencer: ProgramsFirst },
+      coverage: {
+        provider: 'v8',
+        include: ['packages/*/src/**/*.ts'],
+        exclude: ['**/gen/**', '**/*.test.ts'],
+      },
+    },
+  });
+}

@@ -1,0 +1,11 @@
+import { PROCESS_TESTS, suite, TEST_FOLDERS, testsIn } from './suite.js';
+
+const runtime = testsIn(['packages/runtime']);
+/** These tests force many garbage collections, which are slow in a worker that has run agents. */
+const fuzz = ['packages/*/test/wire-fuzz.test.ts', 'test-support/fuzz-campaign.test.ts'];
+
+export default suite([
+  { name: 'all', include: testsIn(TEST_FOLDERS), exclude: [...runtime, ...fuzz, ...PROCESS_TESTS] },
+  { name: 'fuzz', include: fuzz },
+  { name: 'runtime', include: runtime, hasRealClock: true },
+]);
