@@ -1,6 +1,18 @@
 // The types of the HTTP API. The agent, its command line and its web interface are compiled against
 // them.
+
+export type * from './acl.js';
+export type * from './areas.js';
+export type * from './auth-methods.js';
+export type * from './config-entries.js';
+export type * from './connect.js';
 export type * from './errors.js';
+export type * from './federation.js';
+export type * from './global-data.js';
+export type * from './intentions.js';
+export type * from './internal.js';
 export type * from './kv.js';
+export type * from './operator.js';
+export type * from './rollouts.js';
 export type * from './routes.js';
 export type * from './shared.js';

@@ -13,6 +13,9 @@ export type Base64 = string;
 /** Texts by name, such as metadata. */
 export type TextMap = Readonly<Record<string, string>>;
 
+/** Settings that Konsul stores and returns, but does not act on. Consul's manual describes them. */
+export type StoredSettings = Readonly<Record<string, unknown>>;
+
 /** The indexes of a stored object. They have a meaning only in the datacenter that gave them. */
 export interface RaftIndexes {
   readonly CreateIndex: number;

@@ -33,3 +33,8 @@ export type TypedRoute = {
     readonly methods: Handlers<Path>;
   };
 }[PathOf<RouteName>];
+
+/** A route that only answers with errors, and so has no call in the API's types. */
+export interface RefusingRoute extends Omit<Route, 'methods'> {
+  readonly methods: Readonly<Partial<Record<HttpMethod, () => ApiResponse<never>>>>;
+}

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   converted,
@@ -7,6 +8,7 @@ import {
   type JsonReader,
   list,
   onlyDefault,
+  type ReadersOf,
   record,
   text,
 } from '../../../kit/http/json-decode.js';
@@ -23,21 +25,28 @@ import {
 } from './model.js';
 
 const link = converted(
-  record({ ID: text, Name: text }),
+  record({ ID: text, Name: text } satisfies ReadersOf<api.AclLink>),
   ({ ID: id, Name: name }): AclLink => ({ id, name }),
 );
 
 const grantFields = {
   Policies: list(link),
-  ServiceIdentities: list(record({ ServiceName: text, Datacenters: list(text) })),
-  NodeIdentities: list(record({ NodeName: text, Datacenter: text })),
+  ServiceIdentities: list(
+    record({
+      ServiceName: text,
+      Datacenters: list(text),
+    } satisfies ReadersOf<api.AclServiceIdentity>),
+  ),
+  NodeIdentities: list(
+    record({ NodeName: text, Datacenter: text } satisfies ReadersOf<api.AclNodeIdentity>),
+  ),
   TemplatedPolicies: list(
     record({
       TemplateID: ignored,
       TemplateName: text,
       TemplateVariables: record({ Name: text }),
       Datacenters: list(text),
-    }),
+    } satisfies ReadersOf<api.AclTemplatedPolicy>),
   ),
 };
 
@@ -78,13 +87,20 @@ function grantsOf(
 
 /** The body that creates or replaces a policy. */
 export const policyBody: JsonReader<PolicyDefinition> = converted(
-  record({ ...plainReaders(policyFields), ...answered }),
+  record({
+    ...plainReaders(policyFields),
+    ...answered,
+  } satisfies ReadersOf<api.AclPolicyDefinition>),
   (body) => plainOf(policyFields, body),
 );
 
 /** The body that creates or replaces a role. */
 export const roleBody: JsonReader<RoleDefinition> = converted(
-  record({ ...plainReaders(roleFields), ...grantFields, ...answered }),
+  record({
+    ...plainReaders(roleFields),
+    ...grantFields,
+    ...answered,
+  } satisfies ReadersOf<api.AclRoleDefinition>),
   (body) => ({ ...plainOf(roleFields, body), ...grantsOf(body) }),
 );
 
@@ -135,12 +151,20 @@ function tokenOf(
 
 /** Reads a {@link TokenBody}. */
 export const tokenBody: JsonReader<TokenBody> = converted(
-  record({ ...tokenReaders, ExpirationTTL: durationMs, CreateTime: ignored }),
+  record({
+    ...tokenReaders,
+    ExpirationTTL: durationMs,
+    CreateTime: ignored,
+  } satisfies ReadersOf<api.AclTokenDefinition>),
   (body) => ({ ...tokenOf(body), lifetimeMs: Math.round(body.ExpirationTTL) }),
 );
 
 /** Reads a token exported from another cluster, with its creation time. */
 export const importedTokenBody: JsonReader<TokenDefinition> = converted(
-  record({ ...tokenReaders, ExpirationTTL: ignored, CreateTime: timeMs }),
+  record({
+    ...tokenReaders,
+    ExpirationTTL: ignored,
+    CreateTime: timeMs,
+  } satisfies ReadersOf<api.AclTokenImport>),
   (body) => ({ ...tokenOf(body), createTimeMs: body.CreateTime }),
 );

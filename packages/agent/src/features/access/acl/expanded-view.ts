@@ -1,19 +1,18 @@
+import type * as api from '@konsul/client/api';
 import type { HttpConfig } from '../../../kit/http/route.js';
 import type { TokenExpansion } from './expansion.js';
 import type { AclGrants, AclToken } from './model.js';
 import { findTemplate, nodeIdentityRules, serviceIdentityRules } from './rules/templates.js';
 import { policyView, roleView, syntheticPolicyView, tokenView } from './views.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** A token with all policies and roles that give it rights. */
 export function expandedTokenView(
   token: AclToken,
   { policies, roles }: TokenExpansion,
   config: Pick<HttpConfig, 'nodeName' | 'acl'>,
-): View {
+): api.AclTokenExpanded {
   const made = [token, ...roles].flatMap(madePolicies);
-  const distinct = new Map(made.map((policy) => [policy['ID'], policy]));
+  const distinct = new Map(made.map((policy) => [policy.ID, policy]));
   return {
     ...tokenView(token),
     ExpandedPolicies: [...policies.map(policyView), ...distinct.values()],
@@ -27,7 +26,7 @@ export function expandedTokenView(
 }
 
 /** The policies that identities and templates generate. */
-function madePolicies(grants: AclGrants): readonly View[] {
+function madePolicies(grants: AclGrants): readonly api.AclPolicy[] {
   const { serviceIdentities, nodeIdentities, templatedPolicies } = grants;
   return [
     ...serviceIdentities.map(({ serviceName, datacenters }) =>

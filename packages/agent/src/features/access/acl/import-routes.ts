@@ -1,7 +1,8 @@
-import { json } from '../../../kit/http/api-response.js';
+import type { ApiRequest } from '../../../kit/http/api-request.js';
+import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { JsonReader } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { WriteEndpoint } from '../../../request/endpoint.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { RouteContext } from '../../route-context.js';
@@ -10,25 +11,28 @@ import { bodyOf } from './named-routes.js';
 import { policyView, roleView, tokenView } from './views.js';
 import { policyImport, roleImport, tokenImport } from './write-endpoints.js';
 
-/**
- * Describes the route that imports one kind of object (policies, roles or tokens) from another
- * cluster.
- */
-export interface ImportKind<Definition, Value> {
+/** Describes how one kind of object is imported from another cluster. */
+export interface ImportKind<Word, Definition, Value, View> {
   /** The last part of the path. */
-  readonly word: string;
+  readonly word: Word;
   /** The name of the kind in error messages. */
   readonly title: string;
   readonly body: JsonReader<Definition>;
   readonly endpoint: WriteEndpoint<Definition, Value>;
-  view(value: Value): unknown;
+  view(value: Value): View;
+}
+
+interface ImportRoute<Word extends string, View> {
+  readonly path: `/v1/acl/import/${Word}`;
+  readonly summary: string;
+  readonly methods: { PUT(request: ApiRequest): Promise<ApiResponse<View>> };
 }
 
 /**
  * Routes that import policies, roles and tokens with the ids, times and secrets of their old
  * cluster.
  */
-export function importRoutes(context: RouteContext): readonly Route[] {
+export function importRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     importRoute(context, {
       word: 'policy',
@@ -55,10 +59,10 @@ export function importRoutes(context: RouteContext): readonly Route[] {
 }
 
 /** The route that imports one object. Importing the same object again changes nothing. */
-export function importRoute<Definition, Value>(
+export function importRoute<const Word extends string, Definition, Value, View>(
   { gateway }: RouteContext,
-  { word, title, body, endpoint, view }: ImportKind<Definition, Value>,
-): Route {
+  { word, title, body, endpoint, view }: ImportKind<Word, Definition, Value, View>,
+): ImportRoute<Word, View> {
   return {
     path: `/v1/acl/import/${word}`,
     summary: `Imports ${word.startsWith('a') ? 'an' : 'a'} ${word.replace('-', ' ')} unchanged from another cluster.`,

@@ -1,10 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import type { JsonReader } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadEndpoint, WriteEndpoint } from '../../../request/endpoint.js';
 import type { RouteContext } from '../../route-context.js';
 import { policyBody, roleBody } from './acl-body.js';
@@ -27,9 +28,8 @@ interface Named {
 }
 
 /** The differences between the routes of policies and those of roles. */
-interface Kind<Definition extends Named, Value extends Definition> {
+interface Kind<Definition extends Named, Value extends Definition, View, Listed> {
   readonly word: 'policy' | 'role';
-  readonly plural: 'policies' | 'roles';
   readonly body: JsonReader<Definition>;
   readonly get: ReadEndpoint<AclQuery, readonly Value[]>;
   readonly list: ReadEndpoint<AclQuery, readonly Value[], unknown>;
@@ -38,13 +38,12 @@ interface Kind<Definition extends Named, Value extends Definition> {
   readonly remove: WriteEndpoint<IdInput, boolean>;
   /** The policies that an object links to, if lists can be filtered by policy. */
   linksOf?(value: Value): readonly AclLink[];
-  view(value: Value): unknown;
-  inList(value: Value): unknown;
+  view(value: Value): View;
+  inList(value: Value): Listed;
 }
 
-const policies: Kind<PolicyDefinition, AclPolicy> = {
+const policies: Kind<PolicyDefinition, AclPolicy, api.AclPolicy, api.AclPolicyListEntry> = {
   word: 'policy',
-  plural: 'policies',
   body: policyBody,
   get: policyGet,
   list: policyList,
@@ -55,9 +54,8 @@ const policies: Kind<PolicyDefinition, AclPolicy> = {
   inList: policyInListView,
 };
 
-const roles: Kind<RoleDefinition, AclRole> = {
+const roles: Kind<RoleDefinition, AclRole, api.AclRole, api.AclRole> = {
   word: 'role',
-  plural: 'roles',
   body: roleBody,
   get: roleGet,
   list: roleList,
@@ -70,116 +68,105 @@ const roles: Kind<RoleDefinition, AclRole> = {
 };
 
 /** The routes of policies and roles. */
-export function namedRoutes(context: RouteContext): readonly Route[] {
-  return [...routesOf(context, policies), ...routesOf(context, roles)];
+export function namedRoutes(context: RouteContext): readonly TypedRoute[] {
+  const policy = methodsOf(context, policies);
+  const role = methodsOf(context, roles);
+  return [
+    { path: '/v1/acl/policies', summary: 'Lists policies.', methods: policy.list },
+    { path: '/v1/acl/policy', summary: 'Creates a policy.', methods: policy.create },
+    {
+      path: '/v1/acl/policy/name/*',
+      summary: 'Reads a policy by its name.',
+      methods: policy.byName,
+    },
+    {
+      path: '/v1/acl/policy/*',
+      summary: 'Reads, replaces or deletes a policy.',
+      methods: policy.byId,
+    },
+    { path: '/v1/acl/roles', summary: 'Lists roles.', methods: role.list },
+    { path: '/v1/acl/role', summary: 'Creates a role.', methods: role.create },
+    { path: '/v1/acl/role/name/*', summary: 'Reads a role by its name.', methods: role.byName },
+    { path: '/v1/acl/role/*', summary: 'Reads, replaces or deletes a role.', methods: role.byId },
+  ];
 }
 
-function routesOf<Definition extends Named, Value extends Definition>(
+/** The handlers of the four routes of a kind. */
+function methodsOf<Definition extends Named, Value extends Definition, View, Listed>(
   context: RouteContext,
-  kind: Kind<Definition, Value>,
-): readonly Route[] {
-  const { word, plural } = kind;
+  kind: Kind<Definition, Value, View, Listed>,
+) {
+  const { gateway } = context;
+  const { word } = kind;
   const title = titleOf(word);
   const missing = `Missing ${word} ID`;
-  const readOne = (request: ApiRequest, query: AclQuery): Promise<ApiResponse> =>
+  const readOne = (request: ApiRequest, query: AclQuery): Promise<ApiResponse<View>> =>
     answerRead(context, request, {
       endpoint: kind.get,
       query,
       answer: ([found]) =>
         found === undefined ? notFound(word, query.id) : json(kind.view(found)),
     });
-  return [
-    {
-      path: `/v1/acl/${plural}`,
-      summary: `Lists ${plural}.`,
-      methods: {
-        GET: (request) => {
-          const policy = kind.linksOf === undefined ? '' : request.text('policy');
-          return answerRead(context, request, {
-            endpoint: kind.list,
-            query: { id: '', name: '' },
-            answer: (all) => {
-              const wanted = all.filter((one) => isLinked(kind.linksOf?.(one) ?? [], policy));
-              return json(wanted.map(kind.inList));
-            },
-          });
-        },
+  /** Writes an object and answers with it as a read would show it. */
+  const write = async (
+    { options }: ApiRequest,
+    endpoint: WriteEndpoint<Definition, Value>,
+    definition: Definition,
+  ): Promise<ApiResponse<View>> => {
+    const written = await gateway.write(endpoint, definition, options);
+    const { value } = await gateway.read(kind.get, { id: written.id, name: '' }, options);
+    return json(kind.view(value[0] ?? written));
+  };
+  return {
+    list: {
+      GET: (request: ApiRequest) => {
+        const policy = kind.linksOf === undefined ? '' : request.text('policy');
+        return answerRead(context, request, {
+          endpoint: kind.list,
+          query: { id: '', name: '' },
+          answer: (all) => {
+            const wanted = all.filter((one) => isLinked(kind.linksOf?.(one) ?? [], policy));
+            return json(wanted.map(kind.inList));
+          },
+        });
       },
     },
-    {
-      path: `/v1/acl/${word}`,
-      summary: `Creates a ${word}.`,
-      methods: {
-        PUT: async (request) => {
-          const definition = await bodyOf(request, kind.body, title);
-          if (definition.id !== '') {
-            throw new HttpError(400, `Cannot specify the ID when creating a new ${word}`);
-          }
-          return await write(context, request, {
-            kind,
-            endpoint: kind.create,
-            definition: { ...definition, id: randomUuid(context.rng) },
-          });
-        },
+    create: {
+      PUT: async (request: ApiRequest) => {
+        const definition = await bodyOf(request, kind.body, title);
+        if (definition.id !== '') {
+          throw new HttpError(400, `Cannot specify the ID when creating a new ${word}`);
+        }
+        return await write(request, kind.create, { ...definition, id: randomUuid(context.rng) });
       },
     },
-    {
-      path: `/v1/acl/${word}/name/*`,
-      summary: `Reads a ${word} by its name.`,
-      methods: {
-        GET: (request) =>
-          readOne(request, { id: '', name: request.requiredTail(`Missing ${word} Name`) }),
+    byName: {
+      GET: (request: ApiRequest) =>
+        readOne(request, { id: '', name: request.requiredTail(`Missing ${word} Name`) }),
+    },
+    byId: {
+      GET: (request: ApiRequest) =>
+        readOne(request, { id: request.requiredTail(missing), name: '' }),
+      PUT: async (request: ApiRequest) => {
+        const id = request.requiredTail(missing);
+        const definition = await bodyOf(request, kind.body, title);
+        if (definition.id !== '' && definition.id.toLowerCase() !== id.toLowerCase()) {
+          throw new HttpError(400, `${title} ID in URL and payload do not match`);
+        }
+        return await write(request, kind.update, { ...definition, id });
+      },
+      DELETE: async (request: ApiRequest) => {
+        const id = request.requiredTail(missing);
+        const isFound = await gateway.write(kind.remove, { id }, request.options);
+        return isFound ? json(true) : nothingDeleted(word, id);
       },
     },
-    {
-      path: `/v1/acl/${word}/*`,
-      summary: `Reads, replaces or deletes a ${word}.`,
-      methods: {
-        GET: (request) => readOne(request, { id: request.requiredTail(missing), name: '' }),
-        PUT: async (request) => {
-          const id = request.requiredTail(missing);
-          const definition = await bodyOf(request, kind.body, title);
-          if (definition.id !== '' && definition.id.toLowerCase() !== id.toLowerCase()) {
-            throw new HttpError(400, `${title} ID in URL and payload do not match`);
-          }
-          return await write(context, request, {
-            kind,
-            endpoint: kind.update,
-            definition: { ...definition, id },
-          });
-        },
-        DELETE: async (request) => {
-          const id = request.requiredTail(missing);
-          const isFound = await context.gateway.write(kind.remove, { id }, request.options);
-          return isFound ? json(true) : nothingDeleted(word, id);
-        },
-      },
-    },
-  ];
+  };
 }
 
 /** Whether one of the links points to this id. An empty id matches every list. */
 export function isLinked(links: readonly AclLink[], id: string): boolean {
   return id === '' || links.some((link) => link.id.toLowerCase() === id.toLowerCase());
-}
-
-/** Writes an object and answers with it as a read would show it. */
-async function write<Definition extends Named, Value extends Definition>(
-  { gateway }: RouteContext,
-  request: ApiRequest,
-  {
-    kind,
-    endpoint,
-    definition,
-  }: {
-    readonly kind: Kind<Definition, Value>;
-    readonly endpoint: WriteEndpoint<Definition, Value>;
-    readonly definition: Definition;
-  },
-): Promise<ApiResponse> {
-  const written = await gateway.write(endpoint, definition, request.options);
-  const { value } = await gateway.read(kind.get, { id: written.id, name: '' }, request.options);
-  return json(kind.view(value[0] ?? written));
 }
 
 /** Reads the body of a request. The error for an invalid body names the kind of object. */

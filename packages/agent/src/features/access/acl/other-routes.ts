@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { list, record, text as textField } from '../../../kit/http/json-decode.js';
-import type { Route, RouteHandler } from '../../../kit/http/route.js';
+import { list, type ReadersOf, record, text as textField } from '../../../kit/http/json-decode.js';
+import type { AnswerTo, RefusingRoute, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { RouteContext } from '../../route-context.js';
 import { aclAuthorize } from './expansion.js';
@@ -10,7 +11,13 @@ import { aclAuthorize } from './expansion.js';
 /** The maximum number of rights that one request may ask about. */
 const QUESTION_COUNT_MAX = 64;
 
-const questions = list(record({ Resource: textField, Segment: textField, Access: textField }));
+const questions = list(
+  record({
+    Resource: textField,
+    Segment: textField,
+    Access: textField,
+  } satisfies ReadersOf<api.AclAuthorizationRequest>),
+);
 
 const RESOURCES: readonly AclDemand['resource'][] = [
   'acl',
@@ -29,7 +36,7 @@ const RESOURCES: readonly AclDemand['resource'][] = [
 ];
 
 /** Routes that do not belong to one kind of object. */
-export function otherRoutes(context: RouteContext): readonly Route[] {
+export function otherRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/acl/authorize',
@@ -39,7 +46,10 @@ export function otherRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function authorize({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function authorize(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'POST /v1/internal/acl/authorize'>> {
   const asked = await request.json(questions);
   if (asked.length > QUESTION_COUNT_MAX) {
     const reason = `Refusing to process more than ${QUESTION_COUNT_MAX} authorizations at once`;
@@ -70,7 +80,7 @@ async function authorize({ gateway }: RouteContext, request: ApiRequest): Promis
  * The API that access control had before policies existed. Old tools still call it, so these routes
  * answer that it was removed.
  */
-export const legacyRoutes: readonly Route[] = [
+export const legacyRoutes: readonly RefusingRoute[] = [
   'create',
   'update',
   'destroy/*',
@@ -80,7 +90,7 @@ export const legacyRoutes: readonly Route[] = [
 ].map((name) => {
   const path = `/v1/acl/${name.replace('/*', '')}`;
   const reason = `Endpoint ${path} for the legacy ACL system was removed in Consul 1.11.`;
-  const gone: RouteHandler = () => text(410, reason);
+  const gone = (): ApiResponse<never> => text(410, reason);
   return {
     path: `/v1/acl/${name}`,
     summary: 'Answers that Consul 1.11 removed this endpoint.',

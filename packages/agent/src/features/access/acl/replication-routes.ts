@@ -1,5 +1,5 @@
 import { json } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { aclReplication } from '../../global/federation/acl-replication.js';
 import type { RouteContext } from '../../route-context.js';
 
@@ -7,7 +7,7 @@ import type { RouteContext } from '../../route-context.js';
 const NEVER = '0001-01-01T00:00:00Z';
 
 /** The route that reports replication from the primary datacenter. */
-export function replicationRoutes({ gateway, clock }: RouteContext): readonly Route[] {
+export function replicationRoutes({ gateway, clock }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/replication',

@@ -1,5 +1,5 @@
-import { text } from '../../../kit/http/api-response.js';
-import type { Route, RouteHandler } from '../../../kit/http/route.js';
+import { type ApiResponse, text } from '../../../kit/http/api-response.js';
+import type { RefusingRoute, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { importRoutes } from './import-routes.js';
 import { namedRoutes } from './named-routes.js';
@@ -8,10 +8,10 @@ import { replicationRoutes } from './replication-routes.js';
 import { templateRoutes } from './template-routes.js';
 import { tokenRoutes } from './token-routes.js';
 
-const disabled: RouteHandler = () => text(401, 'ACL support disabled');
+const disabled = (): ApiResponse<never> => text(401, 'ACL support disabled');
 
 /** The routes of access control. While it is off, they are replaced by routes that answer 401. */
-export function aclRoutes(context: RouteContext): readonly Route[] {
+export function aclRoutes(context: RouteContext): readonly (TypedRoute | RefusingRoute)[] {
   return context.config.acl.isEnabled === true
     ? [
         ...namedRoutes(context),
@@ -25,7 +25,7 @@ export function aclRoutes(context: RouteContext): readonly Route[] {
     : [...disabledRoutes, ...legacyRoutes];
 }
 
-const disabledRoutes: readonly Route[] = [
+const disabledRoutes: readonly RefusingRoute[] = [
   {
     path: '/v1/acl/*',
     summary: 'Answers that access control is off.',

@@ -1,16 +1,19 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
-import { record, text as textField } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import { type ReadersOf, record, text as textField } from '../../../kit/http/json-decode.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { policyList } from './endpoints.js';
 import { findTemplate, type PolicyTemplate, policyTemplates } from './rules/templates.js';
 import { previewView, templateView } from './views.js';
 
-const variables = record({ Name: textField });
+const variables = record({ Name: textField } satisfies ReadersOf<
+  api.BodyOf<'POST /v1/acl/templated-policy/preview/*name'>
+>);
 
 /** The routes of templated policies. */
-export function templateRoutes(context: RouteContext): readonly Route[] {
+export function templateRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/templated-policies',
@@ -18,7 +21,7 @@ export function templateRoutes(context: RouteContext): readonly Route[] {
       methods: {
         GET: async (request) => {
           await demandRead(context, request);
-          const views = policyTemplates.map((one) => [one.name, templateView(one)]);
+          const views = policyTemplates.map((one) => [one.name, templateView(one)] as const);
           return json(Object.fromEntries(views));
         },
       },
@@ -50,11 +53,11 @@ export function templateRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function withTemplate(
+async function withTemplate<Body>(
   context: RouteContext,
   request: ApiRequest,
-  answer: (template: PolicyTemplate) => Promise<ApiResponse>,
-): Promise<ApiResponse> {
+  answer: (template: PolicyTemplate) => Promise<ApiResponse<Body>>,
+): Promise<ApiResponse<Body>> {
   await demandRead(context, request);
   const name = request.requiredTail('Missing templated policy Name');
   const template = findTemplate(name);

@@ -1,10 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { record, text as textField } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import { type ReadersOf, record, text as textField } from '../../../kit/http/json-decode.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadEndpoint } from '../../../request/endpoint.js';
 import type { RouteContext } from '../../route-context.js';
 import { type TokenBody, tokenBody } from './acl-body.js';
@@ -19,11 +20,15 @@ import { tokenView } from './views.js';
 import { tokenCreate, tokenDelete, tokenUpdate } from './write-endpoints.js';
 
 const MISSING = 'Missing token AccessorID';
-const bootstrapBody = record({ BootstrapSecret: textField });
-const cloneBody = record({ Description: textField });
+const bootstrapBody = record({ BootstrapSecret: textField } satisfies ReadersOf<
+  api.BodyOf<'PUT /v1/acl/bootstrap'>
+>);
+const cloneBody = record({ Description: textField } satisfies ReadersOf<
+  api.BodyOf<'PUT /v1/acl/token/:accessor/clone'>
+>);
 
 /** The routes of tokens, and the bootstrap. */
-export function tokenRoutes(context: RouteContext): readonly Route[] {
+export function tokenRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway, clock } = context;
   return [
     {
@@ -117,7 +122,7 @@ async function readToken<Query>(
   context: RouteContext,
   request: ApiRequest,
   read: { readonly endpoint: ReadEndpoint<Query, readonly AclToken[]>; readonly query: Query },
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.AclToken>> {
   if (request.isOn('expanded')) return await readExpanded(context, request, read);
   return await answerRead(context, request, {
     ...read,
@@ -135,7 +140,7 @@ async function readExpanded<Query>(
     endpoint,
     query,
   }: { readonly endpoint: ReadEndpoint<Query, readonly AclToken[]>; readonly query: Query },
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.AclTokenExpanded>> {
   const { value } = await gateway.read(endpoint, query, request.options);
   const [token] = value;
   if (token === undefined || isExpired(token, clock.wallMs()))
@@ -173,7 +178,7 @@ async function createToken(
   context: RouteContext,
   request: ApiRequest,
   definition: TokenDefinition,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.AclToken>> {
   const written = await context.gateway.write(tokenCreate, definition, request.options);
   return await showWritten(context, request, written);
 }
@@ -183,13 +188,16 @@ async function showWritten(
   { gateway }: RouteContext,
   request: ApiRequest,
   written: AclToken,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.AclToken>> {
   const { accessorId } = written;
   const { value } = await gateway.read(tokenGet, { accessorId }, request.options);
   return json(tokenView(value[0] ?? written));
 }
 
-async function updateToken(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function updateToken(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.AclToken>> {
   const accessorId = request.requiredTail(MISSING);
   const { lifetimeMs, ...body } = await bodyOf(request, tokenBody, 'Token');
   if (body.accessorId !== '' && body.accessorId.toLowerCase() !== accessorId.toLowerCase()) {
@@ -202,7 +210,10 @@ async function updateToken(context: RouteContext, request: ApiRequest): Promise<
   return await showWritten(context, request, written);
 }
 
-async function cloneToken(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function cloneToken(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.AclToken>> {
   const { Description: description } = await request.optionalJson(cloneBody);
   const accessorId = request.parameter('accessor');
   const { value } = await context.gateway.read(tokenGet, { accessorId }, request.options);
@@ -223,7 +234,10 @@ async function cloneToken(context: RouteContext, request: ApiRequest): Promise<A
   });
 }
 
-async function bootstrap(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function bootstrap(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/acl/bootstrap'>> {
   const { BootstrapSecret: secret } = await request.optionalJson(bootstrapBody);
   const token: TokenDefinition = {
     ...emptyToken,

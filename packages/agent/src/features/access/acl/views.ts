@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import type * as api from '@konsul/client/api';
 import { plainPart } from '../../../config/plain-fields.js';
-import { plainView } from '../../../kit/plain-views.js';
+import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import {
   type AclGrants,
   type AclLink,
@@ -13,22 +14,23 @@ import {
 } from './model.js';
 import { findTemplate, type PolicyTemplate } from './rules/templates.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** A policy. */
-export function policyView(policy: AclPolicy): View {
+export function policyView(policy: AclPolicy): api.AclPolicy {
   return { ...policyInListView(policy), Rules: policy.rules };
 }
 
 /** A policy as lists show it, without its rules. */
-export function policyInListView(policy: AclPolicy): View {
-  const { Rules, ...shown } = plainView(policyFields, policy);
+export function policyInListView(policy: AclPolicy): api.AclPolicyListEntry {
+  const { Rules, ...shown } = plainView(policyFields, policy) satisfies PlainIn<
+    api.AclPolicy,
+    typeof policyFields
+  >;
   const { id, ...settable } = plainPart(policyFields, policy);
   return { ...shown, Hash: hashOf(Object.values(settable)), ...indexesOf(policy) };
 }
 
 /** A role. */
-export function roleView(role: AclRole): View {
+export function roleView(role: AclRole): api.AclRole {
   const { id, ...settable } = plainPart(roleFields, role);
   const grants = grantsView(role);
   return {
@@ -40,16 +42,21 @@ export function roleView(role: AclRole): View {
 }
 
 /** A token. */
-export function tokenView(token: AclToken): View {
+export function tokenView(token: AclToken): api.AclToken {
   const { isLocal, authMethod, expirationTimeMs } = token;
   const { accessorId, secretId, ...settable } = plainPart(tokenFields, token);
-  const grants = { ...grantsView(token), ...unlessEmpty('Roles', token.roles.map(linkView)) };
+  const grants = {
+    ...grantsView(token),
+    ...unlessEmpty<api.AclToken>({ Roles: token.roles.map(linkView) }),
+  };
   return {
     ...plainView(tokenFields, token),
     ...grants,
     Local: isLocal,
-    ...(authMethod === '' ? {} : { AuthMethod: authMethod }),
-    ...(expirationTimeMs === 0 ? {} : { ExpirationTime: timeView(expirationTimeMs) }),
+    ...(authMethod === '' ? {} : ({ AuthMethod: authMethod } satisfies Partial<api.AclToken>)),
+    ...(expirationTimeMs === 0
+      ? {}
+      : ({ ExpirationTime: timeView(expirationTimeMs) } satisfies Partial<api.AclToken>)),
     CreateTime: timeView(token.createTimeMs),
     Hash: hashOf([...Object.values(settable), grants]),
     ...indexesOf(token),
@@ -57,7 +64,7 @@ export function tokenView(token: AclToken): View {
 }
 
 /** A templated policy. The schema names its variables. */
-export function templateView(template: PolicyTemplate): View {
+export function templateView(template: PolicyTemplate): api.AclPolicyTemplate {
   const schema = {
     type: 'object',
     properties: { name: { type: 'string', minLength: 1 } },
@@ -72,7 +79,7 @@ export function templateView(template: PolicyTemplate): View {
 }
 
 /** The policy that a template generates from a name. */
-export function previewView(template: PolicyTemplate, name: string): View {
+export function previewView(template: PolicyTemplate, name: string): api.AclPolicy {
   return syntheticPolicyView(template.rulesOf(name), [], `templated policy: ${template.name}`);
 }
 
@@ -81,52 +88,57 @@ export function syntheticPolicyView(
   rules: string,
   datacenters: readonly string[],
   source: string,
-): View {
+): api.AclPolicy {
   const digest = createHash('sha256').update(rules).digest('hex').slice(0, 32);
   return {
     ID: digest.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
     Name: `synthetic-policy-${digest}`,
     Description: `synthetic policy generated from ${source}`,
     Rules: rules,
-    ...unlessEmpty('Datacenters', datacenters),
+    ...unlessEmpty<api.AclPolicy>({ Datacenters: datacenters }),
     Hash: hashOf([rules]),
     CreateIndex: 0,
     ModifyIndex: 0,
   };
 }
 
-function grantsView(grants: AclGrants): View {
+function grantsView(grants: AclGrants): api.AclGrants {
   const serviceIdentities = grants.serviceIdentities.map(({ serviceName, datacenters }) => ({
     ServiceName: serviceName,
-    ...unlessEmpty('Datacenters', datacenters),
+    ...unlessEmpty<api.AclServiceIdentity>({ Datacenters: datacenters }),
   }));
   const nodeIdentities = grants.nodeIdentities.map(({ nodeName, datacenter }) => ({
     NodeName: nodeName,
     Datacenter: datacenter,
   }));
-  const templatedPolicies = grants.templatedPolicies.map(({ templateName, name, datacenters }) => ({
-    TemplateID: findTemplate(templateName)?.id ?? '',
-    TemplateName: templateName,
-    ...(name === '' ? {} : { TemplateVariables: { name } }),
-    ...unlessEmpty('Datacenters', datacenters),
-  }));
+  const templatedPolicies = grants.templatedPolicies.map(
+    ({ templateName, name, datacenters }): api.AclTemplatedPolicy => ({
+      TemplateID: findTemplate(templateName)?.id ?? '',
+      TemplateName: templateName,
+      ...(name === ''
+        ? {}
+        : ({ TemplateVariables: { name } } satisfies Partial<api.AclTemplatedPolicy>)),
+      ...unlessEmpty<api.AclTemplatedPolicy>({ Datacenters: datacenters }),
+    }),
+  );
   return {
-    ...unlessEmpty('Policies', grants.policies.map(linkView)),
-    ...unlessEmpty('ServiceIdentities', serviceIdentities),
-    ...unlessEmpty('NodeIdentities', nodeIdentities),
-    ...unlessEmpty('TemplatedPolicies', templatedPolicies),
+    ...unlessEmpty<api.AclGrants>({ Policies: grants.policies.map(linkView) }),
+    ...unlessEmpty<api.AclGrants>({ ServiceIdentities: serviceIdentities }),
+    ...unlessEmpty<api.AclGrants>({ NodeIdentities: nodeIdentities }),
+    ...unlessEmpty<api.AclGrants>({ TemplatedPolicies: templatedPolicies }),
   };
 }
 
-function linkView({ id, name }: AclLink): View {
+function linkView({ id, name }: AclLink): api.AclLink {
   return { ID: id, Name: name };
 }
 
-function unlessEmpty(field: string, values: readonly unknown[]): View {
-  return values.length === 0 ? {} : { [field]: values };
+/** A field of `Whole` with a list, or no field if the list is empty. */
+function unlessEmpty<Whole>(field: Partial<Whole>): Partial<Whole> {
+  return Object.values(field).flat().length === 0 ? {} : field;
 }
 
-function indexesOf({ createIndex, modifyIndex }: AclPolicy | AclRole | AclToken): View {
+function indexesOf({ createIndex, modifyIndex }: AclPolicy | AclRole | AclToken): api.RaftIndexes {
   return { CreateIndex: createIndex, ModifyIndex: modifyIndex };
 }
 

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   anything,
   converted,
@@ -6,6 +7,7 @@ import {
   type JsonReader,
   mapOf,
   onlyDefault,
+  type ReadersOf,
   record,
   text,
   unsupported,
@@ -33,7 +35,7 @@ export const authMethodBody: JsonReader<AuthMethodDefinition> = converted(
     TokenNameFormat: unsupported,
     ...answered,
     ...place,
-  }),
+  } satisfies ReadersOf<api.AclAuthMethodDefinition>),
   (body) => ({
     ...plainOf(authMethodFields, body),
     maxTokenTtlMs: Math.max(0, Math.round(body.MaxTokenTTL)),
@@ -49,7 +51,7 @@ export const bindingRuleBody: JsonReader<BindingRuleDefinition> = converted(
     BindVars: record({ Name: text }),
     ...answered,
     ...place,
-  }),
+  } satisfies ReadersOf<api.AclBindingRuleDefinition>),
   (body) => ({
     ...plainOf(bindingRuleFields, body),
     templateName: body.BindVars.Name,
@@ -58,6 +60,11 @@ export const bindingRuleBody: JsonReader<BindingRuleDefinition> = converted(
 
 /** The body of a login. */
 export const loginBody: JsonReader<LoginRequest> = converted(
-  record({ AuthMethod: text, BearerToken: text, Meta: mapOf(text), ...place }),
+  record({
+    AuthMethod: text,
+    BearerToken: text,
+    Meta: mapOf(text),
+    ...place,
+  } satisfies ReadersOf<api.AclLoginParams>),
   (body) => ({ authMethod: body.AuthMethod, bearerToken: body.BearerToken, meta: body.Meta }),
 );

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import { json, text } from '../../../kit/http/api-response.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { tokenSelf } from '../acl/endpoints.js';
 import { bodyOf } from '../acl/named-routes.js';
@@ -10,7 +10,7 @@ import { aclLogin } from './endpoints.js';
 import { aclLogout } from './token-writes.js';
 
 /** The routes for login and logout. */
-export function loginRoutes(context: RouteContext): readonly Route[] {
+export function loginRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/login',
@@ -25,7 +25,10 @@ export function loginRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function login({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function login(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'POST /v1/acl/login'>> {
   const body = await bodyOf(request, loginBody, 'Login');
   // A login comes before the caller has a token, so ignore a token in the request.
   const token = await gateway.serve(aclLogin, body, { ...request.options, token: '' });
@@ -37,7 +40,10 @@ async function login({ gateway }: RouteContext, request: ApiRequest): Promise<Ap
   return json(tokenView(value[0] ?? token));
 }
 
-async function logout({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function logout(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'POST /v1/acl/logout'>> {
   const { token: secretId, options } = request;
   if (secretId === '') return text(401, 'Supplied token does not exist: ACL not found');
   const { value } = await gateway.read(tokenSelf, { secretId }, options);

@@ -1,11 +1,12 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import { formatGoDuration } from '@konsul/runtime/core';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
-import { plainView } from '../../../kit/plain-views.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
+import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import type { RouteContext } from '../../route-context.js';
 import { importRoute } from '../acl/import-routes.js';
 import { bodyOf } from '../acl/named-routes.js';
@@ -30,7 +31,7 @@ import { type AuthMethod, authMethodFields, type BindingRule, bindingRuleFields 
  * The routes of auth methods, binding rules and logins. While access control is off, this list is
  * empty, and the routes of the `acl` feature answer for these paths.
  */
-export function authMethodRoutes(context: RouteContext): readonly Route[] {
+export function authMethodRoutes(context: RouteContext): readonly TypedRoute[] {
   return context.config.acl.isEnabled === true
     ? [...methodRoutes(context), ...ruleRoutes(context), ...loginRoutes(context)]
     : [];
@@ -38,7 +39,7 @@ export function authMethodRoutes(context: RouteContext): readonly Route[] {
 
 const NO_METHOD = 'Missing auth method name';
 
-function methodRoutes(context: RouteContext): readonly Route[] {
+function methodRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/acl/auth-methods',
@@ -86,7 +87,7 @@ async function setMethod(
   { gateway }: RouteContext,
   request: ApiRequest,
   name: string,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.AclAuthMethod>> {
   const body = await bodyOf(request, authMethodBody, 'AuthMethod');
   if (name !== '' && body.name !== '' && body.name.toLowerCase() !== name.toLowerCase()) {
     throw new HttpError(400, 'AuthMethod Name in URL and payload do not match');
@@ -97,7 +98,7 @@ async function setMethod(
 
 const NO_RULE = 'Missing binding rule ID';
 
-function ruleRoutes(context: RouteContext): readonly Route[] {
+function ruleRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   return [
     {
@@ -180,31 +181,40 @@ function ruleRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-type View = Readonly<Record<string, unknown>>;
-
 /** An auth method. */
-export function authMethodView(method: AuthMethod): View {
+export function authMethodView(method: AuthMethod): api.AclAuthMethod {
   const { CreateIndex, ModifyIndex, ...own } = authMethodInListView(method);
   return { ...own, Config: JSON.parse(method.config), CreateIndex, ModifyIndex };
 }
 
 /** An auth method as lists show it, without its configuration. */
-export function authMethodInListView(method: AuthMethod): View {
+export function authMethodInListView(method: AuthMethod): api.AclAuthMethodListEntry {
   const { maxTokenTtlMs, tokenLocality } = method;
   return {
-    ...plainView(authMethodFields, method),
-    ...(maxTokenTtlMs === 0 ? {} : { MaxTokenTTL: formatGoDuration(maxTokenTtlMs * 1e6) }),
-    ...(tokenLocality === '' ? {} : { TokenLocality: tokenLocality }),
+    ...(plainView(authMethodFields, method) satisfies PlainIn<
+      api.AclAuthMethod,
+      typeof authMethodFields
+    >),
+    ...(maxTokenTtlMs === 0
+      ? {}
+      : ({
+          MaxTokenTTL: formatGoDuration(maxTokenTtlMs * 1e6),
+        } satisfies Partial<api.AclAuthMethod>)),
+    ...(tokenLocality === ''
+      ? {}
+      : ({ TokenLocality: tokenLocality } satisfies Partial<api.AclAuthMethod>)),
     CreateIndex: method.createIndex,
     ModifyIndex: method.modifyIndex,
   };
 }
 
 /** A binding rule. */
-export function bindingRuleView(rule: BindingRule): View {
+export function bindingRuleView(rule: BindingRule): api.AclBindingRule {
   return {
     ...plainView(bindingRuleFields, rule),
-    ...(rule.templateName === '' ? {} : { BindVars: { Name: rule.templateName } }),
+    ...(rule.templateName === ''
+      ? {}
+      : ({ BindVars: { Name: rule.templateName } } satisfies Partial<api.AclBindingRule>)),
     CreateIndex: rule.createIndex,
     ModifyIndex: rule.modifyIndex,
   };

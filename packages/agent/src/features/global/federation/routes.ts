@@ -1,9 +1,16 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { list, record, text as textField, whole } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import {
+  list,
+  type ReadersOf,
+  record,
+  text as textField,
+  whole,
+} from '../../../kit/http/json-decode.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { toByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
@@ -25,11 +32,12 @@ const PATH = '/v1/operator/federation';
  * Reads a list of set-aside items. Each is identified by `Index` and `Key`, as in the API's
  * listing.
  */
-const itemNames = list(record({ Index: whole, Key: textField }));
+const itemNames = list(
+  record({ Index: whole, Key: textField } satisfies ReadersOf<api.SetAsideName>),
+);
 const ACTIONS = ['found', 'join', 'remove', 'promote', 'switch'] as const;
-type Action = (typeof ACTIONS)[number];
 
-const summaries: Readonly<Record<Action, string>> = {
+const summaries: Readonly<Record<api.FederationAction, string>> = {
   found: 'Creates a federation with this datacenter as the primary.',
   join: 'Makes this datacenter a member of the federation of `name`.',
   remove: 'Takes the datacenter `name` out of the federation.',
@@ -41,7 +49,7 @@ const summaries: Readonly<Record<Action, string>> = {
 export function federationRoutes(
   context: RouteContext,
   kinds: readonly GlobalKind[],
-): readonly Route[] {
+): readonly TypedRoute[] {
   return [
     {
       path: PATH,
@@ -114,7 +122,7 @@ export function federationRoutes(
       },
     },
     ...ACTIONS.map(
-      (action): Route => ({
+      (action): TypedRoute => ({
         path: `${PATH}/${action}`,
         summary: summaries[action],
         methods: { PUT: (request) => act(context, request, action) },
@@ -126,8 +134,8 @@ export function federationRoutes(
 async function act(
   context: RouteContext,
   request: ApiRequest,
-  action: Action,
-): Promise<ApiResponse> {
+  action: api.FederationAction,
+): Promise<ApiResponse<api.FederationStatus>> {
   const wish = wishOf(request, action);
   await decidedDatacenter(context, request);
   return json(federationView(await context.gateway.serve(federationAct, wish, request.options)));
@@ -137,7 +145,10 @@ async function act(
  * A dry run of {@link act}: answers with the reason why the action would be refused, or with an
  * empty text. Changes nothing.
  */
-async function tryOut(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function tryOut(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/operator/federation/check'>> {
   const text = request.text('action');
   const action = ACTIONS.find((one) => one === text);
   if (action === undefined) {
@@ -148,7 +159,7 @@ async function tryOut(context: RouteContext, request: ApiRequest): Promise<ApiRe
   return json({ Refusal: await context.gateway.serve(federationTrial, wish, request.options) });
 }
 
-function wishOf(request: ApiRequest, action: Action): FederationWish {
+function wishOf(request: ApiRequest, action: api.FederationAction): FederationWish {
   const isAboutOther = ['join', 'remove', 'switch'].includes(action);
   const other = isAboutOther ? datacenterOf(request, action) : '';
   return {

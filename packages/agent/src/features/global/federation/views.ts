@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import { flagsView } from '../../../kit/plain-views.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
@@ -5,10 +6,8 @@ import { fromByteString } from '../../../store/byte-string.js';
 import type { FederationReport, JoinForecast } from './messages.js';
 import type { SetAsideItem } from './table.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** JSON of a datacenter's role and state in its federation. */
-export function federationView(report: FederationReport): View {
+export function federationView(report: FederationReport): api.FederationStatus {
   const { primary, datacenter } = report;
   return {
     Datacenter: datacenter,
@@ -17,13 +16,21 @@ export function federationView(report: FederationReport): View {
     Epoch: report.epoch,
     Members: report.members,
     State: report.state,
-    ...(report.reason === '' ? {} : { Reason: report.reason, Heard: report.heard }),
+    ...(report.reason === ''
+      ? {}
+      : ({ Reason: report.reason, Heard: report.heard } satisfies Partial<api.FederationStatus>)),
     Lag: durationOf(report.lagSeconds),
-    ...(report.followers.length === 0 ? {} : { Secondaries: report.followers.map(followerView) }),
+    ...(report.followers.length === 0
+      ? {}
+      : ({
+          Secondaries: report.followers.map(followerView),
+        } satisfies Partial<api.FederationStatus>)),
     ProofAge: durationOf(report.proofAgeSeconds),
     LastError: report.lastError,
     ConnectedDatacenters: report.connectedCount,
-    ...(report.silent.length === 0 ? {} : { Silent: report.silent }),
+    ...(report.silent.length === 0
+      ? {}
+      : ({ Silent: report.silent } satisfies Partial<api.FederationStatus>)),
     SetAside: report.setAsideCount,
     OwnGlobalItems: report.ownItemCount,
     GlobalItems: report.itemCount,
@@ -32,13 +39,16 @@ export function federationView(report: FederationReport): View {
   };
 }
 
-function followerView({ datacenter, lagSeconds }: FederationReport['followers'][number]): View {
+function followerView({
+  datacenter,
+  lagSeconds,
+}: FederationReport['followers'][number]): api.SecondaryLag {
   return { Datacenter: datacenter, Lag: durationOf(lagSeconds) };
 }
 
 /** JSON of a forecast of joining a federation. */
-export function forecastView({ added, replaced, removed }: JoinForecast): View {
-  const listOf = ({ count, keys }: JoinForecast['added']): View => ({
+export function forecastView({ added, replaced, removed }: JoinForecast): api.FederationPreview {
+  const listOf = ({ count, keys }: JoinForecast['added']): api.FederationKeyList => ({
     Count: count,
     Keys: keys.map(fromByteString),
   });
@@ -50,7 +60,7 @@ function durationOf(seconds: number | undefined): string | null {
 }
 
 /** JSON of a set-aside item. */
-export function setAsideView(kinds: readonly GlobalKind[], item: SetAsideItem): View {
+export function setAsideView(kinds: readonly GlobalKind[], item: SetAsideItem): api.SetAsideItem {
   return {
     Key: fromByteString(item.key),
     Reason: item.reason,
@@ -69,7 +79,7 @@ export function setAsideView(kinds: readonly GlobalKind[], item: SetAsideItem): 
 function contentView(
   kinds: readonly GlobalKind[],
   { key, kind: kindNumber, value }: SetAsideItem,
-): View {
+): Pick<api.SetAsideItem, 'Flags' | 'Value'> {
   const kind = kinds.find(({ number }) => number === kindNumber);
   if (kind === undefined || kind.objectionTo(key, value) !== undefined) {
     return { Value: Buffer.from(value).toString('base64') };

@@ -1,10 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { json } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { globalUsage, type UsageReport } from './endpoints.js';
 
 /** The size and the limits of global data. */
-export function boundsRoutes({ gateway }: RouteContext): readonly Route[] {
+export function boundsRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/global/usage',
@@ -23,7 +24,7 @@ export function boundsRoutes({ gateway }: RouteContext): readonly Route[] {
   ];
 }
 
-function usageView(report: UsageReport, near: UsageReport): object {
+function usageView(report: UsageReport, near: UsageReport): api.GlobalUsage {
   const fallback = [report, near].find(({ isExecuting }) => !isExecuting);
   return {
     Primary: report.primary,

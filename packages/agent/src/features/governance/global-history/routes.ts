@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter } from '../../../kit/http/index-parameter.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
@@ -17,7 +18,7 @@ const CONFLICT = 'The entry was written meanwhile, so nothing was changed; read 
 export function historyRoutes(
   context: RouteContext,
   kinds: readonly GlobalKind[],
-): readonly Route[] {
+): readonly TypedRoute[] {
   return [
     {
       path: '/v1/global/history/*',
@@ -48,7 +49,10 @@ function entryOf({ tailBytes }: ApiRequest): ByteString {
   throw new HttpError(400, 'Missing the name of a global entry, such as global/motd');
 }
 
-async function undo({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function undo(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.GlobalUndoResult>> {
   const [to, expected] = ['to', 'cas'].map((name) =>
     request.query.has(name) ? indexParameter(request, name) : undefined,
   );
@@ -64,6 +68,8 @@ async function undo({ gateway }: RouteContext, request: ApiRequest): Promise<Api
   return json({
     Restored: outcome.restored,
     Changed: outcome.isChanged,
-    ...(outcome.rolloutId === '' ? {} : { Rollout: outcome.rolloutId }),
+    ...(outcome.rolloutId === ''
+      ? {}
+      : ({ Rollout: outcome.rolloutId } satisfies Partial<api.GlobalUndoResult>)),
   });
 }

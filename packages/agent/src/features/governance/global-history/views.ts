@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { flagsView } from '../../../kit/plain-views.js';
 import type { GlobalKind } from '../../../request/global-kind.js';
 import { type ByteString, fromByteString } from '../../../store/byte-string.js';
@@ -15,17 +16,21 @@ import { GLOBAL_PREFIX } from '../../data/kv/global-keys.js';
 import { kindOf } from '../../global/federation/replace-items.js';
 import type { ShownRevision } from './messages.js';
 
-type View = Readonly<Record<string, unknown>>;
+type AclObject = api.AclPolicy | api.AclRole | api.AclToken;
 
 /** The JSON of the API for policies, roles and tokens, by their key prefixes. */
-const aclViews: readonly (readonly [prefix: ByteString, view: (value: Uint8Array) => View])[] = [
-  [GLOBAL_POLICIES, (value) => policyView(demand(policyTable.record.decode(value)))],
-  [GLOBAL_ROLES, (value) => roleView(demand(roleTable.record.decode(value)))],
-  [GLOBAL_TOKENS, (value) => tokenView(demand(tokenTable.record.decode(value)))],
-];
+const aclViews: readonly (readonly [prefix: ByteString, view: (value: Uint8Array) => AclObject])[] =
+  [
+    [GLOBAL_POLICIES, (value) => policyView(demand(policyTable.record.decode(value)))],
+    [GLOBAL_ROLES, (value) => roleView(demand(roleTable.record.decode(value)))],
+    [GLOBAL_TOKENS, (value) => tokenView(demand(tokenTable.record.decode(value)))],
+  ];
 
 /** JSON of a revision. A key has `Flags` and `Value`, any other entry has `Entry`. */
-export function revisionView(kinds: readonly GlobalKind[], revision: ShownRevision): View {
+export function revisionView(
+  kinds: readonly GlobalKind[],
+  revision: ShownRevision,
+): api.GlobalRevision {
   const { key, stamp, state } = revision;
   return {
     Key: entryName(key),
@@ -35,9 +40,13 @@ export function revisionView(kinds: readonly GlobalKind[], revision: ShownRevisi
     WrittenAt: stamp === undefined ? null : new Date(stamp.timeMs).toISOString(),
     AccessorID: stamp?.accessorId ?? null,
     Datacenter: stamp?.datacenter ?? null,
-    ...(stamp?.rolloutId ? { Rollout: stamp.rolloutId } : {}),
+    ...(stamp?.rolloutId
+      ? ({ Rollout: stamp.rolloutId } satisfies Partial<api.GlobalRevision>)
+      : {}),
     ...(state === 'present' ? contentView(kinds, revision) : {}),
-    ...(revision.isCurrent ? { Recording: revision.isRecording } : {}),
+    ...(revision.isCurrent
+      ? ({ Recording: revision.isRecording } satisfies Partial<api.GlobalRevision>)
+      : {}),
   };
 }
 
@@ -47,7 +56,10 @@ function entryName(key: ByteString): string {
   return fromByteString(isOfTable ? key.replace(/\0$/, '').replaceAll('\0', '/') : key);
 }
 
-function contentView(kinds: readonly GlobalKind[], { key, value }: ShownRevision): View {
+function contentView(
+  kinds: readonly GlobalKind[],
+  { key, value }: ShownRevision,
+): Pick<api.GlobalRevision, 'Entry' | 'Flags' | 'Value'> {
   const aclView = aclViews.find(([prefix]) => key.startsWith(prefix))?.[1];
   if (aclView !== undefined) {
     const { CreateIndex, ModifyIndex, Hash, ...entry } = aclView(value);

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   converted,
@@ -7,6 +8,7 @@ import {
   type JsonReader,
   list,
   optional,
+  type ReadersOf,
   record,
   text,
 } from '../../../kit/http/json-decode.js';
@@ -48,7 +50,7 @@ const changeFields = {
   Role: optional(roleBody),
   Token: token,
   Delete: flag,
-};
+} satisfies ReadersOf<api.RolloutChangeDefinition>;
 
 /** One change in the request that starts a rollout. */
 export interface ChangeBody {
@@ -90,4 +92,4 @@ export const startBody: JsonReader<StartBody> = record({
   ID: text,
   Description: text,
   Changes: list(record(changeFields)),
-});
+} satisfies ReadersOf<api.RolloutDefinition>);

@@ -1,9 +1,9 @@
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { decodeJson } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { scheduleBody, startBody } from './body.js';
 import { writeOf } from './change-body.js';
@@ -30,7 +30,7 @@ const steering: Readonly<Record<SteerAction, string>> = {
 };
 
 /** The routes of rollouts and rollout prefixes. */
-export function rolloutRoutes(context: RouteContext): readonly Route[] {
+export function rolloutRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   return [
     {
@@ -78,7 +78,7 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
       },
     },
     ...(Object.keys(steering) as SteerAction[]).map(
-      (action): Route => ({
+      (action): TypedRoute => ({
         path: `/v1/rollout/:id/${action}`,
         summary: steering[action],
         methods: {
@@ -96,7 +96,7 @@ export function rolloutRoutes(context: RouteContext): readonly Route[] {
 async function start(
   { gateway, config, rng }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'PUT /v1/rollout'>> {
   const isDryRun = request.isOn('dry-run');
   const limit = { bytesMax: 2 * ROLLOUT_BYTES_MAX, advice: 'Start several smaller rollouts.' };
   const body = decodeJson(await request.bytes(limit), startBody);
@@ -125,7 +125,7 @@ async function start(
   return json({ ...rolloutView(overview.rollout), Datacenters: datacentersView(overview) });
 }
 
-function prefixRoutes(context: RouteContext): readonly Route[] {
+function prefixRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   const deletion = { waves: [], holdMs: 0, allowsOlder: false, isDeletion: true };
   return [

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import { fromByteString } from '../../../store/byte-string.js';
 import { kindOf } from '../../global/federation/replace-items.js';
@@ -14,10 +15,8 @@ import {
 import type { DatacenterReport } from './reports.js';
 import { waveOf } from './waves.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** JSON of a rollout. Its changes have `Before` and `After` only if it contains the values. */
-export function rolloutView(rollout: RolloutRecord | Rollout): View {
+export function rolloutView(rollout: RolloutRecord | Rollout): api.Rollout {
   return {
     ID: rollout.id,
     Description: rollout.description,
@@ -37,18 +36,33 @@ export function rolloutView(rollout: RolloutRecord | Rollout): View {
     StartedAt: timeOf(rollout.startedAtMs),
     EndedAt: timeOf(rollout.endedAtMs),
     ...('modifyIndex' in rollout
-      ? { CreateIndex: rollout.createIndex, ModifyIndex: rollout.modifyIndex }
+      ? ({
+          CreateIndex: rollout.createIndex,
+          ModifyIndex: rollout.modifyIndex,
+        } satisfies Partial<api.Rollout>)
       : {}),
   };
 }
 
-function changeView({ key, name, isDeletion, base, value, before }: RolloutChange): View {
+function changeView({
+  key,
+  name,
+  isDeletion,
+  base,
+  value,
+  before,
+}: RolloutChange): api.RolloutChange {
   const hasValues = value.length + before.length > 0;
   return {
     Kind: itemTypeOf(key),
     Name: name,
     Action: isDeletion ? 'delete' : base === undefined ? 'create' : 'change',
-    ...(hasValues ? { Before: contentOf(key, before), After: contentOf(key, value) } : {}),
+    ...(hasValues
+      ? ({
+          Before: contentOf(key, before),
+          After: contentOf(key, value),
+        } satisfies Partial<api.RolloutChange>)
+      : {}),
   };
 }
 
@@ -60,7 +74,7 @@ function contentOf(key: string, bytes: Uint8Array): string | null {
 }
 
 /** JSON of each datacenter's status in a rollout, in the order of the waves. */
-export function datacentersView({ rollout, reports }: Overview): readonly View[] {
+export function datacentersView({ rollout, reports }: Overview): readonly api.RolloutDatacenter[] {
   return reports
     .map((report) => ({
       Datacenter: report.datacenter,
@@ -70,7 +84,10 @@ export function datacentersView({ rollout, reports }: Overview): readonly View[]
     .sort((a, b) => a.Wave - b.Wave || (a.Datacenter < b.Datacenter ? -1 : 1));
 }
 
-function statusOf(rollout: RolloutRecord, { standings, obstacle }: DatacenterReport): View {
+function statusOf(
+  rollout: RolloutRecord,
+  { standings, obstacle }: DatacenterReport,
+): Omit<api.RolloutDatacenter, 'Datacenter' | 'Wave'> {
   const standing = standings.find((one) => isSameRollout(one, rollout));
   if (standing === undefined) {
     const status = !isActive(rollout) ? 'ended' : obstacle === '' ? 'waiting' : 'unwatched';
@@ -83,7 +100,7 @@ function statusOf(rollout: RolloutRecord, { standings, obstacle }: DatacenterRep
 }
 
 /** JSON of a rollout prefix. */
-export function prefixView(setting: RolloutPrefix): View {
+export function prefixView(setting: RolloutPrefix): api.RolloutPrefix {
   return {
     Prefix: fromByteString(setting.prefix),
     Waves: setting.waves,

@@ -1,16 +1,18 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
+import { done, json, text } from '../../../kit/http/api-response.js';
 import {
   datacenterName,
   flag,
   list,
   optional,
+  type ReadersOf,
   record,
   text as textField,
 } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { areaApply, areaGet, areaJoin, areaList, areaMembers } from './endpoints.js';
 import { areaJoinResultView, areaMemberView, areaView } from './views.js';
@@ -21,12 +23,12 @@ const areaBody = record({
   RetryJoin: optional(list(textField)),
   UseTLS: optional(flag),
   RelayTo: optional(list(datacenterName)),
-});
+} satisfies ReadersOf<api.Area>);
 
 const joinBody = list(textField);
 
 /** The routes of network areas. */
-export function areaRoutes(context: RouteContext): readonly Route[] {
+export function areaRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/operator/area',
@@ -74,7 +76,7 @@ export function areaRoutes(context: RouteContext): readonly Route[] {
 async function createArea(
   { gateway, config, rng }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'POST /v1/operator/area'>> {
   const body = await request.json(areaBody);
   const id = randomUuid(rng);
   await gateway.write(
@@ -95,7 +97,10 @@ async function createArea(
 }
 
 /** Changes an area. Fields that are not given stay unchanged. */
-async function updateArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function updateArea(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/operator/area/:id'>> {
   const body = await request.json(areaBody);
   const id = request.parameter('id');
   const { value } = await gateway.read(areaGet, { name: id }, request.options);
@@ -122,20 +127,29 @@ async function updateArea({ gateway }: RouteContext, request: ApiRequest): Promi
   return json({ ID: id });
 }
 
-async function deleteArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function deleteArea(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'DELETE /v1/operator/area/:id'>> {
   const id = request.parameter('id');
   await gateway.write(areaApply, { type: 'area-delete', id }, request.options);
   return done();
 }
 
-async function joinArea({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function joinArea(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/operator/area/:id/join'>> {
   const addresses = await request.json(joinBody);
   const areaId = request.parameter('id');
   const results = await gateway.serve(areaJoin, { areaId, addresses }, request.options);
   return json(results.map(areaJoinResultView));
 }
 
-async function listMembers({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listMembers(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/operator/area/:id/members'>> {
   const areaId = request.parameter('id');
   const members = await gateway.serve(areaMembers, { areaId }, request.options);
   return json(members.map(areaMemberView));

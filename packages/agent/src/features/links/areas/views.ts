@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import type { AreaJoinResult, AreaMember } from './messages.js';
 import type { Area } from './table.js';
 
 /** A network area. */
-export function areaView(area: Area): Readonly<Record<string, unknown>> {
+export function areaView(area: Area): api.Area {
   return {
     ID: area.id,
     PeerDatacenter: area.peerDatacenter,
@@ -13,12 +14,12 @@ export function areaView(area: Area): Readonly<Record<string, unknown>> {
 }
 
 /** The result of joining one address. */
-export function areaJoinResultView(result: AreaJoinResult): Readonly<Record<string, unknown>> {
+export function areaJoinResultView(result: AreaJoinResult): api.AreaJoinResponse {
   return { Address: result.address, Joined: result.isJoined, Error: result.error };
 }
 
 /** A server in an area. The round trip is in nanoseconds; -1 where it is unknown. */
-export function areaMemberView(member: AreaMember): Readonly<Record<string, unknown>> {
+export function areaMemberView(member: AreaMember): api.AreaMember {
   const { rttSeconds } = member;
   return {
     ID: member.id,

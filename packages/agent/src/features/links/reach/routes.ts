@@ -1,11 +1,11 @@
 import { json } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { reachList } from './endpoints.js';
 import { reachedDatacenterView } from './views.js';
 
 /** The HTTP route that lists the other datacenters and how they are reached. */
-export function reachRoutes({ gateway }: RouteContext): readonly Route[] {
+export function reachRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/operator/reach',

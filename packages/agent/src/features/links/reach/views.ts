@@ -1,12 +1,11 @@
+import type * as api from '@konsul/client/api';
 import type { WayFailure } from '../../../request/way-failure.js';
 import type { ReachedDatacenter } from './messages.js';
 
 /**
  * A datacenter, and how it is reached. The round trip is in nanoseconds; -1 if there is no route.
  */
-export function reachedDatacenterView(
-  reached: ReachedDatacenter,
-): Readonly<Record<string, unknown>> {
+export function reachedDatacenterView(reached: ReachedDatacenter): api.ReachedDatacenter {
   return {
     Datacenter: reached.datacenter,
     Route: reached.route,
@@ -15,7 +14,7 @@ export function reachedDatacenterView(
   };
 }
 
-function failureView({ type, server = '', sinceMs, reason }: WayFailure): object {
+function failureView({ type, server = '', sinceMs, reason }: WayFailure): api.ReachFailure {
   const since = sinceMs === undefined ? null : new Date(sinceMs).toISOString();
   return { Type: type, Server: server, Since: since, Reason: reason };
 }

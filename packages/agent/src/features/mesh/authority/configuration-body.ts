@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   alias,
@@ -7,6 +8,7 @@ import {
   type JsonReader,
   openRecord,
   optional,
+  type ReadersOf,
   record,
   text,
   whole,
@@ -27,7 +29,7 @@ const config = record({
   SkipValidate: flag,
   // A field of earlier Consul releases, which is accepted and ignored.
   RotationPeriod: ignored,
-});
+} satisfies ReadersOf<api.CaProviderConfig>);
 
 const readOnlyState: JsonReader<undefined> = {
   zero: undefined,
@@ -45,7 +47,7 @@ const ownBody: JsonReader<ConfigurationBody> = record({
   ForceWithoutCrossSigning: alias(flag, 'force_without_cross_signing'),
   CreateIndex: ignored,
   ModifyIndex: ignored,
-});
+} satisfies ReadersOf<api.CaConfigDefinition>);
 
 /**
  * The body that changes the configuration. The output of `konsul connect ca get-config` is a valid

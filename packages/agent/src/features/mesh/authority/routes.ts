@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json, withHeaders } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { readOptionsOf } from '../../../kit/http/read-options.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { CachedAnswer } from '../../../request/cached-reads.js';
 import type { RouteContext } from '../../route-context.js';
 import { changeOf, configurationBody } from './configuration-body.js';
@@ -17,10 +18,12 @@ import { configurationView, leafView, rootsPem, rootsView } from './views.js';
 /** The context of these routes. */
 export type AuthorityContext = RouteContext<{ readonly servedLeaves: ServedLeaves }>;
 
+type RootsAnswer = ApiResponse<api.CaRootList | Uint8Array>;
+
 const PEM_CHAIN = 'application/pem-certificate-chain';
 
 /** The routes of the certificate authority, for proxies, services and operators. */
-export function authorityRoutes(context: AuthorityContext): readonly Route[] {
+export function authorityRoutes(context: AuthorityContext): readonly TypedRoute[] {
   const { gateway, config } = context;
   const served = context.local.servedLeaves;
   const leaves = new Leaves({ ...context, served }, leafIssuer(context, config.datacenter));
@@ -63,10 +66,10 @@ export function authorityRoutes(context: AuthorityContext): readonly Route[] {
   ];
 }
 
-async function answerRoots(context: AuthorityContext, request: ApiRequest): Promise<ApiResponse> {
+async function answerRoots(context: AuthorityContext, request: ApiRequest): Promise<RootsAnswer> {
   let isFounded = false;
   const isPem = request.isOn('pem');
-  const read = (): Promise<ApiResponse> =>
+  const read = (): Promise<RootsAnswer> =>
     answerRead(context, request, {
       endpoint: caRoots,
       query: {},
@@ -88,7 +91,7 @@ async function answerRoots(context: AuthorityContext, request: ApiRequest): Prom
 async function answerKnownRoots(
   context: AuthorityContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<RootsAnswer> {
   const { minIndex = 0, waitMs = 0 } = readOptionsOf(request, { ...context.config, maxStaleMs: 0 });
   const { options } = request;
   const isPem = request.isOn('pem');
@@ -99,7 +102,7 @@ async function answerKnownRoots(
   return showKnown({ answer, isHit: false, ageMs: 0 }, isPem);
 }
 
-function showKnown({ answer, isHit, ageMs }: CachedAnswer<Roots>, isPem: boolean): ApiResponse {
+function showKnown({ answer, isHit, ageMs }: CachedAnswer<Roots>, isPem: boolean): RootsAnswer {
   return withHeaders(show(answer.value, isPem), {
     'X-Consul-Index': String(answer.index),
     'X-Cache': isHit ? 'HIT' : 'MISS',
@@ -107,7 +110,7 @@ function showKnown({ answer, isHit, ageMs }: CachedAnswer<Roots>, isPem: boolean
   });
 }
 
-function show(roots: Roots, isPem: boolean): ApiResponse {
+function show(roots: Roots, isPem: boolean): RootsAnswer {
   if (!isPem) return json(rootsView(roots));
   const bytes = new TextEncoder().encode(rootsPem(roots));
   return { type: 'bytes', bytes, contentType: PEM_CHAIN };
@@ -117,7 +120,7 @@ async function answerLeaf(
   context: AuthorityContext,
   request: ApiRequest,
   leaves: Leaves,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.LeafCert>> {
   const service = request.parameter('service');
   if (service === '') throw new HttpError(400, 'Missing service name');
   const defaults = { ...context.config, maxStaleMs: 0 };

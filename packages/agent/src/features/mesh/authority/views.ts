@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import type { Indexed } from '../../../store/indexed.js';
 import type { Leaf } from './leaves/leaves.js';
@@ -5,10 +6,8 @@ import type { Roots } from './messages.js';
 import { settingsProblem } from './settings.js';
 import type { AuthoritySettings, Root } from './table.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** The roots in the form that Consul's clients read. */
-export function rootsView({ roots, signingKeyId }: Roots): View {
+export function rootsView({ roots, signingKeyId }: Roots): api.CaRootList {
   const active = roots.find(({ isActive }) => isActive);
   return {
     ActiveRootID: active?.id ?? '',
@@ -17,7 +16,7 @@ export function rootsView({ roots, signingKeyId }: Roots): View {
   };
 }
 
-function rootView(root: Root, signingKeyId: string): View {
+function rootView(root: Root, signingKeyId: string): api.CaRoot {
   const { intermediatePems } = root;
   return {
     ID: root.id,
@@ -43,7 +42,7 @@ export function rootsPem({ roots }: Roots): string {
 }
 
 /** The configuration, without keys. */
-export function configurationView(settings: AuthoritySettings & Indexed): View {
+export function configurationView(settings: AuthoritySettings & Indexed): api.CaConfig {
   return {
     Provider: 'consul',
     Config: {
@@ -56,7 +55,9 @@ export function configurationView(settings: AuthoritySettings & Indexed): View {
       CSRMaxConcurrent: settings.signingsAtOnceMax,
       // Settings with short lifetimes are only valid with `SkipValidate`. Add it, so that the
       // response can be sent back as a request body.
-      ...(settingsProblem(settings) === undefined ? {} : { SkipValidate: true }),
+      ...(settingsProblem(settings) === undefined
+        ? {}
+        : ({ SkipValidate: true } satisfies Partial<api.CaProviderConfig>)),
     },
     State: null,
     ForceWithoutCrossSigning: false,
@@ -73,7 +74,7 @@ function durationView(ms: number): string {
 }
 
 /** A certificate of a service. */
-export function leafView(leaf: Leaf): View {
+export function leafView(leaf: Leaf): api.LeafCert {
   return {
     SerialNumber: leaf.serial,
     CertPEM: leaf.certificatePem,

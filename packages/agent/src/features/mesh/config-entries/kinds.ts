@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { AclDemand } from '../../../request/access-rule.js';
 import * as gateways from './fields/gateways.js';
 import * as services from './fields/services.js';
@@ -69,7 +70,7 @@ const entryKinds: Readonly<Record<string, EntryKind>> = {
   'service-splitter': { ...ofService, fields: services.serviceSplitter },
   'tcp-route': { ...ofMesh, fields: gateways.tcpRoute },
   'terminating-gateway': { ...ofGateway, fields: gateways.terminatingGateway },
-};
+} satisfies Record<api.ConfigEntry['Kind'], EntryKind>;
 
 /**
  * Finds a kind by its name. Names that every JavaScript object has, such as `constructor`, are not

@@ -1,9 +1,9 @@
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
+import { json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter } from '../../../kit/http/index-parameter.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { RouteContext } from '../../route-context.js';
 import type { Condition } from './commands.js';
@@ -14,7 +14,7 @@ import { kindNamed } from './kinds.js';
 import { configEntrySchema, entryView } from './view.js';
 
 /** The routes of config entries. */
-export function configRoutes(context: RouteContext): readonly Route[] {
+export function configRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   return [
     {
@@ -57,7 +57,10 @@ export function configRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function listEntries(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listEntries(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/config/:kind'>> {
   const filter = filterOf(request, configEntrySchema);
   return await answerRead(context, request, {
     endpoint: configList,
@@ -66,7 +69,10 @@ async function listEntries(context: RouteContext, request: ApiRequest): Promise<
   });
 }
 
-function readEntry(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function readEntry(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/config/:kind/:name'>> {
   const query = { kind: kindOf(request), name: request.parameter('name') };
   const missing = `Config entry not found for "${query.kind}" / "${query.name}"`;
   return answerRead(context, request, {

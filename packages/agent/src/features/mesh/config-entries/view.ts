@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { type FilterField, indexes, text, textMap } from '../../../kit/filter/filter-schema.js';
 import { canonicalContent } from './read-entry.js';
-import type { ConfigEntry, JsonObject } from './table.js';
+import type { ConfigEntry } from './table.js';
 
 /**
  * The schema of a config entry: the fields that all kinds have, and those that describe connections
@@ -21,13 +22,13 @@ export const configEntrySchema: FilterField = {
 };
 
 /** An entry in the form that Consul's clients read. */
-export function entryView(entry: ConfigEntry): JsonObject {
+export function entryView(entry: ConfigEntry): api.ConfigEntry {
   const { kind, name, content, createIndex, modifyIndex } = entry;
-  return {
+  // The content was checked against the fields of its kind when it was written.
+  const definition = {
     Kind: kind,
     Name: name,
     ...canonicalContent(kind, content),
-    CreateIndex: createIndex,
-    ModifyIndex: modifyIndex,
-  };
+  } as api.ConfigEntryDefinition;
+  return { ...definition, CreateIndex: createIndex, ModifyIndex: modifyIndex };
 }

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
@@ -8,6 +9,7 @@ import {
   list,
   mapOf,
   onlyDefault,
+  type ReadersOf,
   record,
   text as textField,
   unsupported,
@@ -43,7 +45,7 @@ const body = record({
   CreateIndex: ignored,
   ModifyIndex: ignored,
   Hash: ignored,
-});
+} satisfies ReadersOf<api.IntentionDefinition>);
 
 /** Removes `default/`, the only namespace that exists, from a service name. */
 export function serviceName(given: string): string {

@@ -2,6 +2,7 @@ import { randomUuid } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
+import type { AnswerTo } from '../../../kit/http/typed-route.js';
 import { uuidObjection } from '../../../kit/http/uuid.js';
 import type { RequestOptions } from '../../../request/gateway.js';
 import type { RouteContext } from '../../route-context.js';
@@ -18,7 +19,7 @@ import { intentionView } from './views.js';
 export async function createIntention(
   context: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'POST /v1/connect/intentions'>> {
   const definition = await readDefinition(
     request,
     randomUuid(context.rng),
@@ -35,7 +36,7 @@ export async function createIntention(
 export async function readIntention(
   context: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'GET /v1/connect/intentions/:id'>> {
   const found = await findById(context, request);
   return found === undefined ? missing() : json(intentionView(found));
 }
@@ -44,7 +45,7 @@ export async function readIntention(
 export async function changeIntention(
   context: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'PUT /v1/connect/intentions/:id'>> {
   const found = await findToChange(context, request);
   if (found === undefined) return missing();
   const { id, destination } = found;
@@ -64,7 +65,10 @@ export async function changeIntention(
 }
 
 /** Deletes an intention by its id. A missing intention is no error. */
-export async function deleteById(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+export async function deleteById(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'DELETE /v1/connect/intentions/:id'>> {
   const found = await findToChange(context, request);
   if (found === undefined) return json(true);
   const { id, source, destination } = found;
@@ -74,7 +78,7 @@ export async function deleteById(context: RouteContext, request: ApiRequest): Pr
 }
 
 /** The answer for a missing intention. */
-export function missing(): ApiResponse {
+export function missing(): ApiResponse<never> {
   return text(404, 'Intention not found');
 }
 

@@ -1,10 +1,16 @@
+import type * as api from '@konsul/client/api';
 import { parseIdentity } from '@konsul/mesh/core';
 import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { onlyDefault, record, text as textField } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import {
+  onlyDefault,
+  type ReadersOf,
+  record,
+  text as textField,
+} from '../../../kit/http/json-decode.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { foldCase } from '../../../store/byte-string.js';
 import { filterOf } from '../../data/catalog/list-query.js';
 import type { RouteContext } from '../../route-context.js';
@@ -29,7 +35,7 @@ import {
   readIntention,
 } from './id-routes.js';
 import { concerns, type Intention } from './model.js';
-import { intentionSchema, intentionView, reasonOf } from './views.js';
+import { intentionSchema, intentionView, permissionsView, reasonOf } from './views.js';
 
 const authorizeBody = record({
   Target: textField,
@@ -37,10 +43,10 @@ const authorizeBody = record({
   ClientCertSerial: textField,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.AgentAuthorizeParams>);
 
 /** Routes for intentions, which say which services may connect to which. */
-export function intentionRoutes(context: RouteContext): readonly Route[] {
+export function intentionRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/connect/intentions',
@@ -86,7 +92,10 @@ export function intentionRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function listIntentions(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listIntentions(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/connect/intentions'>> {
   const filter = filterOf(request, intentionSchema);
   return await answerRead(context, request, {
     endpoint: intentionList,
@@ -106,7 +115,10 @@ function endsOf(request: ApiRequest): Ends {
   return { source, destination: requiredName(request, 'destination') };
 }
 
-function readExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function readExact(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/connect/intentions/exact'>> {
   const { source, destination } = endsOf(request);
   // Ignore the letter case of the destination, as writes do.
   const folded = foldCase(destination);
@@ -121,14 +133,17 @@ function readExact(context: RouteContext, request: ApiRequest): Promise<ApiRespo
   });
 }
 
-async function setExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function setExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse<boolean>> {
   const condition = conditionOf(request);
   const ends = endsOf(request);
   const command = settingOf(await readDefinition(request, '', () => ends));
   return await writeExact(context, request, { ...condition, command });
 }
 
-async function deleteExact(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function deleteExact(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<boolean>> {
   const condition = conditionOf(request);
   const command = { type: 'intention-delete', ...endsOf(request) } as const;
   return await writeExact(context, request, { ...condition, command });
@@ -138,14 +153,17 @@ async function writeExact(
   context: RouteContext,
   request: ApiRequest,
   { command, isConditional, expectedIndex }: Condition & { readonly command: IntentionCommand },
-): Promise<ApiResponse> {
+): Promise<ApiResponse<boolean>> {
   const isDone = isConditional
     ? await editIntention(context, request, { command, condition: 'index', expectedIndex })
     : await context.gateway.write(intentionApply, command, request.options);
   return json(isDone);
 }
 
-function answerMatch(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function answerMatch(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/connect/intentions/match'>> {
   const by = request.text('by');
   if (by !== 'source' && by !== 'destination') {
     throw new HttpError(
@@ -175,7 +193,10 @@ function answerMatch(context: RouteContext, request: ApiRequest): Promise<ApiRes
   });
 }
 
-function answerCheck(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function answerCheck(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/connect/intentions/check'>> {
   const query = { ...endsOf(request), isAuthorization: false };
   return answerRead(context, request, {
     endpoint: intentionCheck,
@@ -190,7 +211,10 @@ function answerCheck(context: RouteContext, request: ApiRequest): Promise<ApiRes
   });
 }
 
-async function authorize(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function authorize(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'POST /v1/agent/connect/authorize'>> {
   const { Target: target, ClientCertURI: uri } = await request.json(authorizeBody);
   if (target === '') throw new HttpError(400, 'Target service must be specified');
   const identity = parseIdentity(uri);
@@ -212,6 +236,11 @@ async function authorize(context: RouteContext, request: ApiRequest): Promise<Ap
   const { action, permissions } = first;
   // If the intention has per-request rules, include them, so that an HTTP-aware proxy can apply
   // them. Other callers read only `Authorized`, which is false in this case.
-  const rules = permissions.length > 0 && { Permissions: permissions, DefaultAllow: isAllowed };
+  const rules =
+    permissions.length > 0 &&
+    ({
+      Permissions: permissionsView(first),
+      DefaultAllow: isAllowed,
+    } satisfies Partial<api.AgentAuthorize>);
   return json({ Authorized: action === 'allow', Reason: reasonOf(first), ...rules });
 }

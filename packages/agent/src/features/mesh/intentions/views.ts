@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   type FilterField,
   indexes,
@@ -6,7 +7,7 @@ import {
   text,
   textMap,
 } from '../../../kit/filter/filter-schema.js';
-import { plainView } from '../../../kit/plain-views.js';
+import { type PlainIn, plainView } from '../../../kit/plain-views.js';
 import { intentionFields } from '../config-entries/intention-fields.js';
 import { type Intention, precedenceOf } from './model.js';
 
@@ -29,22 +30,34 @@ export const intentionSchema: FilterField = {
 };
 
 /** An intention in the form that clients of Consul read. */
-export function intentionView(intention: Intention): Readonly<Record<string, unknown>> {
+export function intentionView(intention: Intention): api.Intention {
   const { permissions, meta, id } = intention;
   return {
-    ...(id === '' ? {} : { ID: id }),
-    ...plainView(intentionFields, intention),
+    ...(id === '' ? {} : ({ ID: id } satisfies Partial<api.Intention>)),
+    ...(plainView(intentionFields, intention) satisfies PlainIn<
+      api.Intention,
+      typeof intentionFields
+    >),
     SourceNS: 'default',
     SourceName: intention.source,
     DestinationNS: 'default',
     DestinationName: intention.destination,
     SourceType: intention.sourceType,
-    ...(permissions.length > 0 ? { Permissions: permissions } : { Action: intention.action }),
-    ...(Object.keys(meta).length === 0 ? {} : { Meta: meta }),
+    ...(permissions.length > 0
+      ? ({ Permissions: permissionsView(intention) } satisfies Partial<api.Intention>)
+      : ({ Action: intention.action } satisfies Partial<api.Intention>)),
+    ...(Object.keys(meta).length === 0
+      ? {}
+      : ({ Meta: meta as api.TextMap } satisfies Partial<api.Intention>)),
     Precedence: precedenceOf(intention),
     CreateIndex: intention.createIndex,
     ModifyIndex: intention.modifyIndex,
   };
+}
+
+/** The rules for single requests. They are stored as JSON, and were checked when they were written. */
+export function permissionsView({ permissions }: Intention): readonly api.IntentionPermission[] {
+  return permissions as readonly api.IntentionPermission[];
 }
 
 /** Describes the intention that decided, in one line. */

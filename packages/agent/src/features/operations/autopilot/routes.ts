@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { defaultSettings } from '../../../config/defaults.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
@@ -9,11 +10,12 @@ import {
   ignored,
   type JsonReader,
   optional,
+  type ReadersOf,
   record,
   unsupported,
   whole,
 } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { autopilotApply, autopilotSettings, autopilotState } from './endpoints.js';
 import { healthView, settingsView, stateView, UNCHANGED_INDEX } from './views.js';
@@ -41,10 +43,10 @@ const settingsBody = record({
   UpgradeVersionTag: unsupported,
   CreateIndex: ignored,
   ModifyIndex: ignored,
-});
+} satisfies ReadersOf<api.AutopilotSettings>);
 
 /** Routes for operators and monitors: the health of the servers, and autopilot's settings. */
-export function autopilotRoutes(context: RouteContext): readonly Route[] {
+export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   return [
     {
@@ -54,7 +56,7 @@ export function autopilotRoutes(context: RouteContext): readonly Route[] {
         GET: async ({ serveOptions }) => {
           const report = await gateway.serve(autopilotState, {}, serveOptions);
           // Report the health in the status code too, since monitors read nothing else.
-          return { type: 'json', value: healthView(report), status: report.isHealthy ? 200 : 429 };
+          return { ...json(healthView(report)), status: report.isHealthy ? 200 : 429 };
         },
       },
     },
@@ -91,7 +93,7 @@ function storedIndexOf(shown: number): number {
 async function changeSettings(
   { gateway }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<boolean>> {
   const isConditional = request.query.has('cas');
   const expected = isConditional ? indexParameter(request, 'cas', 'Error parsing cas value') : 0;
   const body = await request.json(settingsBody);

@@ -1,8 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import type { AutopilotReport, ServerReport } from './endpoints.js';
 import type { StoredSettings } from './settings.js';
-
-type View = Readonly<Record<string, unknown>>;
 
 /** Consul's text for a server that has never been in contact with the leader. */
 const NEVER = '-1ns';
@@ -12,7 +11,7 @@ function contactOf({ lastContactMs }: ServerReport): string {
 }
 
 /** The fields of a server that both the health and the state report contain. */
-function commonView(server: ServerReport): View {
+function commonView(server: ServerReport): api.AutopilotServerBase {
   return {
     ID: server.id,
     Name: server.name,
@@ -34,7 +33,7 @@ function commonView(server: ServerReport): View {
 export const UNCHANGED_INDEX = 1;
 
 /** The settings in force. */
-export function settingsView(settings: StoredSettings): View {
+export function settingsView(settings: StoredSettings): api.AutopilotConfiguration {
   const duration = (ms: number): string => formatGoDuration(ms * 1e6);
   return {
     CleanupDeadServers: settings.cleanupDeadServers,
@@ -56,7 +55,7 @@ export function healthView({
   failureTolerance,
   servers,
   warnings,
-}: AutopilotReport): View {
+}: AutopilotReport): api.OperatorHealthReply {
   return {
     Healthy: isHealthy,
     FailureTolerance: failureTolerance,
@@ -76,8 +75,8 @@ export function stateView({
   failureTolerance,
   servers,
   warnings,
-}: AutopilotReport): View {
-  const statusOf = ({ isLeader, isVoter }: ServerReport): string =>
+}: AutopilotReport): api.AutopilotState {
+  const statusOf = ({ isLeader, isVoter }: ServerReport): api.AutopilotServer['Status'] =>
     isLeader ? 'leader' : isVoter ? 'voter' : 'non-voter';
   return {
     Healthy: isHealthy,

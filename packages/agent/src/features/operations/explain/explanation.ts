@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { type Cause, causeTable, causeText, sortCauses } from '../../../request/causes.js';
 import type { Verdict } from './explain-datacenter.js';
 import type { Explanation } from './messages.js';
@@ -22,7 +23,7 @@ function inWords(cause: Cause): Explanation['causes'][number] {
 }
 
 /** The explanation as the HTTP API shows it. */
-export function explanationView(explanation: Explanation): Readonly<Record<string, unknown>> {
+export function explanationView(explanation: Explanation): api.Explanation {
   const { name, kinds, isWorking, causes } = explanation;
   return {
     Name: name,

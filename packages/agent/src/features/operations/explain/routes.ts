@@ -1,7 +1,7 @@
 import { answerWithin } from '../../../cluster/answer-within.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AgentAuthorizer } from '../../../request/authorizer.js';
 import { RequestError } from '../../../request/request-error.js';
 import type { LocalServices } from '../../data/catalog/local-services.js';
@@ -29,7 +29,7 @@ const SERVERS_TIMEOUT_MS = 7500;
 const PATIENCE_MS = 1000;
 
 /** The route that explains failures. */
-export function explainRoutes(context: ExplainContext): readonly Route[] {
+export function explainRoutes(context: ExplainContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/explain/*',

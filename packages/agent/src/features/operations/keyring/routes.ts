@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { record, text } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import { type ReadersOf, record, text } from '../../../kit/http/json-decode.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { catalogDatacenters } from '../../data/catalog/endpoints.js';
 import type { RouteContext } from '../../route-context.js';
 import {
@@ -14,13 +15,13 @@ import {
 
 const RELAY_FACTOR_MAX = 5;
 
-const keyBody = record({ Key: text });
+const keyBody = record({ Key: text } satisfies ReadersOf<api.KeyringRequest>);
 
 /** Routes by which operators see and change the gossip keys in every pool of every datacenter. */
-export function keyringRoutes(context: RouteContext): readonly Route[] {
+export function keyringRoutes(context: RouteContext): readonly TypedRoute[] {
   const change =
     (operation: KeyringOperation) =>
-    async (request: ApiRequest): Promise<ApiResponse> => {
+    async (request: ApiRequest): Promise<ApiResponse<never>> => {
       if (request.isOn('local-only')) {
         throw new HttpError(400, 'argument error: LocalOnly can only be used for List operations');
       }
@@ -128,7 +129,7 @@ function failureLines(
   return [`${pool} error: ${error}`, ...messages.map(({ member, text }) => `${member}: ${text}`)];
 }
 
-function resultView(result: KeyringResult): Readonly<Record<string, unknown>> {
+function resultView(result: KeyringResult): api.KeyringResponse {
   const { isWan, datacenter, segment, keys, messages, memberCount } = result;
   const spoken = messages.filter(({ text }) => text !== '');
   return {
@@ -137,7 +138,9 @@ function resultView(result: KeyringResult): Readonly<Record<string, unknown>> {
     Segment: segment,
     ...(spoken.length === 0
       ? {}
-      : { Messages: Object.fromEntries(spoken.map(({ member, text }) => [member, text])) }),
+      : ({
+          Messages: Object.fromEntries(spoken.map(({ member, text }) => [member, text])),
+        } satisfies Partial<api.KeyringResponse>)),
     Keys: Object.fromEntries(keys.map(({ key, memberCount }) => [key, memberCount])),
     PrimaryKeys: Object.fromEntries(
       keys.filter(({ primaryCount }) => primaryCount > 0).map((key) => [key.key, key.primaryCount]),

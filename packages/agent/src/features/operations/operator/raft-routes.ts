@@ -1,7 +1,8 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, json } from '../../../kit/http/api-response.js';
+import { done, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { autopilotState } from '../autopilot/endpoints.js';
 import {
@@ -23,9 +24,11 @@ export type OperatorContext = RouteContext<{
 const RAFT_PROTOCOL_VERSION = '3';
 
 /** Routes by which operators see and change the Raft group. */
-export function operatorRaftRoutes(context: OperatorContext): readonly Route[] {
+export function operatorRaftRoutes(context: OperatorContext): readonly TypedRoute[] {
   const { gateway } = context;
-  const onTransfer = async (request: ApiRequest): Promise<ApiResponse> => {
+  const onTransfer = async (
+    request: ApiRequest,
+  ): Promise<AnswerTo<'POST /v1/operator/raft/transfer-leader'>> => {
     const peer = { id: request.text('id'), address: '' };
     await gateway.serve(operatorRaftTransferLeader, peer, request.options);
     return json({ Success: true });
@@ -79,7 +82,10 @@ export function operatorRaftRoutes(context: OperatorContext): readonly Route[] {
   ];
 }
 
-async function removePeer({ gateway }: OperatorContext, request: ApiRequest): Promise<ApiResponse> {
+async function removePeer(
+  { gateway }: OperatorContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'DELETE /v1/operator/raft/peer'>> {
   const id = request.text('id');
   const address = request.text('address');
   if (id === '' && address === '') {
@@ -109,7 +115,10 @@ function recoveryOf({ local, config }: OperatorContext, request: ApiRequest): Re
   return recovery;
 }
 
-async function recover(context: OperatorContext, request: ApiRequest): Promise<ApiResponse> {
+async function recover(
+  context: OperatorContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/operator/raft/recover'>> {
   await request.demand({ resource: 'operator', name: '', access: 'write' });
   const recovery = recoveryOf(context, request);
   const plan = recovery.plan();
@@ -118,8 +127,12 @@ async function recover(context: OperatorContext, request: ApiRequest): Promise<A
   return json(recoveryView(plan));
 }
 
-function recoveryView(plan: RecoveryPlan): Readonly<Record<string, unknown>> {
-  const serverView = ({ id, node, address }: RecoveryServer): object => ({
+function recoveryView(plan: RecoveryPlan): api.RaftRecoveryPlan {
+  const serverView = ({
+    id,
+    node,
+    address,
+  }: RecoveryServer): api.RaftRecoveryPlan['Lost'][number] => ({
     ID: id,
     Node: node,
     Address: address,
@@ -133,7 +146,7 @@ function recoveryView(plan: RecoveryPlan): Readonly<Record<string, unknown>> {
   };
 }
 
-function raftServerView(server: RaftServer): Readonly<Record<string, unknown>> {
+function raftServerView(server: RaftServer): api.RaftServer {
   return {
     ID: server.id,
     Node: server.node,
@@ -141,6 +154,8 @@ function raftServerView(server: RaftServer): Readonly<Record<string, unknown>> {
     Leader: server.isLeader,
     ProtocolVersion: RAFT_PROTOCOL_VERSION,
     Voter: server.isVoter,
-    ...(server.lastIndex === 0 ? {} : { LastIndex: server.lastIndex }),
+    ...(server.lastIndex === 0
+      ? {}
+      : ({ LastIndex: server.lastIndex } satisfies Partial<api.RaftServer>)),
   };
 }

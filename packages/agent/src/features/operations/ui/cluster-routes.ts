@@ -1,5 +1,6 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import { federationStatus } from '../../global/federation/endpoints.js';
 import { reachList } from '../../links/reach/endpoints.js';
 import type { AgentRouteContext } from '../agent/local-agent.js';
@@ -20,12 +21,12 @@ import {
 } from './views.js';
 import { answerView } from './wait-views.js';
 
-type MakeView = (context: AgentRouteContext, request: ApiRequest) => Promise<object>;
+type MakeView<View> = (context: AgentRouteContext, request: ApiRequest) => Promise<View>;
 
 /** The routes that tell whether the cluster works. They need no leader. */
-export function clusterRoutes(context: AgentRouteContext): readonly Route[] {
-  const answering = (make: MakeView): Route['methods'] => ({
-    GET: (request) => answerView(context, request, () => make(context, request)),
+export function clusterRoutes(context: AgentRouteContext): readonly TypedRoute[] {
+  const answering = <View extends object>(make: MakeView<View>) => ({
+    GET: (request: ApiRequest) => answerView(context, request, () => make(context, request)),
   });
   return [
     {
@@ -57,7 +58,7 @@ export function clusterRoutes(context: AgentRouteContext): readonly Route[] {
 async function serversAndOpinions(
   { gateway, clock }: AgentRouteContext,
   request: ApiRequest,
-): Promise<object> {
+): Promise<api.UiServers> {
   const options = partOptions(request, clock);
   const [opinions, leader, servers] = await Promise.all([
     gateway.serve(uiOpinions, {}, request.options),
@@ -70,7 +71,7 @@ async function serversAndOpinions(
 async function mapView(
   { gateway, config, clock }: AgentRouteContext,
   request: ApiRequest,
-): Promise<object> {
+): Promise<api.UiMap> {
   const [reached, globalData] = await Promise.all([
     gateway.serve(reachList, {}, request.options),
     part(gateway.serve(federationStatus, {}, partOptions(request, clock)).then(globalDataView)),
@@ -82,13 +83,18 @@ async function mapView(
   };
 }
 
-async function changesView({ gateway }: AgentRouteContext, request: ApiRequest): Promise<object> {
+async function changesView(
+  { gateway }: AgentRouteContext,
+  request: ApiRequest,
+): Promise<readonly api.UiChange[]> {
   const [service, node] = [request.text('of-service'), request.text('of-node')];
   const all = await gateway.serve(uiChanges, {}, request.options);
   const changes = node === '' ? all : historyOfNode(all, node);
   if (service === '') return changes.map(changeView);
-  return historyOfService(changes, service).map((change) => ({
-    ...changeView(change),
-    JustBefore: change.after === 'critical' ? suspectView(changes, change.atMs) : null,
-  }));
+  return historyOfService(changes, service).map(
+    (change): api.UiChange => ({
+      ...changeView(change),
+      JustBefore: change.after === 'critical' ? suspectView(changes, change.atMs) : null,
+    }),
+  );
 }

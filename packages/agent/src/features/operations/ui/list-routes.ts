@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { uiInstances, uiServices } from './endpoints.js';
 import { type FoundKey, uiKeys } from './key-search.js';
@@ -20,7 +21,7 @@ const FOUND_COUNT_MAX = 1000;
 const SEARCH_LENGTH_MAX = 1000;
 
 /** The routes that list services, nodes and keys with only the fields that a table shows. */
-export function listRoutes(context: RouteContext): readonly Route[] {
+export function listRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/internal/ui/services',
@@ -79,7 +80,10 @@ export function listRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-function searchKeys(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function searchKeys(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<ApiResponse<api.UiKeySearch>> {
   const text = request.text('search');
   if (text.length > SEARCH_LENGTH_MAX) {
     throw new HttpError(

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { federationStatus } from '../../global/federation/endpoints.js';
 import { rolloutList } from '../../governance/rollouts/endpoints.js';
@@ -31,7 +32,7 @@ const HALT_SHOWN_MS = 3_600_000;
  * Collects everything that the web interface's start page shows. Each part comes from its own
  * request, and may be missing.
  */
-export async function nowView(context: AgentRouteContext, request: ApiRequest): Promise<object> {
+export async function nowView(context: AgentRouteContext, request: ApiRequest): Promise<api.UiNow> {
   const { gateway, config, local, clock } = context;
   const options = partOptions(request, context.clock);
   const datacenter = request.datacenter || config.datacenter;
@@ -90,7 +91,10 @@ function isNews(rollout: Rollout, nowMs: number): boolean {
   );
 }
 
-async function membersView({ local }: AgentRouteContext, request: ApiRequest): Promise<object> {
+async function membersView(
+  { local }: AgentRouteContext,
+  request: ApiRequest,
+): Promise<api.UiMembers> {
   const members = local.control.members({ isWan: false }) ?? [];
   const visible = await request.visible(members, ({ name }) => ({
     resource: 'node',

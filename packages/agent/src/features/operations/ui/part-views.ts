@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { type Clock, timeoutSignal } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { toHttpError } from '../../../kit/http/http-error.js';
@@ -10,11 +11,8 @@ import type { RequestOptions } from '../../../request/gateway.js';
 const PART_TIMEOUT_MS = 2500;
 
 /** A part of an answer, or the reason why it is missing. */
-export interface Part<Value> {
+export interface Part<Value> extends api.UiPart {
   readonly Value: Value | null;
-  readonly Error: string;
-  /** Whether the caller lacks the right to see it. */
-  readonly Denied: boolean;
 }
 
 /** Waits for a part of an answer. Never rejects. */

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { FederationReport } from '../../global/federation/messages.js';
 import type { ReachedDatacenter } from '../../links/reach/messages.js';
@@ -10,13 +11,16 @@ import type { NodeDetail, ShortNode } from './nodes.js';
 import type { Opinion } from './opinions.js';
 import { sinceOf, suspectBefore } from './recent-changes.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /**
  * JSON of a service's instance counts, with the field names that Consul's API uses for its own web
  * interface.
  */
-export function countedServiceView({ service, passing, warning, critical }: CountedService): View {
+export function countedServiceView({
+  service,
+  passing,
+  warning,
+  critical,
+}: CountedService): api.UiService {
   return {
     Name: service,
     InstanceCount: passing + warning + critical,
@@ -27,7 +31,7 @@ export function countedServiceView({ service, passing, warning, critical }: Coun
 }
 
 /** An instance of a service. */
-export function shortInstanceView(instance: ShortInstance): View {
+export function shortInstanceView(instance: ShortInstance): api.UiInstance {
   return {
     Service: instance.service,
     Node: instance.node,
@@ -42,7 +46,7 @@ export function shortInstanceView(instance: ShortInstance): View {
 }
 
 /** A node in the list of all nodes. */
-export function shortNodeView(node: ShortNode): View {
+export function shortNodeView(node: ShortNode): api.UiNode {
   return {
     Node: node.node,
     Address: node.address,
@@ -53,7 +57,7 @@ export function shortNodeView(node: ShortNode): View {
 }
 
 /** A node on its own page. */
-export function nodeDetailView({ node, address, checks, instances }: NodeDetail): View {
+export function nodeDetailView({ node, address, checks, instances }: NodeDetail): api.UiNodeDetail {
   return {
     Node: node,
     Address: address,
@@ -68,24 +72,24 @@ export function nodeDetailView({ node, address, checks, instances }: NodeDetail)
 }
 
 /** A key that matches a search. */
-export function foundKeyView({ key, valueBytes, isLocked, excerpt }: FoundKey): View {
+export function foundKeyView({ key, valueBytes, isLocked, excerpt }: FoundKey): api.UiKey {
   return { Key: fromByteString(key), Size: valueBytes, Locked: isLocked, Excerpt: excerpt };
 }
 
 /** A certificate that expires soon. */
-export function certificateView({ name, expires, nodes }: ExpiringCertificate): View {
+export function certificateView({ name, expires, nodes }: ExpiringCertificate): api.UiCertificate {
   return { Name: name, Expires: expires, Nodes: nodes };
 }
 
 /** JSON of the route to another datacenter, with the time since the last answer over that route. */
-export function wayView(reached: ReachedDatacenter): View {
+export function wayView(reached: ReachedDatacenter): api.UiReachedDatacenter {
   const { silenceMs } = reached;
   const AgeMs = silenceMs === undefined ? null : Math.round(silenceMs);
   return { ...reachedDatacenterView(reached), AgeMs };
 }
 
 /** One server's view of the others. */
-export function opinionView({ observer, error, leader, others }: Opinion): View {
+export function opinionView({ observer, error, leader, others }: Opinion): api.UiOpinion {
   return {
     Observer: observer,
     Error: error,
@@ -100,7 +104,7 @@ export function opinionView({ observer, error, leader, others }: Opinion): View 
 }
 
 /** The state of the data that all datacenters share. */
-export function globalDataView(report: FederationReport): View {
+export function globalDataView(report: FederationReport): api.UiGlobalData {
   return {
     Primary: report.primary,
     State: report.state,
@@ -110,7 +114,7 @@ export function globalDataView(report: FederationReport): View {
 }
 
 /** Something that happened in the cluster. */
-export function changeView({ atMs, ...change }: Change): View {
+export function changeView({ atMs, ...change }: Change): api.UiChange {
   return {
     Time: new Date(atMs).toISOString(),
     Kind: change.kind,
@@ -124,7 +128,7 @@ export function changeView({ atMs, ...change }: Change): View {
 }
 
 /** The change of global data that came just before a failure; null if there was none. */
-export function suspectView(changes: readonly Change[], failedAtMs: number): View | null {
+export function suspectView(changes: readonly Change[], failedAtMs: number): api.UiChange | null {
   const suspect = suspectBefore(changes, failedAtMs);
   return suspect === undefined ? null : changeView(suspect);
 }
@@ -133,7 +137,7 @@ export function suspectView(changes: readonly Change[], failedAtMs: number): Vie
  * JSON of a reason why checks are critical or have a warning. Its start time is looked up in the
  * recent changes.
  */
-export function causeView(cause: CriticalCause, changes: readonly Change[]): View {
+export function causeView(cause: CriticalCause, changes: readonly Change[]): api.UiCause {
   const sinceMs = sinceOf(changes, cause);
   // Suggest a recent data change as the likely cause only for service failures, since a data change
   // cannot bring down a node.
@@ -153,7 +157,7 @@ export function causeView(cause: CriticalCause, changes: readonly Change[]): Vie
 }
 
 /** The servers as their leader sees them, or as one of them does if there is no leader. */
-export function serversView({ servers, warnings }: AutopilotReport): View {
+export function serversView({ servers, warnings }: AutopilotReport): api.UiRaft {
   return {
     Warnings: warnings,
     Servers: servers.map((server) => ({

@@ -26,11 +26,11 @@ const VOLATILE: ReadonlySet<string> = new Set([
  * Answers with a view. If the request's `hash` equals that of the current view, first waits until
  * the view changes or the wait time is over.
  */
-export async function answerView(
+export async function answerView<View extends object>(
   context: AgentRouteContext,
   request: ApiRequest,
-  make: () => Promise<object>,
-): Promise<ApiResponse> {
+  make: () => Promise<View>,
+): Promise<ApiResponse<View>> {
   const { clock, config } = context;
   const known = request.text('hash');
   const untilMs = clock.nowMs() + parseWait(request.text('wait'), config);

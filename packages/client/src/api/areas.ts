@@ -1,0 +1,76 @@
+import type { ReadQuery, Timestamp } from './shared.js';
+
+/** A gossip pool of the servers of this datacenter and those of one other. */
+export interface Area {
+  readonly ID: string;
+  readonly PeerDatacenter: string;
+  /** Addresses of the peer's servers, which are joined until one answers. */
+  readonly RetryJoin: readonly string[] | null;
+  readonly UseTLS: boolean;
+  /** The datacenters to which the peer's calls are relayed. */
+  readonly RelayTo?: readonly string[];
+}
+
+/** The result of joining one address. */
+export interface AreaJoinResponse {
+  readonly Address: string;
+  readonly Joined: boolean;
+  /** Empty if the join succeeded. */
+  readonly Error: string;
+}
+
+/** A server in a network area. */
+export interface AreaMember {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Addr: string;
+  readonly Port: number;
+  readonly Datacenter: string;
+  readonly Role: string;
+  readonly Build: string;
+  readonly Protocol: number;
+  /** `alive`, `leaving`, `left` or `failed`. */
+  readonly Status: string;
+  /** The round trip from the answering server, in nanoseconds; -1 if it is unknown. */
+  readonly RTT: number;
+}
+
+/** A reason why a server of another datacenter cannot be called directly. */
+export interface ReachFailure {
+  /** A word for the kind of failure. Later releases may add words. */
+  readonly Type: string;
+  /** Empty if the failure concerns the whole datacenter. */
+  readonly Server: string;
+  readonly Since: Timestamp | null;
+  readonly Reason: string;
+}
+
+/** Another datacenter, and the route to it. */
+export interface ReachedDatacenter {
+  readonly Datacenter: string;
+  /** The datacenters that calls pass through, ending with the target; empty if there is no route. */
+  readonly Route: readonly string[];
+  /** The estimated round trip, in nanoseconds; -1 if there is no route. */
+  readonly RTT: number;
+  readonly Failures: readonly ReachFailure[];
+}
+
+/** The routes of network areas, and of the routes between datacenters. */
+export interface AreaRoutes {
+  'GET /v1/operator/area': { query: ReadQuery; response: readonly Area[] };
+  'POST /v1/operator/area': {
+    body: Pick<Area, 'PeerDatacenter'> & Partial<Area>;
+    response: { readonly ID: string };
+  };
+  /** Answers with a list of one area, or 404. */
+  'GET /v1/operator/area/:id': { query: ReadQuery; response: readonly Area[] };
+  /** A missing field keeps its value. `ID` and `PeerDatacenter` cannot change. */
+  'PUT /v1/operator/area/:id': { body: Partial<Area>; response: { readonly ID: string } };
+  'DELETE /v1/operator/area/:id': Record<never, never>;
+  'PUT /v1/operator/area/:id/join': {
+    body: readonly string[];
+    response: readonly AreaJoinResponse[];
+  };
+  'GET /v1/operator/area/:id/members': { response: readonly AreaMember[] };
+  'GET /v1/operator/reach': { response: readonly ReachedDatacenter[] };
+}

@@ -1,0 +1,66 @@
+import type { Base64, ReadQuery, Timestamp, Uint64 } from './shared.js';
+
+/** The size of global data, and the limits of the primary. A limit of 0 means none. */
+export interface GlobalUsage {
+  readonly Primary: string;
+  readonly Bytes: number;
+  readonly MaxBytes: number;
+  readonly Items: number;
+  readonly MaxItems: number;
+  /** The limit of writes for each datacenter. */
+  readonly WritesPerSecond: number;
+  readonly History: {
+    readonly Recording: boolean;
+    readonly Bytes: number;
+    readonly MaxBytes: number;
+  };
+  /** Whether the primary executes global writes. Releases without this field never do. */
+  readonly PrimaryExecutes?: boolean;
+  /** Why the primary does not execute global writes; empty if it does. */
+  readonly FallbackReason?: string;
+}
+
+/** A revision of a global entry. A key has `Flags` and `Value`, any other entry has `Entry`. */
+export interface GlobalRevision {
+  readonly Key: string;
+  readonly Revision: number;
+  readonly Current: boolean;
+  /** Whether the entry existed. `unknown`: the value was too large, or was not recorded. */
+  readonly State: 'present' | 'absent' | 'unknown';
+  /** Null if the write was not recorded, like `AccessorID` and `Datacenter`. */
+  readonly WrittenAt: Timestamp | null;
+  /** The token of the writer. */
+  readonly AccessorID: string | null;
+  /** The datacenter of the writer. */
+  readonly Datacenter: string | null;
+  /** The rollout that wrote the revision. */
+  readonly Rollout?: string;
+  readonly Flags?: Uint64;
+  readonly Value?: Base64;
+  /** The object as its own routes show it, without indexes and secrets. */
+  readonly Entry?: Readonly<Record<string, unknown>>;
+  /** Only the current revision has it: whether the federation records changes. */
+  readonly Recording?: boolean;
+}
+
+/** The result of an undo. */
+export interface GlobalUndoResult {
+  /** The number of the restored revision. */
+  readonly Restored: number;
+  /** False if the entry had the value already. */
+  readonly Changed: boolean;
+  /** The rollout that the write was turned into. */
+  readonly Rollout?: string;
+}
+
+/** The routes of the size and the history of global data. */
+export interface GlobalDataRoutes {
+  'GET /v1/global/usage': { response: GlobalUsage };
+  /** Answers 404 if neither the entry nor a change of it is known. */
+  'GET /v1/global/history/*entry': { query: ReadQuery; response: readonly GlobalRevision[] };
+  /** Answers 409 if the current revision is not that of `cas`. */
+  'PUT /v1/global/undo/*entry': {
+    query: { readonly to?: Uint64; readonly cas?: Uint64 };
+    response: GlobalUndoResult;
+  };
+}

@@ -1,0 +1,186 @@
+import type {
+  ConsistencyQuery,
+  Duration,
+  RaftIndexes,
+  TextMap,
+  Timestamp,
+  Uint64,
+} from './shared.js';
+
+/** A member of the Raft group. */
+export interface RaftServer {
+  readonly ID: string;
+  readonly Node: string;
+  readonly Address: string;
+  readonly Leader: boolean;
+  readonly ProtocolVersion: string;
+  readonly Voter: boolean;
+  /** The end of the server's log; missing if it is unknown. */
+  readonly LastIndex?: number;
+}
+
+/** The members of the Raft group. */
+export interface RaftConfiguration {
+  readonly Servers: readonly RaftServer[];
+  /** Always 0. */
+  readonly Index: number;
+}
+
+/** The effect of letting one server continue alone after the loss of the quorum. */
+export interface RaftRecoveryPlan {
+  /** The end of this server's log. */
+  readonly LastIndex: number;
+  /** Entries of this server's log that are not known to be committed. Recovery commits them. */
+  readonly UncertainEntries: number;
+  readonly Lost: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
+  readonly Alive: readonly Pick<RaftServer, 'ID' | 'Node' | 'Address'>[];
+  /** Why a recovery would be refused; empty if it is possible. */
+  readonly Refusal: string;
+}
+
+/** The settings of autopilot. A write gives a missing one its default. */
+export interface AutopilotSettings {
+  /** Whether failed servers are removed from the Raft group. */
+  readonly CleanupDeadServers: boolean;
+  /** A server is unhealthy if the leader has not heard from it for this long. */
+  readonly LastContactThreshold: Duration;
+  /** A server is unhealthy if its log is this many entries behind the leader's. */
+  readonly MaxTrailingLogs: number;
+  /** Autopilot leaves at least this many voters. */
+  readonly MinQuorum: number;
+  /** How long a new server must be healthy before it gets a vote. */
+  readonly ServerStabilizationTime: Duration;
+  /** Konsul has no redundancy zones, so it is empty. */
+  readonly RedundancyZoneTag: string;
+  /** Has no effect in Konsul. */
+  readonly DisableUpgradeMigration: boolean;
+  /** Konsul has no upgrade migrations, so it is empty. */
+  readonly UpgradeVersionTag: string;
+}
+
+/** The stored settings of autopilot. */
+export interface AutopilotConfiguration extends AutopilotSettings, RaftIndexes {}
+
+/** The fields of a server in both reports of autopilot. */
+export interface AutopilotServerBase {
+  readonly ID: string;
+  readonly Name: string;
+  readonly Address: string;
+  readonly Version: string;
+  /** The time since the server's last contact with the leader; `-1ns` if there was none. */
+  readonly LastContact: Duration;
+  readonly LastTerm: number;
+  readonly LastIndex: number;
+  readonly Healthy: boolean;
+  /** When `Healthy` last changed. */
+  readonly StableSince: Timestamp;
+}
+
+/** A server in the report of health. */
+export interface ServerHealth extends AutopilotServerBase {
+  /** The status in the gossip pool, such as `alive` or `failed`. */
+  readonly SerfStatus: string;
+  readonly Leader: boolean;
+  readonly Voter: boolean;
+}
+
+/** The health of the servers. */
+export interface OperatorHealthReply {
+  /** Whether all servers are healthy. */
+  readonly Healthy: boolean;
+  /** How many more voters may fail without the loss of the quorum. */
+  readonly FailureTolerance: number;
+  readonly Warnings?: readonly string[];
+  readonly Servers: readonly ServerHealth[];
+}
+
+/** A server in the report of autopilot's state. */
+export interface AutopilotServer extends AutopilotServerBase {
+  /** The status in the gossip pool, such as `alive` or `failed`. */
+  readonly NodeStatus: string;
+  /** Only Consul reports `staging` and `none`. */
+  readonly Status: 'leader' | 'voter' | 'non-voter' | 'staging' | 'none';
+  readonly NodeType: string;
+  readonly Meta: TextMap | null;
+}
+
+/** The health and the votes of the servers. */
+export interface AutopilotState extends Omit<OperatorHealthReply, 'Servers'> {
+  /** Equal to `FailureTolerance`, since Konsul has no redundancy zones. */
+  readonly OptimisticFailureTolerance?: number;
+  /** By id. */
+  readonly Servers: Readonly<Record<string, AutopilotServer>>;
+  /** The id of the leader; empty if there is none. */
+  readonly Leader: string;
+  /** The ids of the voters. */
+  readonly Voters: readonly string[];
+}
+
+/** The gossip keys of one pool. */
+export interface KeyringResponse {
+  readonly WAN: boolean;
+  readonly Datacenter: string;
+  readonly Segment: string;
+  /** Remarks by the name of a member. */
+  readonly Messages?: TextMap;
+  /** For each key, the number of members that have it. */
+  readonly Keys: Readonly<Record<string, number>> | null;
+  /** For each key, the number of members that encrypt with it. */
+  readonly PrimaryKeys?: Readonly<Record<string, number>> | null;
+  readonly NumNodes: number;
+}
+
+/** Names a gossip key. */
+export interface KeyringRequest {
+  /** In Base64. */
+  readonly Key: string;
+}
+
+/** The query parameter of every operation on gossip keys. */
+export interface KeyringQuery {
+  /** Members also send their answers through this many others: 0 to 5. */
+  readonly 'relay-factor'?: number;
+}
+
+/** The routes of the Raft group, autopilot and gossip keys. */
+export interface OperatorRoutes {
+  'GET /v1/operator/raft/configuration': { query: ConsistencyQuery; response: RaftConfiguration };
+  /** Takes either `id` or `address`. */
+  'DELETE /v1/operator/raft/peer': { query: { readonly id?: string; readonly address?: string } };
+  'POST /v1/operator/raft/transfer-leader': {
+    query: { readonly id?: string };
+    response: { readonly Success: boolean };
+  };
+  'PUT /v1/operator/raft/transfer-leader': {
+    query: { readonly id?: string };
+    response: { readonly Success: boolean };
+  };
+  'GET /v1/operator/raft/recover': { response: RaftRecoveryPlan };
+  /** Answers 409 if the plan has a `Refusal`. */
+  'PUT /v1/operator/raft/recover': { response: RaftRecoveryPlan };
+  'GET /v1/operator/segment': { response: readonly string[] };
+  /** Answers 429 with the same body while a server is unhealthy. */
+  'GET /v1/operator/autopilot/health': {
+    query: ConsistencyQuery;
+    response: OperatorHealthReply;
+    errorResponse: OperatorHealthReply;
+  };
+  'GET /v1/operator/autopilot/state': { query: ConsistencyQuery; response: AutopilotState };
+  'GET /v1/operator/autopilot/configuration': {
+    query: ConsistencyQuery;
+    response: AutopilotConfiguration;
+  };
+  /** Answers false if the condition of `cas` does not hold. */
+  'PUT /v1/operator/autopilot/configuration': {
+    query: { readonly cas?: Uint64 };
+    body: Partial<AutopilotSettings>;
+    response: boolean;
+  };
+  'GET /v1/operator/keyring': {
+    query: KeyringQuery & { readonly 'local-only'?: boolean };
+    response: readonly KeyringResponse[];
+  };
+  'POST /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
+  'PUT /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
+  'DELETE /v1/operator/keyring': { query: KeyringQuery; body: KeyringRequest };
+}
