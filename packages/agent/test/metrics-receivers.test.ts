@@ -1,13 +1,13 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
+import type * as api from '@konsul/client/api';
 import { systemClock } from '@konsul/runtime';
 import { eventually } from '@konsul/runtime/testing';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { loadConfig } from '../src/config/load-config.js';
 import { type Agent, startAgent } from '../src/index.js';
 import { createAgentLogger } from '../src/telemetry/agent-logger.js';
-import type { MetricsJson } from '../src/telemetry/metrics-json.js';
 
 const HOST = '127.0.57.21';
 
@@ -80,7 +80,7 @@ async function shownNames(): Promise<ReadonlySet<string>> {
   const answer = await fetch(`http://${HOST}:8500/v1/agent/metrics`, {
     headers: { connection: 'close' },
   });
-  const { Gauges, Counters, Samples } = (await answer.json()) as MetricsJson;
+  const { Gauges, Counters, Samples } = (await answer.json()) as api.MetricsInfo;
   return new Set([...Gauges, ...Counters, ...Samples].map(({ Name }) => Name));
 }
 

@@ -147,7 +147,7 @@ function defaultChecks({
     ID: id,
     Address: address,
     Port: port,
-    Proxy: proxySettings(proxy),
+    Proxy: { Config: proxySettings(proxy).Config ?? {} },
   });
   const listen = typeof place === 'object' ? place : { host: address, port };
   const host = ['', '0.0.0.0', '::'].includes(listen.host) ? '127.0.0.1' : listen.host;

@@ -1,34 +1,8 @@
-import type { MetricLabels } from '@konsul/runtime';
+import type * as api from '@konsul/client/api';
 import type { IntervalSummary, SeriesSummary } from './metrics-sink.js';
 
-/** A counter or a distribution in the form of the agent's metrics endpoint. */
-export interface MetricsJsonSeries {
-  readonly Name: string;
-  readonly Count: number;
-  readonly Rate: number;
-  readonly Sum: number;
-  readonly Min: number;
-  readonly Max: number;
-  readonly Mean: number;
-  readonly Stddev: number;
-  readonly Labels: MetricLabels;
-}
-
-/** The answer body of `/v1/agent/metrics`. */
-export interface MetricsJson {
-  readonly Timestamp: string;
-  readonly Gauges: readonly {
-    readonly Name: string;
-    readonly Value: number;
-    readonly Labels: MetricLabels;
-  }[];
-  readonly Points: readonly never[];
-  readonly Counters: readonly MetricsJsonSeries[];
-  readonly Samples: readonly MetricsJsonSeries[];
-}
-
 /** Converts the metrics of an interval into the JSON of Consul's API. */
-export function metricsJson(interval: IntervalSummary): MetricsJson {
+export function metricsJson(interval: IntervalSummary): api.MetricsInfo {
   return {
     Timestamp: timestamp(interval.startedAtWallMs),
     Gauges: interval.gauges.map(({ name, value, labels }) => ({
@@ -42,7 +16,7 @@ export function metricsJson(interval: IntervalSummary): MetricsJson {
   };
 }
 
-function series(summary: SeriesSummary): MetricsJsonSeries {
+function series(summary: SeriesSummary): api.SampledValue {
   return {
     Name: summary.name,
     Count: summary.count,

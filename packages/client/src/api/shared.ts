@@ -23,6 +23,23 @@ export interface RaftIndexes {
   readonly ModifyIndex: number;
 }
 
+/** The answer to a call that creates an object. */
+export interface CreatedId {
+  readonly ID: string;
+}
+
+/** How fresh a read is. Some answers repeat this from their headers. */
+export interface ReadMetadata {
+  readonly Index: number;
+  /** The nanoseconds since the answering server last heard from the leader. */
+  readonly LastContact: number;
+  readonly KnownLeader: boolean;
+  /** `leader`, `consistent`, `stale` or empty. */
+  readonly ConsistencyLevel: string;
+  readonly NotModified: boolean;
+  readonly Backend: number;
+}
+
 /** The query parameters of every route. */
 export interface CommonQuery {
   /** The datacenter that must answer. Default: that of the agent. */

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { ReadAnswer } from '../../request/gateway.js';
 
 /**
@@ -9,7 +10,7 @@ export function readMetadata({
   lastContactMs,
   isLeaderKnown,
   consistency,
-}: Omit<ReadAnswer<unknown>, 'value'>): Readonly<Record<string, unknown>> {
+}: Omit<ReadAnswer<unknown>, 'value'>): api.ReadMetadata {
   return {
     Index: index,
     LastContact: Math.round(lastContactMs) * 1e6,

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   alias,
   converted,
@@ -9,6 +10,7 @@ import {
   mapOf,
   onlyDefault,
   optionalObject,
+  type ReadersOf,
   record,
   text,
   whole,
@@ -51,7 +53,7 @@ const catalogProbe = record({
   Timeout: alias(durationMs, 'TimeoutDuration'),
   DeregisterCriticalServiceAfter: alias(durationMs, 'DeregisterCriticalServiceAfterDuration'),
   ...settingFields,
-});
+} satisfies ReadersOf<api.HealthCheckDefinition>);
 
 type ProbeBody = (typeof catalogProbe)['zero'];
 
@@ -69,7 +71,7 @@ const catalogCheck = record({
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.HealthCheck>);
 
 /** A check within the registration of a node in the catalogue; undefined: there is none. */
 export const catalogCheckBody: JsonReader<CheckDefinition | undefined> = optionalObject(

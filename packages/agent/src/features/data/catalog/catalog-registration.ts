@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
@@ -7,6 +8,7 @@ import {
   list,
   mapOf,
   onlyDefault,
+  type ReadersOf,
   record,
   text,
 } from '../../../kit/http/json-decode.js';
@@ -33,7 +35,7 @@ const registration = record({
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.CatalogRegistration>);
 
 /**
  * Converts the body of a registration into a command. The datacenter comes from the body; the one
@@ -83,7 +85,7 @@ const deregistration = record({
   PeerName: onlyDefault,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.CatalogDeregistration>);
 
 /**
  * Converts the body of a deregistration into a command. Without a service and a check, the command

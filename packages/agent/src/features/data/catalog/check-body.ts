@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { checkFields } from '../../../config/check-fields.js';
 import type { CheckRegistration } from '../../../config/definitions.js';
 import { HttpError } from '../../../kit/http/http-error.js';
@@ -10,6 +11,7 @@ import {
   mapOf,
   onlyDefault,
   optional,
+  type ReadersOf,
   record,
   text,
   unsupported,
@@ -34,7 +36,7 @@ const agentCheck = record({
   ProxyGRPC: unsupported,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.AgentCheckRegistration, 'CheckID' | 'Args'>);
 
 type AgentCheckBody = (typeof agentCheck)['zero'];
 
@@ -55,7 +57,7 @@ function registrationReader(statusRefusal: string): JsonReader<CheckRegistration
 
 /** The body that reports the status of a TTL check. */
 export const ttlReportBody: JsonReader<{ readonly Status: string; readonly Output: string }> =
-  record({ Status: text, Output: text });
+  record({ Status: text, Output: text } satisfies ReadersOf<api.CheckUpdate>);
 
 /**
  * Reads the status of a check.

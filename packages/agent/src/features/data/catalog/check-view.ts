@@ -1,4 +1,5 @@
-import { filledView, plainView } from '../../../kit/plain-views.js';
+import type * as api from '@konsul/client/api';
+import { filledView, type PlainIn, plainView } from '../../../kit/plain-views.js';
 import type { Indexed } from '../../../store/indexed.js';
 import { type CheckProbe, catalogCheckFields, type HealthCheck, probeFields } from './model.js';
 import { nodeView } from './node-view.js';
@@ -8,9 +9,7 @@ import type { ServiceHealth } from './service-health.js';
 import { nodeServiceView } from './service-view.js';
 
 /** A check in the form of the API. Its indexes are 0 if it does not come from the catalogue. */
-export function checkView(
-  check: HealthCheck | Omit<HealthCheck, keyof Indexed>,
-): Readonly<Record<string, unknown>> {
+export function checkView(check: HealthCheck | Omit<HealthCheck, keyof Indexed>): api.HealthCheck {
   return {
     Node: check.node,
     CheckID: check.checkId,
@@ -29,7 +28,7 @@ export function checkView(
 export function serviceHealthView(
   { node, service, checks }: ServiceHealth,
   addresses: AddressView,
-): Readonly<Record<string, unknown>> {
+): api.ServiceEntry {
   return {
     Node: nodeView(node, addresses),
     Service: nodeServiceView(service, addresses),
@@ -38,10 +37,10 @@ export function serviceHealthView(
 }
 
 /** The fields that define what a check does. Most checks in the catalogue have none. */
-function definitionView(probe: CheckProbe): Readonly<Record<string, unknown>> {
+function definitionView(probe: CheckProbe): api.HealthCheckDefinition {
   return {
-    ...filledView(probeFields, probe),
-    ...said({
+    ...(filledView(probeFields, probe) satisfies PlainIn<api.CheckProbe, typeof probeFields>),
+    ...said<api.HealthCheckDefinition>({
       Header: probe.header,
       ...(probe.settings === undefined ? {} : (JSON.parse(probe.settings) as object)),
     }),

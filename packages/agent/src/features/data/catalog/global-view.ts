@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, asMap, json, jsonList } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
@@ -16,14 +17,14 @@ import type { ServiceHealth } from './service-health.js';
 export type GlobalScope = Pick<GlobalLookup, 'scope' | 'targets'>;
 
 /** A request for the instances of a service in several datacenters. */
-export interface GlobalRoute {
+export interface GlobalRoute<View> {
   readonly scope: GlobalScope;
   readonly service: string;
   readonly passingOnly: boolean;
   readonly filter: ListFilter;
   /** Names the form of the instances in the answer, which differs between routes. */
   readonly form: string;
-  readonly viewOf: (instance: ServiceHealth, addresses: AddressView) => unknown;
+  readonly viewOf: (instance: ServiceHealth, addresses: AddressView) => View;
 }
 
 /** The polling interval of a blocking query. */
@@ -59,11 +60,11 @@ export function globalScopeOf(request: ApiRequest): GlobalScope | undefined {
  * Answers with the instances of a service in several datacenters. The header `X-Konsul-Datacenters`
  * names each of these, with the age of its data and the kind of link over which the data came.
  */
-export async function answerGlobally(
+export async function answerGlobally<View>(
   { gateway, config, clock }: AnswerContext,
   request: ApiRequest,
-  { scope, service, passingOnly, filter, form, viewOf }: GlobalRoute,
-): Promise<ApiResponse> {
+  { scope, service, passingOnly, filter, form, viewOf }: GlobalRoute<View>,
+): Promise<ApiResponse<readonly View[]>> {
   refuseLocalParameters(request, ['near', 'node-meta']);
   const options = readOptionsOf(request, { ...config, maxStaleMs: config.discoveryMaxStaleMs });
   const { consistency = 'default', maxStaleMs = 0, minIndex = 0, waitMs = 0 } = options;
@@ -98,7 +99,7 @@ export async function answerGlobally(
 export async function answerServicesEverywhere(
   { gateway }: Pick<AnswerContext, 'gateway'>,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<api.ServiceTagsByName>> {
   refuseLocalParameters(request, ['filter', 'node-meta']);
   const options = { ...request.options, datacenter: '' };
   const services = await gateway.serve(summaryServices, {}, options);

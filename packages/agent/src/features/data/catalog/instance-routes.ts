@@ -10,10 +10,10 @@ import type { ServiceRequest } from './messages.js';
 import type { AddressView } from './reachable-address.js';
 
 /** Describes a route that lists the instances of a service. */
-export interface InstanceList<Instance> {
+export interface InstanceList<Instance, View> {
   readonly endpoint: ReadEndpoint<ServiceRequest, readonly Instance[], unknown>;
   readonly schema: FilterField;
-  readonly viewOf: (instance: Instance, addresses: AddressView) => unknown;
+  readonly viewOf: (instance: Instance, addresses: AddressView) => View;
   /**
    * Reads from the request whether to leave out instances that have a check which is not passing.
    * Without this function, none are left out.
@@ -23,15 +23,15 @@ export interface InstanceList<Instance> {
    * Renders an instance in a list that spans several datacenters. Without this function, the route
    * lists only one datacenter.
    */
-  readonly globalViewOf?: GlobalRoute['viewOf'];
+  readonly globalViewOf?: GlobalRoute<View>['viewOf'];
 }
 
 /** Answers with the instances of the service that the path names. */
-export function listInstances<Instance>(
+export function listInstances<Instance, View>(
   context: RouteContext,
   request: ApiRequest,
-  { endpoint, schema, viewOf, isPassingOnly, globalViewOf }: InstanceList<Instance>,
-): Promise<ApiResponse> {
+  { endpoint, schema, viewOf, isPassingOnly, globalViewOf }: InstanceList<Instance, View>,
+): Promise<ApiResponse<readonly View[]>> {
   const service = request.requiredTail('Missing service name');
   const filter = filterOf(request, schema);
   const passingOnly = isPassingOnly?.(request) ?? false;

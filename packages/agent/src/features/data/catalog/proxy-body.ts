@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   anything,
   converted,
@@ -7,6 +8,7 @@ import {
   mapOf,
   onlyDefault,
   port,
+  type ReadersOf,
   record,
   text,
   whole,
@@ -14,7 +16,7 @@ import {
 import type { ServiceProxy } from './model.js';
 import { said } from './said.js';
 
-const mode = converted(record({ Mode: text }), said);
+const mode = converted(record({ Mode: text } satisfies ReadersOf<api.MeshGatewayConfig>), said);
 
 const upstream = converted(
   record({
@@ -30,7 +32,7 @@ const upstream = converted(
     LocalBindSocketMode: text,
     Config: mapOf(anything),
     MeshGateway: mode,
-  }),
+  } satisfies ReadersOf<api.Upstream>),
   // Always include these two fields, even if they are empty: Consul's clients compare the answer
   // with the fields that they sent.
   (body) => ({ DestinationType: '', ...said(body), MeshGateway: body.MeshGateway }),
@@ -43,7 +45,7 @@ const exposedPath = converted(
     LocalPathPort: port,
     Protocol: text,
     ParsedFromCheck: flag,
-  }),
+  } satisfies ReadersOf<api.ExposePath>),
   said,
 );
 
@@ -57,11 +59,20 @@ const proxy = record({
   Config: mapOf(anything),
   Upstreams: list(upstream),
   MeshGateway: mode,
-  Expose: converted(record({ Checks: flag, Paths: list(exposedPath) }), said),
-  TransparentProxy: converted(record({ OutboundListenerPort: whole, DialedDirectly: flag }), said),
+  Expose: converted(
+    record({ Checks: flag, Paths: list(exposedPath) } satisfies ReadersOf<api.ExposeConfig>),
+    said,
+  ),
+  TransparentProxy: converted(
+    record({
+      OutboundListenerPort: whole,
+      DialedDirectly: flag,
+    } satisfies ReadersOf<api.TransparentProxyConfig>),
+    said,
+  ),
   AccessLogs: mapOf(anything),
   EnvoyExtensions: list(mapOf(anything)),
-});
+} satisfies ReadersOf<api.ServiceProxy>);
 
 /** The settings of a proxy; undefined if the request has none. */
 export const proxyBody: JsonReader<ServiceProxy | undefined> = converted(

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { answerGathered, answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import {
@@ -7,7 +8,7 @@ import {
   json,
   jsonList,
 } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { deregistrationBody, registrationBody } from './catalog-registration.js';
 import {
@@ -32,7 +33,7 @@ import { nodeServiceView, serviceNodeView } from './service-view.js';
 const instances = { schema: serviceNodeSchema, viewOf: serviceNodeView };
 
 /** The routes of the catalogue. */
-export function catalogRoutes(context: RouteContext): readonly Route[] {
+export function catalogRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway, config } = context;
   return [
     {
@@ -101,7 +102,7 @@ export function catalogRoutes(context: RouteContext): readonly Route[] {
       path: '/v1/catalog/node/*',
       summary: 'A node and its services, by id.',
       methods: {
-        GET: (request) => getNode(context, request, { isMap: true, missing: null }),
+        GET: (request) => getNode(context, request, { missing: null, shape: byId }),
       },
     },
     {
@@ -110,14 +111,17 @@ export function catalogRoutes(context: RouteContext): readonly Route[] {
       methods: {
         GET: (request) => {
           const missing = { Node: null, Services: null };
-          return getNode(context, request, { isMap: false, missing });
+          return getNode(context, request, { missing, shape: json });
         },
       },
     },
   ];
 }
 
-function listNodes(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listNodes(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/catalog/nodes'>> {
   const filter = filterOf(request, nodeSchema);
   const addresses = { isTranslated: isTranslated(request, context.config) };
   return answerRead(context, request, {
@@ -133,7 +137,10 @@ function listNodes(context: RouteContext, request: ApiRequest): Promise<ApiRespo
  * Lists the services. A filter applies to their instances; the answer then has only the names and
  * tags of matching instances.
  */
-function listServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listServices(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/catalog/services'>> {
   if (request.datacenter === '*') return answerServicesEverywhere(context, request);
   const filter = filterOf(request, serviceNodeSchema);
   const query = nodesRequestOf(request, context.config);
@@ -174,7 +181,10 @@ function listServices(context: RouteContext, request: ApiRequest): Promise<ApiRe
  * Answers with an empty list: Consul derives this list from the config entries of gateways, which
  * have no effect in Konsul.
  */
-function listGatewayServices(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listGatewayServices(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/catalog/gateway-services/*name'>> {
   const service = request.requiredTail('Missing service name');
   filterOf(request, serviceNodeSchema);
   return answerRead(context, request, {
@@ -185,33 +195,45 @@ function listGatewayServices(context: RouteContext, request: ApiRequest): Promis
   });
 }
 
-/**
- * Answers with a node and its services, by id or as a list. `missing` is the answer for a node that
- * does not exist.
- */
-function getNode(
+function byId(
+  services: readonly api.NodeService[],
+): ApiResponse<NonNullable<api.CatalogNode['Services']>> {
+  return asMap(json(services.map((service) => [service.ID, service] as const)));
+}
+
+interface NodeWith<Services> {
+  readonly Node: api.Node;
+  readonly Services: Services;
+}
+
+/** The form of an answer with a node and its services. */
+interface NodeForm<Services, Missing> {
+  readonly shape: (services: readonly api.NodeService[]) => ApiResponse<Services>;
+  /** The answer for a node that does not exist. */
+  readonly missing: Missing;
+}
+
+function getNode<Services extends object, Missing>(
   context: RouteContext,
   request: ApiRequest,
-  { isMap, missing }: { readonly isMap: boolean; readonly missing: unknown },
-): Promise<ApiResponse> {
+  { shape, missing }: NodeForm<Services, Missing>,
+): Promise<ApiResponse<NodeWith<Services> | Missing>> {
   const name = request.requiredTail('Missing node name');
   const filter = filterOf(request, serviceSchema);
   const addresses = { isTranslated: isTranslated(request, context.config) };
-  const viewsOf = (part: NodePart): readonly unknown[] => {
-    if (part.type === 'node') return [];
-    const view = nodeServiceView(part.service, addresses);
-    if (!filter.matches(view)) return [];
-    return [isMap ? [part.service.id, view] : view];
-  };
+  const viewsOf = (part: NodePart): readonly api.NodeService[] =>
+    part.type === 'node' ? [] : [nodeServiceView(part.service, addresses)];
+  // A long answer arrives in parts, and only the first one has the node.
+  let node: api.Node | undefined;
   return answerRead(context, request, {
     endpoint: catalogNodeServices,
     query: { name },
-    answer(parts) {
+    answer(parts): ApiResponse<NodeWith<Services> | Missing> {
       const [first] = parts;
-      if (first === undefined) return json(missing);
-      const before = first.type === 'node' ? { Node: nodeView(first.node, addresses) } : {};
-      const list = json(parts.flatMap(viewsOf));
-      return inField(isMap ? asMap(list as never) : (list as never), { name: 'Services', before });
+      if (first?.type === 'node') node = nodeView(first.node, addresses);
+      if (node === undefined) return json(missing);
+      const services = shape(filter.list(parts.flatMap(viewsOf)));
+      return inField(services, { name: 'Services', before: { Node: node } });
     },
     ofPeer: missing,
     isDiscovery: true,

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { CheckRegistration } from '../../../config/definitions.js';
 import { serviceFields } from '../../../config/service-fields.js';
 import { HttpError } from '../../../kit/http/http-error.js';
@@ -12,6 +13,7 @@ import {
   optional,
   optionalObject,
   port,
+  type ReadersOf,
   record,
   text,
   unsupported,
@@ -33,19 +35,31 @@ const commonFields = {
   Kind: text,
   Tags: list(text),
   Address: addressBody('service'),
-  TaggedAddresses: mapOf(record({ Address: addressBody('service'), Port: port })),
+  TaggedAddresses: mapOf(
+    record({ Address: addressBody('service'), Port: port } satisfies ReadersOf<api.ServiceAddress>),
+  ),
   Meta: mapOf(text),
   Port: port,
-  Weights: optional(record({ Passing: whole, Warning: whole })),
-  Ports: list(record({ Name: text, Port: port, Default: flag })),
+  Weights: optional(
+    record({ Passing: whole, Warning: whole } satisfies ReadersOf<api.ServiceWeights>),
+  ),
+  Ports: list(
+    record({ Name: text, Port: port, Default: flag } satisfies ReadersOf<api.ServicePort>),
+  ),
   Proxy: proxyBody,
-  Locality: optionalObject(record({ Region: text, Zone: text })),
-  Failover: list(record({ Datacenter: text, Targets: whole })),
+  Locality: optionalObject(record({ Region: text, Zone: text } satisfies ReadersOf<api.Locality>)),
+  Failover: list(
+    record({ Datacenter: text, Targets: whole } satisfies ReadersOf<api.ServiceFailover>),
+  ),
   Namespace: onlyDefault,
   Partition: onlyDefault,
 } as const;
 
-const catalogConnect = record({ Native: flag, SidecarService: unsupported, PeerMeta: ignored });
+const catalogConnect = record({
+  Native: flag,
+  SidecarService: unsupported,
+  PeerMeta: ignored,
+} satisfies ReadersOf<api.ServiceConnect>);
 
 type ServiceBody = Omit<
   (typeof catalogService)['zero'],
@@ -69,15 +83,19 @@ export interface DescribedService {
 }
 
 const sidecar: JsonReader<DescribedService> = converted(
-  record({ ...agentFields, Connect: catalogConnect }),
+  record({ ...agentFields, Connect: catalogConnect } satisfies ReadersOf<api.ServiceDefinition>),
   described,
 );
 
 const agentService = record({
   ...agentFields,
   // `SidecarService` requests a sidecar proxy even if it is an empty object.
-  Connect: record({ Native: flag, SidecarService: optional(sidecar), PeerMeta: ignored }),
-});
+  Connect: record({
+    Native: flag,
+    SidecarService: optional(sidecar),
+    PeerMeta: ignored,
+  } satisfies ReadersOf<api.AgentServiceConnect>),
+} satisfies ReadersOf<api.AgentServiceRegistration>);
 
 /** The body that registers a service on an agent, optionally with a sidecar proxy. */
 export const serviceRegistrationBody: JsonReader<
@@ -106,7 +124,7 @@ const catalogService = record({
   PeerName: onlyDefault,
   CreateIndex: ignored,
   ModifyIndex: ignored,
-});
+} satisfies ReadersOf<api.NodeService>);
 
 /** A service within a registration of the catalogue; undefined: there is none. */
 export const catalogServiceBody: JsonReader<ServiceDefinition | undefined> = optionalObject(

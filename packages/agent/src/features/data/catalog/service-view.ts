@@ -1,34 +1,45 @@
+import type * as api from '@konsul/client/api';
 import { serviceFields } from '../../../config/service-fields.js';
-import { plainView } from '../../../kit/plain-views.js';
-import { type NodeService, nodeFields, type ServiceDefinition } from './model.js';
+import { type PlainIn, plainView } from '../../../kit/plain-views.js';
+import {
+  type FailoverTarget,
+  type Locality,
+  type NamedPort,
+  type NodeService,
+  nodeFields,
+  type ServiceDefinition,
+} from './model.js';
 import { proxyView } from './proxy-view.js';
 import { type AddressView, nodeAddress, serviceAddress } from './reachable-address.js';
 import type { ServiceInstance } from './services.js';
 
+// The compiler does not check the names in a spread, so optional fields are compared with these.
+type Part = Partial<api.AgentService>;
+type FlatPart = Partial<api.CatalogService>;
+type PlainPart = PlainIn<api.AgentService, typeof serviceFields>;
+
 /** A service instance in the form of `/catalog/node` and the health endpoints. */
-export function nodeServiceView(
-  service: NodeService,
-  addresses: AddressView,
-): Readonly<Record<string, unknown>> {
+export function nodeServiceView(service: NodeService, addresses: AddressView): api.NodeService {
   const { address, port } = serviceAddress(service, addresses);
+  const { ports, locality, failover } = service;
   return {
-    ...(service.kind === '' ? {} : { Kind: service.kind }),
+    ...(service.kind === '' ? {} : ({ Kind: service.kind } satisfies Part)),
     ID: service.id,
     Service: service.service,
     Tags: service.tags,
     Address: address,
     ...(isEmpty(service.taggedAddresses)
       ? {}
-      : { TaggedAddresses: addressViews(service.taggedAddresses) }),
+      : ({ TaggedAddresses: addressViews(service.taggedAddresses) } satisfies Part)),
     Meta: service.meta,
     Port: port,
-    ...portsView('Ports', service),
+    ...(ports && ({ Ports: portsView(ports) } satisfies Part)),
     Weights: weightsView(service),
-    ...plainView(serviceFields, service),
+    ...(plainView(serviceFields, service) satisfies PlainPart),
     Proxy: proxyView(service.proxy),
     Connect: connectView(service),
-    ...localityView('Locality', service),
-    ...failoverView('Failover', service),
+    ...(locality && ({ Locality: localityView(locality) } satisfies Part)),
+    ...(failover && ({ Failover: failoverView(failover) } satisfies Part)),
     CreateIndex: service.createIndex,
     ModifyIndex: service.modifyIndex,
   };
@@ -38,8 +49,9 @@ export function nodeServiceView(
 export function serviceNodeView(
   { node, service }: ServiceInstance,
   addresses: AddressView,
-): Readonly<Record<string, unknown>> {
+): api.CatalogService {
   const { address, port } = serviceAddress(service, addresses);
+  const { ports, locality, failover } = service;
   return {
     ...plainView(nodeFields, node),
     Node: node.node,
@@ -54,96 +66,72 @@ export function serviceNodeView(
     ServiceAddress: address,
     ...(isEmpty(service.taggedAddresses)
       ? {}
-      : { ServiceTaggedAddresses: addressViews(service.taggedAddresses) }),
+      : ({ ServiceTaggedAddresses: addressViews(service.taggedAddresses) } satisfies FlatPart)),
     ServiceWeights: weightsView(service),
     ServiceMeta: service.meta,
     ServicePort: port,
-    ...portsView('ServicePorts', service),
+    ...(ports && ({ ServicePorts: portsView(ports) } satisfies FlatPart)),
     ...plainView(serviceFields, service, 'Service'),
     ServiceProxy: proxyView(service.proxy),
     ServiceConnect: connectView(service),
-    ...localityView('ServiceLocality', service),
-    ...failoverView('ServiceFailover', service),
+    ...(locality && ({ ServiceLocality: localityView(locality) } satisfies FlatPart)),
+    ...(failover && ({ ServiceFailover: failoverView(failover) } satisfies FlatPart)),
     CreateIndex: service.createIndex,
     ModifyIndex: service.modifyIndex,
   };
 }
 
 /** A service in the form of the endpoints below `/agent`. */
-export function agentServiceView(
-  service: ServiceDefinition,
-  datacenter: string,
-): Readonly<Record<string, unknown>> {
+export function agentServiceView(service: ServiceDefinition, datacenter: string): api.AgentService {
+  const { ports, locality, failover } = service;
   return {
-    ...(service.kind === '' ? {} : { Kind: service.kind }),
+    ...(service.kind === '' ? {} : ({ Kind: service.kind } satisfies Part)),
     ID: service.id,
     Service: service.service,
     Tags: service.tags,
     Meta: service.meta,
     Port: service.port,
-    ...portsView('Ports', service),
+    ...(ports && ({ Ports: portsView(ports) } satisfies Part)),
     Address: service.address,
     ...(isEmpty(service.taggedAddresses)
       ? {}
-      : { TaggedAddresses: addressViews(service.taggedAddresses) }),
+      : ({ TaggedAddresses: addressViews(service.taggedAddresses) } satisfies Part)),
     Weights: weightsView(service),
-    ...plainView(serviceFields, service),
-    ...(service.proxy === undefined ? {} : { Proxy: proxyView(service.proxy) }),
-    ...(service.isConnectNative === true ? { Connect: connectView(service) } : {}),
+    ...(plainView(serviceFields, service) satisfies PlainPart),
+    ...(service.proxy === undefined ? {} : ({ Proxy: proxyView(service.proxy) } satisfies Part)),
+    ...(service.isConnectNative === true ? ({ Connect: connectView(service) } satisfies Part) : {}),
     Datacenter: datacenter,
-    ...localityView('Locality', service),
-    ...failoverView('Failover', service),
+    ...(locality && ({ Locality: localityView(locality) } satisfies Part)),
+    ...(failover && ({ Failover: failoverView(failover) } satisfies Part)),
   };
 }
 
-function connectView({ isConnectNative }: ServiceDefinition): Readonly<Record<string, true>> {
+function connectView({ isConnectNative }: ServiceDefinition): api.ServiceConnect {
   return isConnectNative === true ? { Native: true } : {};
 }
 
-/** The named ports of a service; no field if it has none. */
-function portsView(
-  field: string,
-  { ports }: ServiceDefinition,
-): Readonly<Record<string, readonly object[]>> {
-  if (ports === undefined) return {};
-  return {
-    [field]: ports.map(({ name, port, isDefault }) => ({
-      Name: name,
-      Port: port,
-      Default: isDefault,
-    })),
-  };
+function portsView(ports: readonly NamedPort[]): readonly api.ServicePort[] {
+  return ports.map(({ name, port, isDefault }) => ({ Name: name, Port: port, Default: isDefault }));
 }
 
-/** The locality of a service; no field if it has none. */
-function localityView(
-  name: string,
-  { locality }: ServiceDefinition,
-): Readonly<Record<string, unknown>> {
-  return locality === undefined ? {} : { [name]: { Region: locality.region, Zone: locality.zone } };
+function localityView({ region, zone }: Locality): api.Locality {
+  return { Region: region, Zone: zone };
 }
 
-/** The datacenters that take over for a service; no field if there are none. */
-function failoverView(
-  name: string,
-  { failover }: ServiceDefinition,
-): Readonly<Record<string, readonly object[]>> {
-  if (failover === undefined) return {};
-  return {
-    [name]: failover.map(({ datacenter, instanceCount }) => ({
-      Datacenter: datacenter,
-      Targets: instanceCount,
-    })),
-  };
+function failoverView(targets: readonly FailoverTarget[]): readonly api.ServiceFailover[] {
+  return targets.map(({ datacenter, instanceCount }) => ({
+    Datacenter: datacenter,
+    Targets: instanceCount,
+  }));
 }
 
-function weightsView({ weights }: ServiceDefinition): Readonly<Record<string, number>> {
+function weightsView({ weights }: ServiceDefinition): api.ServiceWeights {
   return { Passing: weights.passing, Warning: weights.warning };
 }
 
 function addressViews(
   addresses: ServiceDefinition['taggedAddresses'],
-): Readonly<Record<string, unknown>> {
+): Readonly<Record<string, api.ServiceAddress>> {
   const entries = Object.entries(addresses);
   return Object.fromEntries(
     entries.map(([name, { address, port }]) => [name, { Address: address, Port: port }]),

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
@@ -7,10 +8,11 @@ import {
   decimal,
   list,
   onlyDefault,
+  type ReadersOf,
   record,
   text as textField,
 } from '../../../kit/http/json-decode.js';
-import type { Route, RouteHandler } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import type { Coordinate, NetworkPosition } from '../catalog/coordinates.js';
 import { positionDimensions } from './commands.js';
@@ -27,18 +29,23 @@ const updateBody = record({
   Node: textField,
   Segment: textField,
   Partition: onlyDefault,
-  Coord: record({ Vec: list(decimal), Error: decimal, Adjustment: decimal, Height: decimal }),
-});
+  Coord: record({
+    Vec: list(decimal),
+    Error: decimal,
+    Adjustment: decimal,
+    Height: decimal,
+  } satisfies ReadersOf<api.Coordinate>),
+} satisfies ReadersOf<api.CoordinateUpdate>);
 
 /** The routes of network coordinates. */
-export function coordinateRoutes(context: RouteContext): readonly Route[] {
+export function coordinateRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   const enabled =
-    (handler: RouteHandler): RouteHandler =>
-    (request) =>
+    <Body>(handler: (request: ApiRequest) => Promise<ApiResponse<Body>>) =>
+    async (request: ApiRequest): Promise<ApiResponse<Body>> =>
       context.config.disableCoordinates
         ? text(401, 'Coordinate support disabled')
-        : handler(request);
+        : await handler(request);
   return [
     {
       path: '/v1/coordinate/datacenters',
@@ -68,7 +75,10 @@ export function coordinateRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-function listNodes(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listNodes(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/coordinate/nodes'>> {
   return answerRead(context, request, {
     endpoint: coordinateListNodes,
     query: request.query.has('segment') ? { segment: request.text('segment') } : {},
@@ -77,7 +87,10 @@ function listNodes(context: RouteContext, request: ApiRequest): Promise<ApiRespo
   });
 }
 
-function getNode(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function getNode(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/coordinate/node/*name'>> {
   const name = request.requiredTail('Missing node name');
   const isWanted = (segment: string): boolean =>
     !request.query.has('segment') || request.text('segment') === segment;
@@ -92,7 +105,10 @@ function getNode(context: RouteContext, request: ApiRequest): Promise<ApiRespons
   });
 }
 
-async function update({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function update(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/coordinate/update'>> {
   const body = await request.json(updateBody);
   const { Vec: vector, Error: error, Adjustment: adjustment, Height: height } = body.Coord;
   if (vector.length !== positionDimensions) {
@@ -111,7 +127,7 @@ async function update({ gateway }: RouteContext, request: ApiRequest): Promise<A
 }
 
 /** The position of a node in one segment. */
-export function coordinateView(coordinate: Coordinate): Readonly<Record<string, unknown>> {
+export function coordinateView(coordinate: Coordinate): api.CoordinateEntry {
   return {
     Node: coordinate.node,
     Segment: coordinate.segment,
@@ -120,7 +136,7 @@ export function coordinateView(coordinate: Coordinate): Readonly<Record<string, 
 }
 
 /** A position. */
-export function positionView(position: NetworkPosition): Readonly<Record<string, unknown>> {
+export function positionView(position: NetworkPosition): api.Coordinate {
   return {
     Vec: position.vector,
     Error: position.error,
@@ -130,7 +146,7 @@ export function positionView(position: NetworkPosition): Readonly<Record<string,
 }
 
 /** The positions of a datacenter's servers. */
-export function datacenterMapView(map: DatacenterMap): Readonly<Record<string, unknown>> {
+export function datacenterMapView(map: DatacenterMap): api.CoordinateDatacenterMap {
   return {
     Datacenter: map.datacenter,
     AreaID: map.areaId,

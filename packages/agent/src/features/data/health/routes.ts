@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { checkView, serviceHealthView } from '../catalog/check-view.js';
 import { checkSchema, serviceHealthSchema } from '../catalog/filter-schemas.js';
@@ -19,7 +20,7 @@ import {
 const instances = { schema: serviceHealthSchema, viewOf: serviceHealthView, isPassingOnly };
 
 /** The routes for the health of nodes and services. */
-export function healthRoutes(context: RouteContext): readonly Route[] {
+export function healthRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/health/service/*',
@@ -82,7 +83,10 @@ export function healthRoutes(context: RouteContext): readonly Route[] {
  * Always answers with an empty list. Consul finds gateways through their config entries, which
  * Konsul stores but does not use.
  */
-function listIngressGateways(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listIngressGateways(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/health/ingress/*name'>> {
   const service = request.requiredTail('Missing service name');
   filterOf(request, serviceHealthSchema);
   return answerRead(context, request, {
@@ -119,7 +123,10 @@ function isPassingOnly(request: ApiRequest): boolean {
   return isPassing;
 }
 
-function listNodeChecks(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function listNodeChecks(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/health/node/*name'>> {
   const name = request.requiredTail('Missing node name');
   const filter = filterOf(request, checkSchema);
   return answerRead(context, request, {
@@ -135,7 +142,7 @@ function listChecks(
   context: RouteContext,
   request: ApiRequest,
   { endpoint, name }: { readonly endpoint: typeof healthServiceChecks; readonly name: string },
-): Promise<ApiResponse> {
+): Promise<ApiResponse<readonly api.HealthCheck[]>> {
   const filter = filterOf(request, checkSchema);
   return answerRead(context, request, {
     endpoint,

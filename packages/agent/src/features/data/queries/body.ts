@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { parseGoDuration } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
@@ -9,6 +10,7 @@ import {
   list,
   onlyDefault,
   optional,
+  type ReadersOf,
   record,
   text,
   unsupported,
@@ -36,7 +38,7 @@ const targetFields = record({
   Peer: unsupported,
   Partition: onlyDefault,
   Namespace: onlyDefault,
-});
+} satisfies ReadersOf<api.QueryFailoverTarget>);
 
 const nearest: JsonReader<number> = {
   zero: 0,
@@ -65,21 +67,25 @@ const ttl: JsonReader<string> = {
 
 const queryBody = record({
   ...plainReaders(queryFields),
-  Template: record(plainReaders(queryTemplateFields)),
+  Template: record(plainReaders(queryTemplateFields) satisfies ReadersOf<api.QueryTemplate>),
   Service: record({
     Service: text,
-    Failover: record({ NearestN: nearest, Datacenters: list(text), Targets: list(target) }),
+    Failover: record({
+      NearestN: nearest,
+      Datacenters: list(text),
+      Targets: list(target),
+    } satisfies ReadersOf<api.QueryFailover>),
     ...plainReaders(queryServiceFields),
     SamenessGroup: unsupported,
     Peer: unsupported,
     Namespace: onlyDefault,
     Partition: onlyDefault,
-  }),
-  DNS: record({ TTL: ttl }),
+  } satisfies ReadersOf<api.ServiceQueryRequest>),
+  DNS: record({ TTL: ttl } satisfies ReadersOf<api.QueryDns>),
   Global: optional(flag),
   CreateIndex: ignored,
   ModifyIndex: ignored,
-});
+} satisfies ReadersOf<api.PreparedQueryRequest>);
 
 /** A prepared query as read from the body of a request. */
 export interface QueryOfBody {

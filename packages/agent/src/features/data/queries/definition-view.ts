@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { orNull } from '../../../kit/http/or-null.js';
 import { plainView } from '../../../kit/plain-views.js';
 import {
@@ -11,7 +12,9 @@ import {
  * The definition of a query as JSON. The field `Global` only appears if it is true, since Consul
  * does not have it.
  */
-export function definitionView(query: QueryDefinition): Readonly<Record<string, unknown>> {
+export function definitionView(
+  query: QueryDefinition,
+): Omit<api.PreparedQuery, keyof api.RaftIndexes> {
   const { template, service } = query;
   const { failover } = service;
   return {
@@ -24,11 +27,13 @@ export function definitionView(query: QueryDefinition): Readonly<Record<string, 
         Datacenters: orNull(failover.datacenters),
         ...(failover.targets.length === 0
           ? {}
-          : { Targets: failover.targets.map((datacenter) => ({ Datacenter: datacenter })) }),
+          : ({
+              Targets: failover.targets.map((datacenter) => ({ Datacenter: datacenter })),
+            } satisfies Partial<api.QueryFailover>)),
       },
       ...plainView(queryServiceFields, service),
     },
     DNS: { TTL: query.dnsTtl },
-    ...(query.isGlobal ? { Global: true } : {}),
+    ...(query.isGlobal ? ({ Global: true } satisfies Partial<api.PreparedQuery>) : {}),
   };
 }

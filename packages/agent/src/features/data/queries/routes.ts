@@ -1,10 +1,10 @@
 import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, json, text, withHeaders } from '../../../kit/http/api-response.js';
+import { done, json, text, withHeaders } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { uuidObjection } from '../../../kit/http/uuid.js';
 import type { RouteContext } from '../../route-context.js';
 import { queryOfBody } from './body.js';
@@ -14,7 +14,7 @@ import { executionView, queryView } from './views.js';
 const MISSING = text(404, 'Query not found');
 
 /** Routes for prepared queries. */
-export function queryRoutes(context: RouteContext): readonly Route[] {
+export function queryRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/query',
@@ -54,7 +54,7 @@ export function queryRoutes(context: RouteContext): readonly Route[] {
 async function createQuery(
   { gateway, rng }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'POST /v1/query'>> {
   const { query: given } = await queryOfBody(request);
   if (given.id !== '') {
     throw new HttpError(400, 'ID must be empty when creating a new prepared query');
@@ -65,7 +65,10 @@ async function createQuery(
   return json({ ID: query.id });
 }
 
-function getQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function getQuery(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/query/:id'>> {
   const id = request.parameter('id');
   const objection = uuidObjection(id);
   if (objection !== undefined) {
@@ -78,7 +81,10 @@ function getQuery(context: RouteContext, request: ApiRequest): Promise<ApiRespon
   });
 }
 
-async function replaceQuery({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function replaceQuery(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/query/:id'>> {
   const id = request.parameter('id');
   const { query: given, isCalledLocal } = await queryOfBody(request);
   if (given.id !== '' && given.id.toLowerCase() !== id.toLowerCase()) {
@@ -94,13 +100,19 @@ async function replaceQuery({ gateway }: RouteContext, request: ApiRequest): Pro
   return done();
 }
 
-async function deleteQuery({ gateway }: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function deleteQuery(
+  { gateway }: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'DELETE /v1/query/:id'>> {
   const id = request.parameter('id');
   await gateway.write(queryApply, { type: 'query-delete', id }, request.options);
   return done();
 }
 
-async function executeQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function executeQuery(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/query/:id/execute'>> {
   const { gateway, config } = context;
   const pieces = await gateway.serve(
     queryExecute,
@@ -140,7 +152,10 @@ function limitOf(request: ApiRequest): number {
   return Math.max(0, Number(limit));
 }
 
-function explainQuery(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+function explainQuery(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/query/:id/explain'>> {
   return answerRead(context, request, {
     endpoint: queryExplain,
     query: { idOrName: request.parameter('id'), segment: context.config.segment },

@@ -1,13 +1,12 @@
+import type * as api from '@konsul/client/api';
 import { serviceHealthView } from '../catalog/check-view.js';
 import type { AddressView } from '../catalog/reachable-address.js';
 import { definitionView } from './definition-view.js';
 import type { QueryPiece } from './messages.js';
 import type { PreparedQuery } from './table.js';
 
-type View = Readonly<Record<string, unknown>>;
-
 /** The JSON of a stored query. */
-export function queryView(query: PreparedQuery): View {
+export function queryView(query: PreparedQuery): api.PreparedQuery {
   const { createIndex, modifyIndex } = query;
   return { ...definitionView(query), CreateIndex: createIndex, ModifyIndex: modifyIndex };
 }
@@ -20,7 +19,7 @@ export function queryView(query: PreparedQuery): View {
 export function executionView(
   pieces: readonly QueryPiece[],
   addressesOf: (datacenter: string) => AddressView,
-): View {
+): api.PreparedQueryResult {
   const outcome = pieces[0]?.outcome;
   const datacenter = outcome?.datacenter ?? '';
   const addresses = addressesOf(datacenter);

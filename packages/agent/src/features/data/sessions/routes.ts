@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { unknownFieldsNotice } from '../../../kit/http/unknown-fields.js';
 import { uuidObjection } from '../../../kit/http/uuid.js';
 import { plainView } from '../../../kit/plain-views.js';
@@ -15,7 +16,7 @@ import { type Session, sessionFields } from './table.js';
 const MISSING = 'Missing session';
 
 /** Routes for sessions. */
-export function sessionRoutes(context: RouteContext): readonly Route[] {
+export function sessionRoutes(context: RouteContext): readonly TypedRoute[] {
   const { gateway } = context;
   return [
     {
@@ -83,7 +84,7 @@ export function sessionRoutes(context: RouteContext): readonly Route[] {
 async function createSession(
   { gateway, config, rng }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'PUT /v1/session/create'>> {
   const { unknownFields, ...definition } = await request.optionalJson(
     sessionReader(config.nodeName),
   );
@@ -96,7 +97,7 @@ function listSessions(
   context: RouteContext,
   request: ApiRequest,
   name: string,
-): Promise<ApiResponse> {
+): Promise<ApiResponse<readonly api.SessionEntry[]>> {
   return answerRead(context, request, {
     endpoint: sessionList,
     query: { name },
@@ -105,7 +106,7 @@ function listSessions(
 }
 
 /** The JSON of a session. */
-export function sessionView(session: Session): Readonly<Record<string, unknown>> {
+export function sessionView(session: Session): api.SessionEntry {
   const { nodeChecks, serviceChecks, olderChecks } = session;
   return {
     ID: session.id,
@@ -117,8 +118,12 @@ export function sessionView(session: Session): Readonly<Record<string, unknown>>
     ServiceChecks:
       serviceChecks.length === 0
         ? null
-        : serviceChecks.map(({ id, namespace }) => ({ ID: id, Namespace: namespace })),
-    ...(olderChecks.length === 0 ? {} : { Checks: olderChecks }),
+        : serviceChecks.map(
+            ({ id, namespace }): api.SessionServiceCheck => ({ ID: id, Namespace: namespace }),
+          ),
+    ...(olderChecks.length === 0
+      ? {}
+      : ({ Checks: olderChecks } satisfies Partial<api.SessionEntry>)),
     CreateIndex: session.createIndex,
     ModifyIndex: session.modifyIndex,
   };

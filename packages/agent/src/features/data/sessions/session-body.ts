@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   durationMs,
@@ -7,6 +8,7 @@ import {
   onlyDefault,
   openRecord,
   optional,
+  type ReadersOf,
   record,
   text,
 } from '../../../kit/http/json-decode.js';
@@ -36,14 +38,16 @@ const sessionBody = openRecord({
   Behavior: text,
   ...plainReaders(sessionFields),
   NodeChecks: optional(list(text)),
-  ServiceChecks: list(record({ ID: text, Namespace: onlyDefault })),
+  ServiceChecks: list(
+    record({ ID: text, Namespace: onlyDefault } satisfies ReadersOf<api.SessionServiceCheck>),
+  ),
   Checks: optional(list(text)),
   ID: ignored,
   CreateIndex: ignored,
   ModifyIndex: ignored,
   Namespace: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.SessionRequest>);
 
 /** The body that creates a session. */
 export interface SessionBody extends Omit<SessionDefinition, 'id'> {

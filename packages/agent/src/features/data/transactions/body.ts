@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { HttpError } from '../../../kit/http/http-error.js';
 import {
   decodeError,
@@ -8,6 +9,7 @@ import {
   mapOf,
   onlyDefault,
   optional,
+  type ReadersOf,
   record,
   text,
 } from '../../../kit/http/json-decode.js';
@@ -87,7 +89,7 @@ const node = record({
   Locality: ignored,
   PeerName: onlyDefault,
   Partition: onlyDefault,
-});
+} satisfies ReadersOf<api.Node>);
 
 const operation = record({
   KV: optional(
@@ -100,18 +102,30 @@ const operation = record({
       Session: text,
       Namespace: onlyDefault,
       Partition: onlyDefault,
-    }),
+    } satisfies ReadersOf<api.KvTxnOp>),
   ),
-  Node: optional(record({ Verb: text, Node: node })),
-  Service: optional(record({ Verb: text, Node: text, Service: indexed(catalogServiceBody) })),
-  Check: optional(record({ Verb: text, Check: indexed(catalogCheckBody) })),
+  Node: optional(record({ Verb: text, Node: node } satisfies ReadersOf<api.NodeTxnOp>)),
+  Service: optional(
+    record({
+      Verb: text,
+      Node: text,
+      Service: indexed(catalogServiceBody),
+    } satisfies ReadersOf<api.ServiceTxnOp>),
+  ),
+  Check: optional(
+    record({ Verb: text, Check: indexed(catalogCheckBody) } satisfies ReadersOf<api.CheckTxnOp>),
+  ),
   Session: optional(
     record({
       Verb: text,
-      Session: record({ ID: text, Namespace: onlyDefault, Partition: onlyDefault }),
-    }),
+      Session: record({
+        ID: text,
+        Namespace: onlyDefault,
+        Partition: onlyDefault,
+      } satisfies ReadersOf<api.SessionTxnOp['Session']>),
+    } satisfies ReadersOf<api.SessionTxnOp>),
   ),
-});
+} satisfies ReadersOf<api.TxnOp>);
 
 /** A JSON value, unchanged. */
 const anything: JsonReader<unknown> = { zero: undefined, read: (value) => value };

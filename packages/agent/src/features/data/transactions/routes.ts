@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, inField, json, jsonList } from '../../../kit/http/api-response.js';
 import { freshnessHeaders } from '../../../kit/http/freshness-headers.js';
@@ -5,7 +6,7 @@ import { HttpError } from '../../../kit/http/http-error.js';
 import { orNull } from '../../../kit/http/or-null.js';
 import { readMetadata } from '../../../kit/http/read-metadata.js';
 import { consistencyOf } from '../../../kit/http/read-options.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { ReadAnswer } from '../../../request/gateway.js';
 import { fromByteString } from '../../../store/byte-string.js';
 import type { RouteContext } from '../../route-context.js';
@@ -23,7 +24,7 @@ const OPERATION_COUNT_MAX = 128;
 const CREATING_VERBS: ReadonlySet<string> = new Set(['set', 'cas', 'lock']);
 
 /** Routes for transactions. */
-export function transactionRoutes(context: RouteContext): readonly Route[] {
+export function transactionRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/txn',
@@ -38,7 +39,10 @@ export function transactionRoutes(context: RouteContext): readonly Route[] {
  * Runs a transaction. If no operation writes, it is handled like any other read, although its
  * method is PUT.
  */
-async function runTransaction(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function runTransaction(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/txn'>> {
   const { gateway } = context;
   const operations = await operationsOf(context, request);
   if (!operations.every(isRead)) {
@@ -56,8 +60,8 @@ async function runTransaction(context: RouteContext, request: ApiRequest): Promi
 /** The answer to a transaction. After a failure it contains only errors. */
 async function answer(
   { value, rest }: Pick<ReadAnswer<readonly TxnItem[]>, 'value' | 'rest'>,
-  metadata: Readonly<Record<string, unknown>> = {},
-): Promise<ApiResponse> {
+  metadata: Partial<api.ReadMetadata> = {},
+): Promise<ApiResponse<api.TxnResponse>> {
   const errors = txnErrorsView(value);
   if (errors.length > 0) {
     for await (const part of rest ?? []) errors.push(...txnErrorsView(part));
@@ -93,19 +97,17 @@ async function operationsOf(
   return operations;
 }
 
-type View = Readonly<Record<string, unknown>>;
-
 const AS_REGISTERED = { isTranslated: false };
 
 /** The errors of a transaction as JSON; empty if it succeeded. */
-export function txnErrorsView(items: readonly TxnItem[]): View[] {
+export function txnErrorsView(items: readonly TxnItem[]): api.TxnError[] {
   return items.flatMap(({ error }) =>
     error === undefined ? [] : [{ OpIndex: error.operationIndex, What: error.what }],
   );
 }
 
 /** A record that a transaction found or wrote, as JSON. */
-export function txnResultView({ kv, node, service, check }: TxnItem): View {
+export function txnResultView({ kv, node, service, check }: TxnItem): api.TxnResult {
   if (kv !== undefined) return { KV: kvPairView(kv) };
   if (node !== undefined) return { Node: nodeView(node, AS_REGISTERED) };
   if (service !== undefined) return { Service: nodeServiceView(service, AS_REGISTERED) };

@@ -1,14 +1,15 @@
+import type * as api from '@konsul/client/api';
 import { answerRead } from '../../../kit/http/answer-read.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { json } from '../../../kit/http/api-response.js';
 import { readMetadata } from '../../../kit/http/read-metadata.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { catalogDatacenters } from '../catalog/endpoints.js';
 import { type CatalogUsage, operatorUsage } from './endpoints.js';
 
 /** Routes that report how many objects the catalogue contains. */
-export function usageRoutes(context: RouteContext): readonly Route[] {
+export function usageRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/operator/usage',
@@ -18,7 +19,10 @@ export function usageRoutes(context: RouteContext): readonly Route[] {
   ];
 }
 
-async function showUsage(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function showUsage(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/operator/usage'>> {
   const datacenter = request.datacenter || context.config.datacenter;
   const others = request.isOn('global') ? await usageElsewhere(context, request, datacenter) : {};
   return await answerRead(context, request, {
@@ -38,7 +42,7 @@ async function usageElsewhere(
   { gateway }: RouteContext,
   { options }: ApiRequest,
   own: string,
-): Promise<Readonly<Record<string, object>>> {
+): Promise<api.OperatorUsage['Usage']> {
   const known = await gateway.serve(catalogDatacenters, {}, options);
   const asked = known.filter((datacenter) => datacenter !== own);
   const answers = await Promise.allSettled(
@@ -52,7 +56,7 @@ async function usageElsewhere(
   return Object.fromEntries(entries);
 }
 
-function usageView(usage: CatalogUsage): Readonly<Record<string, unknown>> {
+function usageView(usage: CatalogUsage): api.ServiceUsage {
   return {
     Nodes: usage.nodeCount,
     Services: usage.serviceCount,

@@ -1,7 +1,7 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done } from '../../../kit/http/api-response.js';
+import { done } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AclRight } from '../../../request/access-rule.js';
 import { checkRegistrationBody, statusOf, ttlReportBody } from '../../data/catalog/check-body.js';
 import { checkView } from '../../data/catalog/check-view.js';
@@ -15,15 +15,15 @@ import { demandOwn, listOwn, onCheck, toRegisterCheck, unknownCheck } from './lo
 const changing: readonly AclRight[] = ['service:write', 'node:write'];
 
 /** The routes of this agent's checks. */
-export function agentCheckRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentCheckRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   const { config } = context;
   const { services } = context.local;
-  const report = (path: string, status: CheckStatus): Route => ({
-    path,
+  const report = (verb: 'pass' | 'warn' | 'fail', status: CheckStatus): TypedRoute => ({
+    path: `/v1/agent/check/${verb}/*`,
     summary: `Reports a TTL check as ${status}.`,
     rights: { PUT: changing },
     methods: {
-      PUT: async (request) => {
+      PUT: async (request: ApiRequest) => {
         const id = request.requiredTail('Missing check ID');
         await demandCheck(context, request, id);
         await services.updateTtl(id, { status, output: request.text('note') });
@@ -64,9 +64,9 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly Route[] {
         },
       },
     },
-    report('/v1/agent/check/pass/*', 'passing'),
-    report('/v1/agent/check/warn/*', 'warning'),
-    report('/v1/agent/check/fail/*', 'critical'),
+    report('pass', 'passing'),
+    report('warn', 'warning'),
+    report('fail', 'critical'),
     {
       path: '/v1/agent/check/update/*',
       summary: 'Sets the status and output of a TTL check to those in the body.',
@@ -76,7 +76,10 @@ export function agentCheckRoutes(context: AgentRouteContext): readonly Route[] {
   ];
 }
 
-async function listChecks(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listChecks(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/checks'>> {
   return await listOwn(context, request, {
     things: context.local.services.checks(),
     demandOf: (check) => onCheck(check, 'read'),
@@ -97,7 +100,10 @@ async function demandCheck(
   });
 }
 
-async function updateCheck(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function updateCheck(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/agent/check/update/*id'>> {
   const id = request.requiredTail('Missing check ID');
   const body = await request.json(ttlReportBody);
   await demandCheck(context, request, id);

@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import { done, json, text } from '../../../kit/http/api-response.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import { CONSUL_VERSION } from '../../../version.js';
 import { filterOf } from '../../data/catalog/list-query.js';
@@ -12,7 +13,7 @@ import { memberSchema, memberView } from './member-view.js';
 const ALL_SEGMENTS = '_all';
 
 /** The routes of the agent as a member of the cluster. */
-export function agentClusterRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentClusterRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   const { control } = context.local;
   const onAgent = (access: 'read' | 'write'): AclDemand => ({
     resource: 'agent',
@@ -99,7 +100,7 @@ export function agentClusterRoutes(context: AgentRouteContext): readonly Route[]
 async function listMembers(
   { local }: AgentRouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'GET /v1/agent/members'>> {
   const filter = filterOf(request, memberSchema);
   const segment = request.text('segment');
   const members = local.control.members({
@@ -117,7 +118,7 @@ async function listMembers(
 }
 
 /** The answer of `/v1/agent/self`. */
-export function agentSelfView(self: AgentSelf): Readonly<Record<string, unknown>> {
+export function agentSelfView(self: AgentSelf): api.AgentSelf {
   return {
     Config: {
       Datacenter: self.datacenter,

@@ -1,15 +1,13 @@
+import type { AgentServiceChecksInfo, AggregatedStatus } from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, text, withHeaders } from '../../../kit/http/api-response.js';
-import type { Route } from '../../../kit/http/route.js';
+import { type ApiResponse, json, text, withHeaders } from '../../../kit/http/api-response.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { checkView } from '../../data/catalog/check-view.js';
 import type { LocalCheck } from '../../data/catalog/local-services.js';
 import type { ServiceDefinition } from '../../data/catalog/model.js';
 import { agentServiceView } from '../../data/catalog/service-view.js';
 import type { AgentRouteContext } from './local-agent.js';
 import { onService } from './local-rights.js';
-
-/** The health of a local service: the worst status of its own checks and those of the node. */
-type AggregatedStatus = 'passing' | 'warning' | 'critical' | 'maintenance';
 
 /** The statuses from best to worst. */
 const severity: readonly AggregatedStatus[] = ['passing', 'warning', 'critical', 'maintenance'];
@@ -23,7 +21,7 @@ const statusCodes: Readonly<Record<AggregatedStatus, number>> = {
 };
 
 /** Routes that report the health of local services, by id and by name. */
-export function agentHealthRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentHealthRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/agent/health/service/id/*',
@@ -40,7 +38,10 @@ export function agentHealthRoutes(context: AgentRouteContext): readonly Route[] 
   ];
 }
 
-async function healthOfId(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function healthOfId(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/health/service/id/*id'>> {
   const id = request.requiredTail('Missing serviceID');
   const service = context.local.services.services().get(id);
   await request.demand(...(service === undefined ? [] : [onService(service.service, 'read')]));
@@ -56,7 +57,10 @@ async function healthOfId(context: AgentRouteContext, request: ApiRequest): Prom
   return answer(request, { code: statusCodes[status], word: status, reason: status, view });
 }
 
-async function healthOfName(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function healthOfName(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/health/service/name/*name'>> {
   const name = request.requiredTail('Missing service Name');
   await request.demand(onService(name, 'read'));
   const services = [...context.local.services.services().values()].filter(
@@ -91,7 +95,7 @@ function serviceHealth(
   { config }: AgentRouteContext,
   service: ServiceDefinition,
   byService: ReadonlyMap<string, readonly LocalCheck[]>,
-): { readonly status: AggregatedStatus; readonly view: object } {
+): { readonly status: AggregatedStatus; readonly view: AgentServiceChecksInfo } {
   const checks = [service.id, ''].flatMap((id) => byService.get(id) ?? []);
   const status = worst(checks.map(statusOfCheck));
   const view = {
@@ -113,19 +117,22 @@ function worst(statuses: readonly AggregatedStatus[]): AggregatedStatus {
   return severity[Math.max(0, ...ranks)] ?? 'critical';
 }
 
-interface HealthAnswer {
+interface HealthAnswer<View> {
   readonly code: number;
   /** The health status. It is the whole response body if the client wants plain text. */
   readonly word: AggregatedStatus;
   readonly reason: string;
-  readonly view: unknown;
+  readonly view: View;
 }
 
-function answer(request: ApiRequest, { code, word, reason, view }: HealthAnswer): ApiResponse {
+function answer<const View>(
+  request: ApiRequest,
+  { code, word, reason, view }: HealthAnswer<View>,
+): ApiResponse<View> {
   const headers: Record<string, string> =
     code === 200 ? {} : { 'X-Consul-Reason': headerText(reason) };
   if (wantsText(request)) return withHeaders(text(code, word), headers);
-  return { type: 'json', value: view, status: code, headers };
+  return { ...json(view, headers), status: code };
 }
 
 /**

@@ -63,11 +63,11 @@ function unknownThing(kind: 'service' | 'check', id: string): RequestError {
 }
 
 /** Services or checks of this agent by id, with the rights to see them. */
-export interface OwnThings<Thing> {
+export interface OwnThings<Thing, View> {
   readonly things: ReadonlyMap<string, Thing>;
   /** The right that a caller needs to see one of them. */
   readonly demandOf: (thing: Thing) => AclDemand;
-  readonly viewOf: (thing: Thing) => unknown;
+  readonly viewOf: (thing: Thing) => View;
   readonly filter: ListFilter;
 }
 
@@ -78,11 +78,11 @@ export interface OwnThings<Thing> {
 const LOOKED_AT_COUNT_MAX = 500;
 
 /** Lists, by id, the entries that match the filter and that the caller may see. */
-export async function listOwn<Thing>(
+export async function listOwn<Thing, View>(
   { turns }: RouteContext,
   request: ApiRequest,
-  { things, demandOf, viewOf, filter }: OwnThings<Thing>,
-): Promise<ApiResponse> {
+  { things, demandOf, viewOf, filter }: OwnThings<Thing, View>,
+): Promise<ApiResponse<Readonly<Record<string, View>>>> {
   // Copy all entries before first yielding to the event loop. Otherwise an entry that gets another
   // id meanwhile could be missed under both ids.
   const all = [...things].sort(([left], [right]) => (left < right ? -1 : 1));

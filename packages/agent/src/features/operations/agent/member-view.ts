@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { FilterField } from '../../../kit/filter/filter-schema.js';
 import type { AgentMember } from './local-agent.js';
 
@@ -13,7 +14,7 @@ const statusNumbers: Readonly<Record<AgentMember['status'], number>> = {
  * A gossip member in the form of the API. `Delegate` versions are those of Serf's protocol,
  * `Protocol` versions those of the gossip protocol below it.
  */
-export function memberView(member: AgentMember): Readonly<Record<string, unknown>> {
+export function memberView(member: AgentMember): api.AgentMember {
   const { gossipVersions, serfVersions } = member;
   return {
     Name: member.name,

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, json, text } from '../../../kit/http/api-response.js';
+import { done, json, text } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { waitForChange } from '../../../kit/http/wait-for-change.js';
 import { serviceSchema } from '../../data/catalog/filter-schemas.js';
 import { filterOf } from '../../data/catalog/list-query.js';
@@ -13,7 +14,7 @@ import type { AgentRouteContext } from './local-agent.js';
 import { demandOwn, listOwn, onService, toRegister, unknownService } from './local-rights.js';
 
 /** The routes of this agent's services. */
-export function agentServiceRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentServiceRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   const { config } = context;
   const { services } = context.local;
   return [
@@ -88,7 +89,10 @@ async function demandService(
   });
 }
 
-async function listServices(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function listServices(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/services'>> {
   const { local, config } = context;
   return await listOwn(context, request, {
     things: local.services.services(),
@@ -102,7 +106,10 @@ async function listServices(context: AgentRouteContext, request: ApiRequest): Pr
  * Answers with one service. If the request has the hash of an earlier answer, waits until the
  * service differs from it.
  */
-async function getService(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function getService(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/service/*id'>> {
   const id = request.requiredTail('Missing service ID');
   const known = request.text('hash');
   const read = (): FoundService | undefined => {
@@ -122,13 +129,13 @@ async function getService(context: AgentRouteContext, request: ApiRequest): Prom
   await demandSight(request, found);
   if (found === undefined) return text(404, `unknown service ID: ${id}`);
   const { hash, view } = found;
-  return json({ ...view, ContentHash: hash }, { 'X-Consul-Contenthash': hash });
+  return json<api.AgentService>({ ...view, ContentHash: hash }, { 'X-Consul-Contenthash': hash });
 }
 
 interface FoundService {
   readonly name: string;
   readonly hash: string;
-  readonly view: object;
+  readonly view: api.AgentService;
 }
 
 async function demandSight(request: ApiRequest, found: FoundService | undefined): Promise<void> {
@@ -142,7 +149,7 @@ function contentHash(view: object): string {
 async function registerService(
   { local }: AgentRouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'PUT /v1/agent/service/register'>> {
   const body = await request.json(serviceRegistrationBody);
   const registration: ServiceRegistration = {
     service: body.service,

@@ -1,4 +1,5 @@
 import { cpus, freemem, hostname, platform, release, totalmem, uptime } from 'node:os';
+import type * as api from '@konsul/client/api';
 import type { LogLevel } from '../../../config/settings.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import {
@@ -9,7 +10,7 @@ import {
   TEXT_CONTENT_TYPE,
 } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { RequestError } from '../../../request/request-error.js';
 import { isAtLeast } from '../../../telemetry/log-buffer.js';
 import { metricsJson } from '../../../telemetry/metrics-json.js';
@@ -18,7 +19,7 @@ import { VERSION } from '../../../version.js';
 import type { AgentRouteContext } from './local-agent.js';
 
 /** The agent's metrics, its log and version, and the machine it runs on. */
-export function agentTelemetryRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentTelemetryRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/agent/metrics',
@@ -68,7 +69,10 @@ async function demandAgentRead({ config }: AgentRouteContext, request: ApiReques
   await request.demand({ resource: 'agent', name: config.nodeName, access: 'read' });
 }
 
-async function getMetrics(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function getMetrics(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/metrics'>> {
   const { local } = context;
   await demandAgentRead(context, request);
   if (!wantsPrometheus(request)) return json(metricsJson(local.control.metrics()));
@@ -82,7 +86,7 @@ async function getMetrics(context: AgentRouteContext, request: ApiRequest): Prom
   return forPrometheus(prometheusText(totals));
 }
 
-function forPrometheus(text: string): ApiResponse {
+function forPrometheus(text: string): ApiResponse<never> {
   const bytes = new TextEncoder().encode(text);
   return { type: 'bytes', bytes, contentType: PROMETHEUS_CONTENT_TYPE };
 }
@@ -115,7 +119,10 @@ const logLevels: ReadonlyMap<string, LogLevel> = new Map([
  * Streams the log, beginning with recent lines, until the client disconnects or loses the right to
  * read it.
  */
-async function monitor(context: AgentRouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function monitor(
+  context: AgentRouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/agent/monitor'>> {
   const { local } = context;
   await demandAgentRead(context, request);
   const given = request.text('loglevel');
@@ -180,7 +187,7 @@ function whileAllowed(
   };
 }
 
-function hostView({ clock }: AgentRouteContext): object {
+function hostView({ clock }: AgentRouteContext): api.AgentHost {
   const total = totalmem();
   const available = freemem();
   return {

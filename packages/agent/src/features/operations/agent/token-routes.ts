@@ -1,7 +1,8 @@
+import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done, text } from '../../../kit/http/api-response.js';
-import { record, text as textField } from '../../../kit/http/json-decode.js';
-import type { Route } from '../../../kit/http/route.js';
+import { done, text } from '../../../kit/http/api-response.js';
+import { type ReadersOf, record, text as textField } from '../../../kit/http/json-decode.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { AgentRouteContext, AgentTokenName } from './local-agent.js';
 
 /** The API's names of the agent's tokens, including older ones. Source: Consul. */
@@ -19,10 +20,10 @@ const tokenNames: ReadonlyMap<string, AgentTokenName> = new Map([
   ['config_file_service_registration', 'configFileServiceRegistration'],
 ]);
 
-const tokenBody = record({ Token: textField });
+const tokenBody = record({ Token: textField } satisfies ReadersOf<api.AgentToken>);
 
 /** The route that sets the tokens of the agent itself. */
-export function agentTokenRoutes(context: AgentRouteContext): readonly Route[] {
+export function agentTokenRoutes(context: AgentRouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/agent/token/*',
@@ -36,7 +37,7 @@ export function agentTokenRoutes(context: AgentRouteContext): readonly Route[] {
 async function setToken(
   { local, config }: AgentRouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'PUT /v1/agent/token/*name'>> {
   const { bearer } = await request.verdict();
   if (bearer === undefined) return text(401, 'ACL support disabled');
   await request.demand({ resource: 'agent', name: config.nodeName, access: 'write' });

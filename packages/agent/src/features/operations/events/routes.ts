@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { randomUuid } from '@konsul/runtime';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, json } from '../../../kit/http/api-response.js';
+import { json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
 import { parseWait } from '../../../kit/http/read-options.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { waitForChange } from '../../../kit/http/wait-for-change.js';
 import type { AclDemand } from '../../../request/access-rule.js';
 import type { RouteContext } from '../../route-context.js';
@@ -27,7 +28,7 @@ const PAYLOAD_LIMIT = {
  * Routes that send events to this datacenter or another one, and list the events that this agent
  * received.
  */
-export function eventRoutes(context: EventContext): readonly Route[] {
+export function eventRoutes(context: EventContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/event/fire/*',
@@ -43,7 +44,10 @@ export function eventRoutes(context: EventContext): readonly Route[] {
   ];
 }
 
-async function fire({ gateway, rng }: EventContext, request: ApiRequest): Promise<ApiResponse> {
+async function fire(
+  { gateway, rng }: EventContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/event/fire/*name'>> {
   const event: UserEvent = {
     id: randomUuid(rng),
     name: request.requiredTail('Missing name'),
@@ -64,7 +68,10 @@ async function fire({ gateway, rng }: EventContext, request: ApiRequest): Promis
  * Lists events. A blocking query waits until the last event differs from the one that the caller
  * has seen.
  */
-async function list(context: EventContext, request: ApiRequest): Promise<ApiResponse> {
+async function list(
+  context: EventContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/event/list'>> {
   const { events } = context.local;
   const name = request.text('name');
   const known = indexOf(request.text('index'));
@@ -98,7 +105,7 @@ function indexOf(text: string): bigint {
   return BigInt(text);
 }
 
-function eventView(event: UserEvent): Readonly<Record<string, unknown>> {
+function eventView(event: UserEvent): api.UserEvent {
   const { payload } = event;
   return {
     ID: event.id,

@@ -1,6 +1,6 @@
 import { json } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { statusLeader, statusPeers, statusReady } from './endpoints.js';
 
@@ -8,7 +8,7 @@ import { statusLeader, statusPeers, statusReady } from './endpoints.js';
  * Routes that name the leader and the servers of the Raft group, and the readiness probe of servers.
  * No answer carries an index.
  */
-export function statusRoutes({ gateway }: RouteContext): readonly Route[] {
+export function statusRoutes({ gateway }: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/status/leader',

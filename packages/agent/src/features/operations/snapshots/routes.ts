@@ -1,7 +1,7 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { type ApiResponse, done } from '../../../kit/http/api-response.js';
+import { done } from '../../../kit/http/api-response.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import type { Route } from '../../../kit/http/route.js';
+import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { hasTrailer } from '../../../store/snapshot-contents.js';
 import { decidedDatacenter } from '../../global/federation/decided-datacenter.js';
 import type { RouteContext } from '../../route-context.js';
@@ -14,7 +14,7 @@ const ARCHIVE_BYTES_MAX = 1024 * 1024 * 1024;
 const PIECE_BYTES = 4 * 1024 * 1024;
 
 /** Routes for backups of everything that is replicated. */
-export function snapshotRoutes(context: RouteContext): readonly Route[] {
+export function snapshotRoutes(context: RouteContext): readonly TypedRoute[] {
   return [
     {
       path: '/v1/snapshot',
@@ -37,7 +37,7 @@ export function snapshotRoutes(context: RouteContext): readonly Route[] {
 async function save(
   { gateway, clock, turns }: RouteContext,
   request: ApiRequest,
-): Promise<ApiResponse> {
+): Promise<AnswerTo<'GET /v1/snapshot'>> {
   const pieces = await gateway.serve(snapshotSave, {}, request.serveOptions);
   const last = pieces.at(-1);
   // The archive's hashes are computed here, so they would vouch for an incomplete state, too.
@@ -56,7 +56,10 @@ async function save(
   };
 }
 
-async function restore(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function restore(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'PUT /v1/snapshot'>> {
   const { gateway, rng } = context;
   await requireRight(context, request);
   const archive = await request.bytes({
@@ -95,7 +98,10 @@ async function requireRight(context: RouteContext, request: ApiRequest): Promise
  * Checks the caller's right. @throws if the caller may not restore a snapshot in the datacenter
  * that the request names.
  */
-async function check(context: RouteContext, request: ApiRequest): Promise<ApiResponse> {
+async function check(
+  context: RouteContext,
+  request: ApiRequest,
+): Promise<AnswerTo<'GET /v1/snapshot/check'>> {
   await decidedDatacenter(context, request);
   await context.gateway.serve(snapshotCheck, {}, request.options);
   return done();
