@@ -17,6 +17,7 @@ const OPTIONS: readonly (readonly [owner: string, path: string, name: string])[]
   ['area-transport', 'node/area-transport.ts', 'AreaTransportOptions'],
   ['federation-router', 'config.ts', 'RouterConfig'],
   ['federation-router', 'node/federation-router.ts', 'FederationRouterOptions'],
+  ['federation-router', 'node/reach.ts', 'ReachOptions'],
   ['replicator', 'core/config.ts', 'ReplicatorConfig'],
   ['replicator', 'node/replicator.ts', 'ReplicatorOptions'],
   ['discovery', 'node/agent-client.ts', 'AgentOptions'],

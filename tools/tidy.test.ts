@@ -71,15 +71,13 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   cluster: ['store', 'request', 'kit', 'config', 'certificates', 'outgoing', 'clouds'],
   control: ['request', 'kit', 'features', 'config', 'telemetry', 'cluster'],
   watch: ['config', 'machine', 'outgoing'],
-  surfaces: ['store', 'request', 'kit', 'features', 'config', 'telemetry'],
+  surfaces: ['request', 'kit', 'features', 'config', 'telemetry'],
   'own-certificate': ['store', 'request', 'features', 'config', 'certificates', 'cluster'],
   agent: [
-    'store',
     'request',
     'kit',
     'features',
     'config',
-    'certificates',
     'telemetry',
     'outgoing',
     'cluster',
@@ -93,7 +91,6 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'control',
     'store',
     'request',
-    'kit',
     'features',
     'config',
     'certificates',
@@ -106,6 +103,15 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
   ],
   testing: ['config', 'telemetry', 'agent'],
 };
+
+/** The layers in the agent's `features/`, the highest first. A feature imports none above its own. */
+const FEATURE_LAYERS = ['operations', 'governance', 'mesh', 'access', 'data', 'global', 'links'];
+
+/**
+ * The files in `features/` itself that put all features together, and so stand above every layer.
+ * The other files there stand below every layer.
+ */
+const FEATURE_LISTS = ['all.ts', 'registry.ts', 'state-machine.ts'];
 
 const README_HEADINGS = [
   'Install',
@@ -282,6 +288,49 @@ describe('allowed imports', () => {
         siblings: [...imported].sort(),
       });
     }
+  });
+});
+
+describe("the agent's features", () => {
+  const root = 'packages/agent/src/features/';
+  /** `layer/feature`, or the name of a file in `features/` itself. */
+  const featureOf = (path: string): string => path.slice(root.length).split('/', 2).join('/');
+  const imports = new Map<string, string[]>();
+  for (const path of packageSources.filter((file) => file.startsWith(root) && !isTest(file))) {
+    const feature = featureOf(path);
+    const others = importsOf(path)
+      .filter((target) => target.startsWith('.'))
+      .map((target) => resolveImport(path, target))
+      .filter((target) => target.startsWith(root))
+      .map(featureOf)
+      .filter((other) => other !== feature);
+    imports.set(feature, [...new Set([...(imports.get(feature) ?? []), ...others])]);
+  }
+
+  /** Counts from the top; undefined for a folder that is in no layer. */
+  function depthOf(feature: string): number | undefined {
+    const [layer = '', name] = feature.split('/');
+    if (name === undefined) return FEATURE_LISTS.includes(feature) ? -1 : FEATURE_LAYERS.length;
+    return FEATURE_LAYERS.includes(layer) && !name.endsWith('.ts')
+      ? FEATURE_LAYERS.indexOf(layer)
+      : undefined;
+  }
+
+  test('are folders in the known layers', () => {
+    expect([...imports.keys()].filter((feature) => depthOf(feature) === undefined)).toEqual([]);
+  });
+
+  test('import no feature of a higher layer, not even its types', () => {
+    const upward = [...imports].flatMap(([feature, others]) =>
+      others
+        .filter((other) => (depthOf(other) ?? 0) < (depthOf(feature) ?? 0))
+        .map((other) => `${feature} -> ${other}`),
+    );
+    expect(upward, 'move the shared part down, or declare a hook (store/hooks.ts)').toEqual([]);
+  });
+
+  test('form no loop', () => {
+    expect(findCircles(imports)).toEqual([]);
   });
 });
 

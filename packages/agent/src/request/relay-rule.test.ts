@@ -1,6 +1,6 @@
+import { routeProblem } from '@konsul/federation-router/core';
 import { expect, test } from 'vitest';
 import { relayObjection, routeTo } from './relay-rule.js';
-import { routeProblem } from './route-problem.js';
 
 const everything = (): boolean => true;
 

@@ -1,3 +1,4 @@
+import { routeProblem } from '@konsul/federation-router/core';
 import type { Endpoint as NetworkEndpoint } from '@konsul/runtime';
 import { isMalformed } from '../store/codec.js';
 import { type Authorizer, openAuthorizer } from './authorizer.js';
@@ -23,7 +24,6 @@ import { LocalService } from './local-service.js';
 import type { LongAnswer } from './long-answer.js';
 import { type Caller, type RelayRefusal, relayObjection, routeTo } from './relay-rule.js';
 import { RequestError, type RequestErrorCode } from './request-error.js';
-import { routeProblem } from './route-problem.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';

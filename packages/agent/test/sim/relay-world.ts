@@ -1,4 +1,4 @@
-import { createFederationRouter } from '@konsul/federation-router';
+import { createFederationRouter, REACH_METHOD } from '@konsul/federation-router';
 import {
   type CallOptions,
   type ConnectionPool,
@@ -8,7 +8,7 @@ import {
 } from '@konsul/rpc';
 import { type Rng, seededRng } from '@konsul/runtime';
 import type { ClockView, VirtualClock } from '@konsul/simulation';
-import { REACH_METHOD, Reach } from '../../src/features/links/reach/server/reach.js';
+import { AgentReach } from '../../src/features/links/reach/server/reach.js';
 import { stateEndpoints } from '../../src/features/registry.js';
 import { stateSchema } from '../../src/features/state-machine.js';
 import type { Endpoint } from '../../src/request/endpoint.js';
@@ -55,7 +55,7 @@ export interface SimulatedServer {
   readonly datacenter: string;
   readonly clock: ClockView;
   readonly path: RequestPath;
-  readonly reach: Reach;
+  readonly reach: AgentReach;
 }
 
 const unchanged = (body: Uint8Array): Uint8Array => body;
@@ -116,7 +116,7 @@ export class RelayWorld {
         router.serverJoined(areaId, { name, datacenter: other, endpoint: { host: name, port: 1 } });
       }
     }
-    const reach = new Reach({
+    const reach = new AgentReach({
       context: { config: { datacenter }, clock, logger: silent, metrics: noMetrics },
       router,
       connections: pool,

@@ -1,6 +1,6 @@
+import { decodeAdverts, encodeAdverts } from '@konsul/federation-router';
 import { RpcError } from '@konsul/rpc';
 import { describe, expect, test } from 'vitest';
-import { advertsCodec } from '../../src/features/links/reach/adverts.js';
 import { isMalformed } from '../../src/store/codec.js';
 import { runRelays } from './relay-run.js';
 import type { Tampering } from './relay-world.js';
@@ -20,9 +20,9 @@ describe('calls through other datacenters', () => {
 
 describe('the simulation finds a planted mistake', () => {
   const withoutFarAdverts = (body: Uint8Array): Uint8Array => {
-    const adverts = advertsCodec.decode(body);
+    const adverts = decodeAdverts(body);
     if (isMalformed(adverts)) return body;
-    return advertsCodec.encode(adverts.filter(({ path }) => path.length < 4));
+    return encodeAdverts(adverts.filter(({ path }) => path.length < 4));
   };
   test.each<[string, string, Tampering, number]>([
     ['every relay passes on everything', '1', { isPolicyOff: true }, 3],

@@ -1,7 +1,13 @@
+export type { Advert } from './advert.js';
+export { routeProblem } from './advert.js';
 export type { ForwardAttempt, ForwardFailure } from './forwarding.js';
 export { retryDelayMs } from './forwarding.js';
+export type { HeartbeatFailure, LastingFailure, Neighbour } from './neighbour.js';
+export type { ReachCoreOptions, ReachEffect, ReachInput } from './reach-core.js';
+export { ReachCore } from './reach-core.js';
 export type { DistanceOf } from './route-selection.js';
 export { orderByDistance, upperMedian } from './route-selection.js';
+export type { DatacenterRoute, RouteChange } from './route-table.js';
 export type {
   RouteResult,
   RouterCoreOptions,

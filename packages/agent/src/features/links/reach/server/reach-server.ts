@@ -1,3 +1,4 @@
+import { REACH_METHOD } from '@konsul/federation-router';
 import { createRepeater, type Repeater } from '../../../../cluster/repeater.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { dialsWithTls } from '../../../../config/tls-material.js';
@@ -11,13 +12,13 @@ import { membersHook, reachList } from '../endpoints.js';
 import type { ReachedDatacenter } from '../messages.js';
 import { HopsGauge } from './hops-gauge.js';
 import { areLinked } from './linked-datacenters.js';
-import { REACH_METHOD, Reach } from './reach.js';
+import { AgentReach } from './reach.js';
 
 const HOPS_INTERVAL_MS = 5000;
 
 /** The server part of the `reach` feature. Other features ask it which datacenters exist. */
 export interface ReachHalf extends ServerHalf {
-  readonly reach: Reach;
+  readonly reach: AgentReach;
   /** All known datacenters, nearest first, beginning with the local one. */
   datacenters(): readonly string[];
   /**
@@ -37,7 +38,7 @@ export function reachServer({ context, router, connections, holder, use }: Serve
   };
   const usesTls = dialsWithTls(context.config);
   const isJoining = (datacenter: string): boolean => use(areaServer).isJoining(datacenter);
-  const reach = new Reach({ context, router, connections, usesTls, mayRelay, isJoining });
+  const reach = new AgentReach({ context, router, connections, usesTls, mayRelay, isJoining });
   const mayLearn = (neighbour: string | undefined, datacenter: string): boolean =>
     neighbour === undefined ||
     datacenter === own ||
@@ -94,7 +95,7 @@ export function reachServer({ context, router, connections, holder, use }: Serve
  */
 function hopsReporter(
   { context, router, holder }: Pick<ServerParts, 'context' | 'router' | 'holder'>,
-  reach: Reach,
+  reach: AgentReach,
 ): Repeater {
   const { clock, rng, config, logger, metrics } = context;
   const gauge = new HopsGauge(metrics);

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { Advert } from './adverts.js';
-import type { Neighbour } from './peer.js';
+import type { Advert } from './advert.js';
+import type { Neighbour } from './neighbour.js';
 import { ReachCore, type ReachEffect } from './reach-core.js';
 
 const RTT_MS = 20;
@@ -30,7 +30,7 @@ class Scene {
   /** Answers on their way. */
   readonly #due: { atMs: number; act: () => readonly ReachEffect[] }[] = [];
   readonly core = new ReachCore({
-    datacenter: 'dc1',
+    localDatacenter: 'dc1',
     neighbours: () => this.neighbours,
     mayRelay: (neighbour, datacenter) => this.relayTo.get(neighbour)?.includes(datacenter) === true,
   });
@@ -42,13 +42,14 @@ class Scene {
     const due = this.#due;
     const take = (effects: readonly ReachEffect[]): void => {
       for (const effect of effects) {
-        if (effect.type !== 'beat' || effect.news !== undefined) seen.push([this.nowMs, effect]);
-        if (effect.type !== 'beat') continue;
-        const { beatId, neighbour } = effect;
+        if (effect.type !== 'heartbeat' || effect.adverts !== undefined)
+          seen.push([this.nowMs, effect]);
+        if (effect.type !== 'heartbeat') continue;
+        const { heartbeatId, neighbour } = effect;
         const adverts = this.answers.get(neighbour.server.datacenter);
         if (adverts === undefined) continue;
         const act = (): readonly ReachEffect[] =>
-          this.core.step({ type: 'answered', beatId, adverts }, this.nowMs);
+          this.core.step({ type: 'answered', heartbeatId, adverts }, this.nowMs);
         due.push({ atMs: this.nowMs + RTT_MS, act });
       }
     };
@@ -76,7 +77,7 @@ class Scene {
 
   tell(datacenter: string, adverts: readonly Advert[]): readonly ReachEffect[] {
     const serverName = `s0.${datacenter}`;
-    return this.core.step({ type: 'told', datacenter, serverName, adverts }, this.nowMs);
+    return this.core.step({ type: 'advertised', datacenter, serverName, adverts }, this.nowMs);
   }
 }
 
@@ -90,9 +91,9 @@ beforeEach(() => {
 });
 
 const pathsTo = (datacenter: string, passed?: readonly string[]): readonly string[] =>
-  scene.core.waysTo(datacenter, passed).map(({ path }) => path.join(' '));
+  scene.core.routesTo(datacenter, passed).map(({ path }) => path.join(' '));
 
-describe('ways', () => {
+describe('routes', () => {
   test('lead to neighbours, and through them to others', () => {
     expect(pathsTo('hub')).toEqual(['hub']);
     expect(pathsTo('dc4')).toEqual(['hub dc4']);
@@ -118,11 +119,13 @@ describe('ways', () => {
   test('come from the newest adverts, not from an answer that is older', () => {
     const beat = scene
       .beat()
-      .find((effect) => effect.type === 'beat' && effect.neighbour.server.datacenter === 'hub');
+      .find(
+        (effect) => effect.type === 'heartbeat' && effect.neighbour.server.datacenter === 'hub',
+      );
     scene.nowMs += 1;
     scene.tell('hub', [advert('dc5')]);
-    const beatId = beat?.type === 'beat' ? beat.beatId : 0;
-    scene.core.step({ type: 'answered', beatId, adverts: [advert('dc4')] }, scene.nowMs + 1);
+    const heartbeatId = beat?.type === 'heartbeat' ? beat.heartbeatId : 0;
+    scene.core.step({ type: 'answered', heartbeatId, adverts: [advert('dc4')] }, scene.nowMs + 1);
     expect(pathsTo('dc5')).toEqual(['hub dc5']);
     expect(pathsTo('dc4')).toEqual([]);
   });
@@ -140,13 +143,13 @@ describe('a neighbour', () => {
   test('is told of changes at once, and once', () => {
     scene.relayTo.set('dc3', ['dc4', 'dc5']);
     expect(scene.pass(1000).map(([, effect]) => effect)).toMatchObject([
-      { type: 'beat', news: [{ path: ['hub', 'dc4'] }] },
+      { type: 'heartbeat', adverts: [{ path: ['hub', 'dc4'] }] },
     ]);
     scene.answers.set('hub', [advert('dc4'), advert('dc5')]);
     const told = scene.tell('hub', [advert('dc4'), advert('dc5')]);
     expect(told).toMatchObject([
-      { type: 'way', datacenter: 'dc5', path: ['hub', 'dc5'] },
-      { type: 'beat', news: [{ path: ['hub', 'dc4'] }, { path: ['hub', 'dc5'] }] },
+      { type: 'route-changed', datacenter: 'dc5', path: ['hub', 'dc5'] },
+      { type: 'heartbeat', adverts: [{ path: ['hub', 'dc4'] }, { path: ['hub', 'dc5'] }] },
     ]);
     expect(scene.pass(2000)).toEqual([]);
   });
@@ -188,12 +191,12 @@ describe('a silent server', () => {
   });
 });
 
-test('a server that refuses our certificate is alive, but no way leads through it', () => {
+test('a server that refuses our certificate is alive, but no route leads through it', () => {
   const refusal = { type: 'refused', reason: 'no certificate' } as const;
   for (const effect of scene.beat()) {
-    if (effect.type !== 'beat') continue;
-    const { beatId } = effect;
-    scene.core.step({ type: 'answered', beatId, adverts: [], refusal }, scene.nowMs + 1);
+    if (effect.type !== 'heartbeat') continue;
+    const { heartbeatId } = effect;
+    scene.core.step({ type: 'answered', heartbeatId, adverts: [], refusal }, scene.nowMs + 1);
   }
   expect(scene.core.datacenters).toEqual([]);
   expect(scene.core.failuresOf('dc3')).toMatchObject([refusal]);

@@ -1,10 +1,17 @@
 import { type ProtocolCore, unreachable } from '@konsul/runtime/core';
-import type { Advert } from './adverts.js';
-import { News } from './news.js';
-import { type BeatFailure, type LastingFailure, type Neighbour, Peer } from './peer.js';
-import { WayBook, type WayChange } from './way-book.js';
-import { haveSamePaths, type Way } from './ways.js';
+import type { Advert } from './advert.js';
+import { haveSamePaths } from './advert.js';
+import { AdvertSchedule } from './advert-schedule.js';
+import {
+  type HeartbeatFailure,
+  type LastingFailure,
+  type Neighbour,
+  NeighbourState,
+} from './neighbour.js';
+import type { DatacenterRoute } from './route-table.js';
+import { type RouteChange, RouteTable } from './route-table.js';
 
+/** What a {@link ReachCore} is told. Each `heartbeat` effect needs one `answered` or `missed`. */
 export type ReachInput =
   /**
    * A server answered a heartbeat. If `refusal` is set, the server is alive but refuses this
@@ -12,14 +19,14 @@ export type ReachInput =
    */
   | {
       readonly type: 'answered';
-      readonly beatId: number;
+      readonly heartbeatId: number;
       readonly adverts: readonly Advert[];
-      readonly refusal?: BeatFailure;
+      readonly refusal?: HeartbeatFailure;
     }
-  | { readonly type: 'missed'; readonly beatId: number; readonly failure: BeatFailure }
+  | { readonly type: 'missed'; readonly heartbeatId: number; readonly failure: HeartbeatFailure }
   /** A server pushed its adverts without being asked, because they changed. */
   | {
-      readonly type: 'told';
+      readonly type: 'advertised';
       readonly datacenter: string;
       readonly serverName: string;
       readonly adverts: readonly Advert[];
@@ -28,30 +35,31 @@ export type ReachInput =
   | { readonly type: 'renewed'; readonly neighbour: Neighbour }
   | { readonly type: 'tick' };
 
+/** What a {@link ReachCore} asks its driver to do, and what it reports. */
 export type ReachEffect =
   /**
-   * Send a heartbeat, which asks a server for its route adverts, and report the result. `news`
-   * carries our own adverts if they have changed.
+   * Send a heartbeat, which asks a server for its route adverts, and report the result. `adverts`
+   * are our own, if they have changed; the receiver passes them to its core as `advertised`.
    */
   | {
-      readonly type: 'beat';
-      readonly beatId: number;
+      readonly type: 'heartbeat';
+      readonly heartbeatId: number;
       readonly neighbour: Neighbour;
-      readonly news: readonly Advert[] | undefined;
+      readonly adverts: readonly Advert[] | undefined;
     }
   /** The server has stopped answering; it gets no calls until it answers again. */
-  | { readonly type: 'silent'; readonly neighbour: Neighbour; readonly failure: BeatFailure }
+  | { readonly type: 'silent'; readonly neighbour: Neighbour; readonly failure: HeartbeatFailure }
   | { readonly type: 'heard'; readonly neighbour: Neighbour }
   /**
    * Open new connections to a server that has stopped answering, and replace the old ones if it
    * answers on the new ones. The server may be alive even though its connections are dead.
    */
   | { readonly type: 'renew'; readonly neighbour: Neighbour }
-  | ({ readonly type: 'way' } & WayChange);
+  | ({ readonly type: 'route-changed' } & RouteChange);
 
-export interface ReachOptions {
-  /** The name of this datacenter. */
-  readonly datacenter: string;
+/** The surroundings of a {@link ReachCore}. Both functions may give other results over time. */
+export interface ReachCoreOptions {
+  readonly localDatacenter: string;
   /** The known servers of all other datacenters. */
   readonly neighbours: () => readonly Neighbour[];
   /** Whether this datacenter may relay a neighbour's calls to another datacenter. */
@@ -59,7 +67,7 @@ export interface ReachOptions {
 }
 
 /** Time between two heartbeats to each server. */
-export const BEAT_INTERVAL_MS = 500;
+const BEAT_INTERVAL_MS = 500;
 /**
  * The maximum number of heartbeats per second. If there are too many servers for this rate, the
  * interval grows, and so do the timeouts below, which are counted in intervals.
@@ -78,7 +86,7 @@ const OUT_BEATS = 8;
 const LATE_TICK_MS = 250;
 
 interface Beat {
-  readonly peer: Peer;
+  readonly peer: NeighbourState;
   readonly sentAtMs: number;
 }
 
@@ -91,18 +99,18 @@ interface Beat {
  * Otherwise a change would need one heartbeat interval for each hop.
  */
 export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
-  readonly #options: ReachOptions;
-  #peers = new Map<string, Peer>();
+  readonly #options: ReachCoreOptions;
+  #peers = new Map<string, NeighbourState>();
   readonly #beats = new Map<number, Beat>();
-  #lastBeatId = 0;
+  #lastHeartbeatId = 0;
   #nextBeatAtMs = 0;
-  readonly #book: WayBook;
-  #areWaysOld = false;
-  readonly #news = new News();
+  readonly #table: RouteTable;
+  #areRoutesStale = false;
+  readonly #schedule = new AdvertSchedule();
 
-  constructor(options: ReachOptions) {
+  constructor(options: ReachCoreOptions) {
     this.#options = options;
-    this.#book = new WayBook(options.datacenter);
+    this.#table = new RouteTable(options.localDatacenter);
   }
 
   step(input: ReachInput, nowMs: number): readonly ReachEffect[] {
@@ -110,13 +118,13 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
     return [
       ...this.#handle(input, nowMs),
       ...this.#judge(nowMs),
-      ...this.#renewWays(nowMs),
-      ...this.#tellNews(nowMs),
+      ...this.#updateRoutes(nowMs),
+      ...this.#pushAdverts(nowMs),
     ];
   }
 
   nextDeadlineMs(): number {
-    let earliestMs = Math.min(this.#nextBeatAtMs, this.#news.dueAtMs ?? this.#nextBeatAtMs);
+    let earliestMs = Math.min(this.#nextBeatAtMs, this.#schedule.dueAtMs ?? this.#nextBeatAtMs);
     for (const peer of this.#peers.values()) {
       const dueAtMs = peer.isSilent ? peer.renewAtMs : peer.heardAtMs + this.#msOf(DOUBT_BEATS);
       earliestMs = Math.min(earliestMs, dueAtMs);
@@ -127,13 +135,13 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   /**
    * The routes to a datacenter, best first, without those that go through a datacenter in `passed`.
    */
-  waysTo(datacenter: string, passed: readonly string[] = []): readonly Way[] {
-    return this.#book.waysTo(datacenter, passed);
+  routesTo(datacenter: string, passed: readonly string[] = []): readonly DatacenterRoute[] {
+    return this.#table.routesTo(datacenter, passed);
   }
 
   /** All datacenters that are currently reachable. */
   get datacenters(): readonly string[] {
-    return this.#book.datacenters;
+    return this.#table.datacenters;
   }
 
   /**
@@ -141,14 +149,14 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
    * moment.
    */
   isExpected(datacenter: string, nowMs: number): boolean {
-    if (this.#book.waysTo(datacenter, []).length > 0) return true;
-    const lostAtMs = this.#book.lostAtMs(datacenter) ?? Number.NEGATIVE_INFINITY;
+    if (this.#table.routesTo(datacenter, []).length > 0) return true;
+    const lostAtMs = this.#table.lostAtMs(datacenter) ?? Number.NEGATIVE_INFINITY;
     return nowMs < lostAtMs + this.#msOf(OUT_BEATS - DOUBT_BEATS);
   }
 
-  /** See {@link WayBook.wasRelayed}. */
+  /** Whether the present or last route to a datacenter leads through a relay. */
   wasRelayed(datacenter: string): boolean {
-    return this.#book.wasRelayed(datacenter);
+    return this.#table.wasRelayed(datacenter);
   }
 
   /** Why servers of a neighbouring datacenter cannot be called. */
@@ -171,7 +179,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   /** The datacenters that a neighbour may reach through this one. */
   advertsFor(neighbour: string): readonly Advert[] {
     const { mayRelay } = this.#options;
-    return this.#book.advertsFor(neighbour, (datacenter) => mayRelay(neighbour, datacenter));
+    return this.#table.advertsFor(neighbour, (datacenter) => mayRelay(neighbour, datacenter));
   }
 
   /**
@@ -192,18 +200,18 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
       case 'answered':
         return this.#onAnswered(input, nowMs);
       case 'missed': {
-        const beat = this.#takeBeat(input.beatId);
+        const beat = this.#takeBeat(input.heartbeatId);
         // Ignore the failure of a heartbeat if a later one has been answered.
         if (beat !== undefined && beat.peer.heardAtMs <= beat.sentAtMs) {
           beat.peer.fail(input.failure, nowMs);
         }
         return [];
       }
-      case 'told':
+      case 'advertised':
         for (const peer of this.#peers.values()) {
           const { datacenter, name } = peer.neighbour.server;
           if (datacenter !== input.datacenter || name !== input.serverName) continue;
-          peer.toldAtMs = nowMs;
+          peer.advertisedAtMs = nowMs;
           this.#takeAdverts(peer, input.adverts);
         }
         return [];
@@ -219,32 +227,32 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   }
 
   #onAnswered(
-    { beatId, adverts, refusal }: Extract<ReachInput, { readonly type: 'answered' }>,
+    { heartbeatId, adverts, refusal }: Extract<ReachInput, { readonly type: 'answered' }>,
     nowMs: number,
   ): readonly ReachEffect[] {
-    const beat = this.#takeBeat(beatId);
+    const beat = this.#takeBeat(heartbeatId);
     if (beat === undefined) return [];
     const { peer, sentAtMs } = beat;
     const wasUsable = peer.isUsable;
     const isBack = peer.isSilent || (peer.failure !== undefined && refusal === undefined);
-    if (peer.isSilent) this.#news.forget(peer.neighbour.server.datacenter);
+    if (peer.isSilent) this.#schedule.forget(peer.neighbour.server.datacenter);
     peer.hear(sentAtMs, nowMs);
     peer.isSilent = false;
     if (refusal === undefined) peer.failure = undefined;
     else peer.fail(refusal, nowMs);
-    if (peer.toldAtMs < sentAtMs) this.#takeAdverts(peer, adverts);
-    if (peer.isUsable !== wasUsable) this.#areWaysOld = true;
+    if (peer.advertisedAtMs < sentAtMs) this.#takeAdverts(peer, adverts);
+    if (peer.isUsable !== wasUsable) this.#areRoutesStale = true;
     return isBack ? [{ type: 'heard', neighbour: peer.neighbour }] : [];
   }
 
-  #takeBeat(beatId: number): Beat | undefined {
-    const beat = this.#beats.get(beatId);
-    this.#beats.delete(beatId);
+  #takeBeat(heartbeatId: number): Beat | undefined {
+    const beat = this.#beats.get(heartbeatId);
+    this.#beats.delete(heartbeatId);
     return beat;
   }
 
-  #takeAdverts(peer: Peer, adverts: readonly Advert[]): void {
-    if (!haveSamePaths(peer.adverts, adverts)) this.#areWaysOld = true;
+  #takeAdverts(peer: NeighbourState, adverts: readonly Advert[]): void {
+    if (!haveSamePaths(peer.adverts, adverts)) this.#areRoutesStale = true;
     peer.adverts = adverts;
   }
 
@@ -257,19 +265,24 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
       const peer = known.get(key);
       // Reset the state of a server whose address has changed: it must answer at the new one.
       const isSame = peer !== undefined && isSamePlace(peer.neighbour, neighbour);
-      this.#peers.set(key, isSame ? peer : new Peer(neighbour, nowMs));
+      this.#peers.set(key, isSame ? peer : new NeighbourState(neighbour, nowMs));
     }
     this.#nextBeatAtMs = nowMs + this.#msOf(1);
     // Mark the routes as outdated: costs change with every heartbeat, and the areas may have
     // changed as well.
-    this.#areWaysOld = true;
+    this.#areRoutesStale = true;
     return [...this.#peers.values()].map((peer) => this.#beat(peer, nowMs));
   }
 
-  #beat(peer: Peer, nowMs: number, news?: readonly Advert[]): ReachEffect {
-    this.#lastBeatId += 1;
-    this.#beats.set(this.#lastBeatId, { peer, sentAtMs: nowMs });
-    return { type: 'beat', beatId: this.#lastBeatId, neighbour: peer.neighbour, news };
+  #beat(peer: NeighbourState, nowMs: number, adverts?: readonly Advert[]): ReachEffect {
+    this.#lastHeartbeatId += 1;
+    this.#beats.set(this.#lastHeartbeatId, { peer, sentAtMs: nowMs });
+    return {
+      type: 'heartbeat',
+      heartbeatId: this.#lastHeartbeatId,
+      neighbour: peer.neighbour,
+      adverts,
+    };
   }
 
   /** The duration of this many heartbeat intervals. */
@@ -290,7 +303,7 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
         peer.isSilent = true;
         peer.renewAtMs = heardAtMs + this.#msOf(RENEW_BEATS);
         peer.failure ??= { type: 'silent', reason: 'it does not answer', sinceMs: heardAtMs };
-        this.#areWaysOld = true;
+        this.#areRoutesStale = true;
         effects.push({ type: 'silent', neighbour, failure: peer.failure });
       }
       if (peer.isSilent && nowMs >= peer.renewAtMs) {
@@ -302,30 +315,34 @@ export class ReachCore implements ProtocolCore<ReachInput, ReachEffect> {
   }
 
   /** Recomputes the routes if something has changed. */
-  #renewWays(nowMs: number): readonly ReachEffect[] {
-    if (!this.#areWaysOld) return [];
-    this.#areWaysOld = false;
-    const starts = [...this.#peers.values()].flatMap(({ neighbour, rttMs, adverts, isUsable }) => {
+  #updateRoutes(nowMs: number): readonly ReachEffect[] {
+    if (!this.#areRoutesStale) return [];
+    this.#areRoutesStale = false;
+    const hops = [...this.#peers.values()].flatMap(({ neighbour, rttMs, adverts, isUsable }) => {
       const { datacenter, name: serverName } = neighbour.server;
       return isUsable && rttMs !== undefined ? [{ datacenter, serverName, rttMs, adverts }] : [];
     });
-    this.#news.note(nowMs);
-    return this.#book
-      .renew(starts, nowMs, this.#msOf(OUT_BEATS))
-      .map((change) => ({ type: 'way', ...change }));
+    this.#schedule.note(nowMs);
+    return this.#table
+      .renew(hops, nowMs, this.#msOf(OUT_BEATS))
+      .map((change) => ({ type: 'route-changed', ...change }));
   }
 
   /**
    * Sends changed adverts to the neighbouring datacenters. Every server of a neighbour gets them,
    * unless it has stopped answering.
    */
-  #tellNews(nowMs: number): readonly ReachEffect[] {
-    if (nowMs < (this.#news.dueAtMs ?? Number.POSITIVE_INFINITY)) return [];
+  #pushAdverts(nowMs: number): readonly ReachEffect[] {
+    if (nowMs < (this.#schedule.dueAtMs ?? Number.POSITIVE_INFINITY)) return [];
     const peers = [...this.#peers.values()].filter(({ isSilent }) => !isSilent);
     const datacenters = new Set(peers.map(({ neighbour }) => neighbour.server.datacenter));
-    const news = this.#news.take(datacenters, (datacenter) => this.advertsFor(datacenter), nowMs);
+    const due = this.#schedule.take(
+      datacenters,
+      (datacenter) => this.advertsFor(datacenter),
+      nowMs,
+    );
     return peers.flatMap((peer) => {
-      const adverts = news.get(peer.neighbour.server.datacenter);
+      const adverts = due.get(peer.neighbour.server.datacenter);
       return adverts === undefined ? [] : [this.#beat(peer, nowMs, adverts)];
     });
   }

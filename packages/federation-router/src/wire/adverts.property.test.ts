@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isMalformed } from '../../../store/codec.js';
-import { decimal, listCodec, messageCodec, texts } from '../../../store/message.js';
-import { ADVERT_COUNT_MAX, type Advert, advertsCodec } from './adverts.js';
+import type { Advert } from '../core/advert.js';
+import { ADVERT_COUNT_MAX, decodeAdverts, encodeAdverts } from './adverts.js';
 
 const name = fc.stringMatching(/^[a-z0-9-]{1,63}$/);
 const path = fc.uniqueArray(name, { minLength: 1, maxLength: 16 });
@@ -11,7 +10,7 @@ const costMs = fc.double({ min: 0, max: 1e9, noNaN: true });
 test('adverts come back as they were', () => {
   fc.assert(
     fc.property(fc.array(fc.record({ path, costMs }), { maxLength: 20 }), (adverts) => {
-      expect(advertsCodec.decode(advertsCodec.encode(adverts))).toEqual(adverts);
+      expect(decodeAdverts(encodeAdverts(adverts))).toEqual(adverts);
     }),
   );
 });
@@ -19,14 +18,23 @@ test('adverts come back as they were', () => {
 test('no bytes do harm', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
-      const adverts = advertsCodec.decode(bytes);
-      if (isMalformed(adverts)) return;
+      const adverts = decodeAdverts(bytes);
+      if ('reason' in adverts) return;
       for (const advert of adverts) expect(advert.path.length).toBeGreaterThan(0);
     }),
   );
 });
 
-const anything = listCodec(messageCodec<Advert>({ path: texts(1), costMs: decimal(2) }));
+test('the bytes are those that released agents exchange, and unknown fields are skipped', () => {
+  const adverts = [
+    { path: ['hub', 'dc3'], costMs: 1.5 },
+    { path: ['dc4'], costMs: 0 },
+  ];
+  const hex = '0a130a036875620a0364633311000000000000f83f0a050a03646334';
+  expect(Buffer.from(encodeAdverts(adverts)).toString('hex')).toBe(hex);
+  expect(decodeAdverts(Buffer.from(`${hex}1801`, 'hex'))).toEqual(adverts);
+});
+
 const advert = { path: ['dc3'], costMs: 1 };
 
 test.each<[string, readonly Advert[]]>([
@@ -34,12 +42,14 @@ test.each<[string, readonly Advert[]]>([
   ['a datacenter twice', [{ ...advert, path: ['dc3', 'dc4', 'dc3'] }]],
   ['an invalid name', [{ ...advert, path: ['dc 3\n'] }]],
   [
-    'a way that is too long',
+    'a route that is too long',
     [{ ...advert, path: Array.from({ length: 17 }, (_, at) => `d${at}`) }],
   ],
   ['a negative cost', [{ ...advert, costMs: -1 }]],
   ['a cost that is no number', [{ ...advert, costMs: Number.NaN }]],
   ['too many adverts', Array.from({ length: ADVERT_COUNT_MAX + 1 }, () => advert)],
 ])('adverts with %s are refused', (_name, adverts) => {
-  expect(isMalformed(advertsCodec.decode(anything.encode(adverts)))).toBe(true);
+  // Encoding cuts a long list, so encode the adverts one by one.
+  const bytes = Buffer.concat(adverts.map((one) => encodeAdverts([one])));
+  expect(decodeAdverts(bytes)).toMatchObject({ type: 'malformed' });
 });

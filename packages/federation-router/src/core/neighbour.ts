@@ -1,6 +1,5 @@
-import type { RouterServer } from '@konsul/federation-router/core';
-import type { WayFailure } from '../../../request/way-failure.js';
-import type { Advert } from './adverts.js';
+import type { Advert } from './advert.js';
+import type { RouterServer } from './router-server.js';
 
 /** A server of a neighbouring datacenter, as a member of one area (gossip pool). */
 export interface Neighbour {
@@ -9,10 +8,19 @@ export interface Neighbour {
 }
 
 /** The cause of a failed heartbeat. */
-export type BeatFailure = Pick<WayFailure, 'type' | 'reason'>;
+export interface HeartbeatFailure {
+  /**
+   * - `silent`: the server does not answer.
+   * - `not-connected`: no connection to it could be opened.
+   * - `refused`: it refuses this server, for example because of its certificate.
+   */
+  readonly type: 'silent' | 'not-connected' | 'refused';
+  /** The cause in words. */
+  readonly reason: string;
+}
 
 /** A failure with the time at which it began, on the monotonic clock (`nowMs`). */
-export interface LastingFailure extends BeatFailure {
+export interface LastingFailure extends HeartbeatFailure {
   readonly sinceMs: number;
 }
 
@@ -24,7 +32,7 @@ export interface LastingFailure extends BeatFailure {
 const RTT_GROWTH = 1.05;
 
 /** The state of one server in a neighbouring datacenter, as learned from the heartbeats to it. */
-export class Peer {
+export class NeighbourState {
   readonly neighbour: Neighbour;
   /**
    * When the server last answered. Before its first answer, this is when the server became known.
@@ -38,7 +46,7 @@ export class Peer {
    * When the server last pushed its adverts without being asked. Responses to heartbeats sent
    * before this time contain older adverts.
    */
-  toldAtMs: number = Number.NEGATIVE_INFINITY;
+  advertisedAtMs: number = Number.NEGATIVE_INFINITY;
   isSilent = false;
   /** When to replace the connections next, if the server is not answering. */
   renewAtMs = 0;
@@ -62,7 +70,7 @@ export class Peer {
   }
 
   /** Notes a failure, and keeps the time of an earlier one of the same type. */
-  fail(failure: BeatFailure, nowMs: number): void {
+  fail(failure: HeartbeatFailure, nowMs: number): void {
     const sinceMs = this.failure?.type === failure.type ? this.failure.sinceMs : nowMs;
     this.failure = { ...failure, sinceMs };
   }
