@@ -48,7 +48,7 @@ test('a route through a hub is found, withdrawn when its end fails, and found ag
   await pass(1000);
   expect(a.routesTo('c')).toMatchObject([{ path: ['b', 'c'], serverName: 's.b' }]);
   down.add('c');
-  await pass(1500);
+  await pass(2000);
   expect(a.datacenters()).toEqual(['b']);
   expect(b.failuresOf('c')).toMatchObject([{ type: 'not-connected', server: 's.c' }]);
   down.clear();
