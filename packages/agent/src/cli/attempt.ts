@@ -24,6 +24,14 @@ export async function view(words: string, client: CommandClient, call: ApiCall):
   return new JsonView(await attempt(words, client.json(call)));
 }
 
+/**
+ * Passes a user's input, such as the text of a flag or the content of a file, as a part of a request.
+ * The agent validates it, and its error names the cause.
+ */
+export function unchecked<Part>(input: unknown): Part {
+  return input as Part;
+}
+
 /** Refuses more arguments than a command accepts. @throws AgentError `INVALID_USAGE`. */
 export function refuseMore(positionals: readonly string[], countMax: number): void {
   if (positionals.length <= countMax) return;

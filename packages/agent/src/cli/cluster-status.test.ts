@@ -16,7 +16,12 @@ test('cluster status gives the reason why a datacenter does not answer', async (
 
 test('cluster status shows warnings of the servers below the table', async () => {
   const answers = {
-    'GET /v1/operator/autopilot/health': { Healthy: true, Warnings: ['elected 7 times'] },
+    'GET /v1/operator/autopilot/health': {
+      Healthy: true,
+      FailureTolerance: 0,
+      Servers: [],
+      Warnings: ['elected 7 times'],
+    },
     'GET /v1/operator/federation': { Datacenter: 'dc1' },
   };
   const pretty = await new FakeHost(answers).run('cluster', 'status');

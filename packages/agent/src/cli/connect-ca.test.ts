@@ -16,7 +16,7 @@ describe('connect ca', () => {
   });
 
   it('rotates the root without changing the configuration', async () => {
-    const host = new FakeHost({ [`GET ${PATH}`]: config, [`PUT ${PATH}?rotate=`]: '' });
+    const host = new FakeHost({ [`GET ${PATH}`]: config, [`PUT ${PATH}?rotate=true`]: '' });
     const { code, sent } = await host.run('connect', 'ca', 'rotate');
     expect(code).toBe(0);
     expect(sent[1]?.body).toBe(JSON.stringify(config));

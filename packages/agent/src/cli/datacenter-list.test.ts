@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { federationStatus } from './testing/fake-answers.js';
 import { FakeHost } from './testing/fake-host.js';
 
-const own = {
+const own = federationStatus({
   Datacenter: 'dc2',
   Role: 'secondary',
   Primary: 'dc1',
@@ -11,7 +12,7 @@ const own = {
   Lag: '1s',
   ProofAge: '2s',
   LastError: '',
-};
+});
 
 test('datacenter list shows members of the federation that cannot be reached', async () => {
   const host = new FakeHost({
@@ -62,7 +63,7 @@ test('datacenter list shows a datacenter without a leader, but changes are refus
     'GET /v1/catalog/datacenters': ['dc2'],
     'GET /v1/operator/federation': leaderless,
     'GET /v1/operator/federation?dc=dc2': leaderless,
-    'GET /v1/operator/federation?consistent=': { status: 500, text: 'No cluster leader' },
+    'GET /v1/operator/federation?consistent=true': { status: 500, text: 'No cluster leader' },
   });
   const { stdout } = await host.run('datacenter', 'list');
   expect(stdout).toMatch(/^dc2 +secondary +leaderless +3 .*No cluster leader/m);

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
+import { federationStatus } from './testing/fake-answers.js';
 import { FakeHost } from './testing/fake-host.js';
 
-const own = { Datacenter: 'dc2', Role: 'none', Primary: '', Epoch: 0, State: 'none' };
+const own = federationStatus({
+  Datacenter: 'dc2',
+  Role: 'none',
+  Primary: '',
+  Epoch: 0,
+  State: 'none',
+});
 const none = { Count: 0, Keys: [] };
 const keys = ['acl-token/5\0', ...Array.from({ length: 11 }, (_, at) => `global/${at}`)];
 const forecast = {
@@ -11,7 +18,7 @@ const forecast = {
 };
 const PATH = '/v1/operator/federation';
 const preview = `GET ${PATH}/preview?name=dc1`;
-const primary = {
+const primary = federationStatus({
   Datacenter: 'dc1',
   Role: 'primary',
   Primary: 'dc1',
@@ -19,7 +26,7 @@ const primary = {
   State: 'open',
   Members: ['dc1'],
   Federation: 'f',
-};
+});
 /**
  * A fake agent that answers for two datacenters, one of them without a federation. It refuses no
  * request.

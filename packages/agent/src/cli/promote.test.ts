@@ -1,8 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { federationStatus } from './testing/fake-answers.js';
 import { FakeHost } from './testing/fake-host.js';
 
 const PATH = '/v1/operator/federation';
-const primary = { Datacenter: 'dc2', Role: 'primary', Primary: 'dc2', Epoch: 3, State: 'open' };
+const primary = federationStatus({
+  Datacenter: 'dc2',
+  Role: 'primary',
+  Primary: 'dc2',
+  Epoch: 3,
+  State: 'open',
+});
 
 test.each(['promote', 'switch'])(
   'datacenter %s succeeds and changes nothing if the datacenter is already the primary',
@@ -30,7 +37,13 @@ test('datacenter promote of a primary that waits for others names those without 
   expect(stdout).not.toMatch(/in place of/);
 });
 
-const lost = { Datacenter: 'dc3', Role: 'secondary', Primary: 'dc1', Epoch: 3, State: 'level' };
+const lost = federationStatus({
+  Datacenter: 'dc3',
+  Role: 'secondary',
+  Primary: 'dc1',
+  Epoch: 3,
+  State: 'level',
+});
 const planned = {
   [`GET ${PATH}?dc=dc3`]: lost,
   [`GET ${PATH}/check?dc=dc3&epoch=3&without=silent&action=promote`]: { Refusal: '' },

@@ -33,7 +33,7 @@ test('datacenter set-aside lists the items with their times, sorted', async () =
 test('the list is cleared only after a confirmation, and only up to the last item that was shown', async () => {
   const answers = {
     [`GET ${path}`]: items,
-    [`PUT ${path}?plan=`]: ['written', 'same'],
+    [`PUT ${path}?plan=true`]: ['written', 'same'],
     [`DELETE ${path}?up-to=9`]: true,
   };
   const planned = await new FakeHost(answers).run('datacenter', 'set-aside', '-forget');
@@ -48,7 +48,7 @@ test('datacenter set-aside -write-back skips keys that were written since, and n
   const older = { ...items[0], Index: 3, Value: 'b2xk' };
   const host = new FakeHost({
     [`GET ${path}`]: [older, ...items],
-    [`PUT ${path}?plan=`]: ['written', 'changed'],
+    [`PUT ${path}?plan=true`]: ['written', 'changed'],
     [`PUT ${path}`]: ['written', 'changed'],
   });
   const { code, stdout, sent } = await host.run('datacenter', 'set-aside', '-write-back', '-yes');

@@ -32,13 +32,15 @@ type ParameterNames<Path extends string> = Path extends `${infer Bare}?${string}
       : never;
 
 /** Lets callers pass undefined for an optional field, which is then not sent. */
-type OrUndefined<Value> = Value extends Uint8Array | string | number | bigint | boolean | null
+type OrUndefined<Value> = unknown extends Value
   ? Value
-  : {
-      readonly [Name in keyof Value]:
-        | OrUndefined<Value[Name]>
-        | (object extends Pick<Value, Name> ? undefined : never);
-    };
+  : Value extends Uint8Array | string | number | bigint | boolean | null
+    ? Value
+    : {
+        readonly [Name in keyof Value]:
+          | OrUndefined<Value[Name]>
+          | (object extends Pick<Value, Name> ? undefined : never);
+      };
 
 type ParamsOption<Names extends string> = [Names] extends [never]
   ? unknown

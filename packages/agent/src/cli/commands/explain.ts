@@ -1,10 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { type CauseName, causeTable, causeText } from '../../request/causes.js';
 import { refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
-import { JsonView } from '../json-view.js';
 
 /**
  * The timeout of the request. A running agent answers sooner than this, whatever else is broken.
@@ -21,12 +21,11 @@ export const explain: CliCommand = {
     const [name = ''] = positionals;
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const found = await client
-      .json({ path: `internal/explain/${encodeURIComponent(name)}`, signal })
+      .call('GET /v1/internal/explain/*name', { params: { name }, signal })
       .catch((error: unknown) => withoutAgent(error, signal.aborted));
-    const view = new JsonView(found);
     if (flags.text('format') === 'json') say(JSON.stringify(found, undefined, 2));
-    else for (const line of linesOf(view)) say(line);
-    return view.field('Causes').items().length === 0 ? 0 : 1;
+    else for (const line of linesOf(found)) say(line);
+    return found.Causes.length === 0 ? 0 : 1;
   },
 };
 
@@ -34,7 +33,7 @@ export const explain: CliCommand = {
  * Builds the explanation to print if the request to the agent has failed, so that the agent cannot
  * supply one. Rethrows usage errors and unexpected errors.
  */
-function withoutAgent(error: unknown, isLate: boolean): unknown {
+function withoutAgent(error: unknown, isLate: boolean): api.Explanation {
   if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
   const { detail } = error;
   const cause = causeOf(error, isLate);
@@ -54,27 +53,24 @@ function causeOf({ code, detail }: AgentError, isLate: boolean): CauseName {
   return /^Unexpected response code: 404\b/.test(detail) ? 'version' : 'agent-unreachable';
 }
 
-function stateOf(view: JsonView): string {
-  if (view.field('Working').isTrue()) return 'works';
-  const causes = view.field('Causes').items();
-  const isHidden = causes.some((one) => /-hidden$/.test(one.field('Cause').text()));
+function stateOf(found: api.Explanation): string {
+  if (found.Working) return 'works';
+  const causes = found.Causes;
+  const isHidden = causes.some((one) => /-hidden$/.test(one.Cause));
   return isHidden ? 'cannot be judged with this token' : 'does not work';
 }
 
-function linesOf(view: JsonView): readonly string[] {
-  const causes = view.field('Causes').items();
-  const name = view.field('Name').text();
+function linesOf(found: api.Explanation): readonly string[] {
+  const causes = found.Causes;
+  const name = found.Name;
   const faults = causes.length === 0 ? ', and no fault was found' : '';
   return [
-    `${name} ${stateOf(view)}${faults}.`,
+    `${name} ${stateOf(found)}${faults}.`,
     ...causes.flatMap((cause) => [
       '',
-      `${cause.field('Text').text()} (${cause.field('Cause').text()}).`,
-      `  Cure: ${cause.field('Cure').text()}`,
-      ...cause
-        .field('Evidence')
-        .items()
-        .map((evidence) => `  Seen: ${evidence.text()}`),
+      `${cause.Text} (${cause.Cause}).`,
+      `  Cure: ${cause.Cure}`,
+      ...cause.Evidence.map((evidence) => `  Seen: ${evidence}`),
     ]),
   ];
 }

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { Gateway, ownDatacenterOf } from '@konsul/mesh';
 import type { Place } from '@konsul/mesh/core';
 import { formatEndpoint } from '@konsul/runtime';
@@ -44,8 +45,7 @@ export const gateway: CliCommand = {
     const running = new Gateway({ world, listen, datacenter });
     const port = await withPortAdvice(running.start(), () => '-address');
     const registration = registrationOf({ ...listen, port }, wan);
-    const body = JSON.stringify(registration);
-    const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
+    const call = client.request('PUT /v1/agent/service/register', { body: registration });
     await attempt('Failed registering the gateway', call).catch((error: unknown) => {
       running.stop();
       throw error;
@@ -61,8 +61,10 @@ export const gateway: CliCommand = {
       // Close the port before deregistering: the deregistration makes servers reconnect, and they
       // must not connect to this gateway again.
       void drain();
-      const path = `agent/service/deregister/${encodeURIComponent(registration.ID)}`;
-      await client.sendUntyped({ method: 'PUT', path }).catch(() => undefined);
+      const params = { id: registration.ID };
+      await client
+        .request('PUT /v1/agent/service/deregister/*id', { params })
+        .catch(() => undefined);
     });
   },
 };
@@ -92,15 +94,23 @@ function wanAddressOf({ flags, host }: CommandContext): Place | undefined {
  * The service registration of the gateway. The ID depends on the address, so several gateways can
  * register with one agent.
  */
-function registrationOf(listen: Place, wan: Place | undefined): { readonly ID: string } {
+function registrationOf(
+  listen: Place,
+  wan: Place | undefined,
+): api.AgentServiceRegistration & { readonly ID: string } {
   const { host, port } = listen;
   const isAnywhere = host === '::' || host === '0.0.0.0';
   const checked = formatEndpoint({ host: isAnywhere ? '127.0.0.1' : host, port });
   return {
     ID: [MESH_GATEWAY, ...(isAnywhere ? [] : [host]), port].join('-'),
-    ...{ Name: MESH_GATEWAY, Kind: MESH_GATEWAY, Port: port },
-    ...(wan && { TaggedAddresses: { wan: { Address: wan.host, Port: wan.port } } }),
-    ...(isAnywhere ? {} : { Address: host }),
-    ...{ Check: { Name: 'Gateway listening', TCP: checked, Interval: '10s', Status: 'passing' } },
+    Name: MESH_GATEWAY,
+    Kind: MESH_GATEWAY,
+    Port: port,
+    ...(wan &&
+      ({
+        TaggedAddresses: { wan: { Address: wan.host, Port: wan.port } },
+      } satisfies Partial<api.AgentServiceRegistration>)),
+    ...(isAnywhere ? {} : ({ Address: host } satisfies Partial<api.AgentServiceRegistration>)),
+    Check: { Name: 'Gateway listening', TCP: checked, Interval: '10s', Status: 'passing' },
   };
 }

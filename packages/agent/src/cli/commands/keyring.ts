@@ -1,9 +1,11 @@
+import type * as api from '@konsul/client/api';
+import type { CallOptions } from '@konsul/client/fetch';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { attempt, refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore, unchecked } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
-import type { JsonView } from '../json-view.js';
+import { sortedEntries } from '../sorted-entries.js';
 
 const WORDS = 'error';
 
@@ -46,9 +48,11 @@ export const keyring: CliCommand = {
     if (change === undefined)
       return await list(context, lists[0] === 'list' ? 'Keys' : 'PrimaryKeys');
     say(`==> ${change.says}`);
-    const body = JSON.stringify({ Key: flags.text(change.flag) });
-    const call = { method: change.method, path: 'operator/keyring', query: queryOf(context), body };
-    await attempt(WORDS, client.sendUntyped(call));
+    const call = client.request(`${change.method} /v1/operator/keyring`, {
+      query: queryOf(context),
+      body: { Key: flags.text(change.flag) ?? '' },
+    });
+    await attempt(WORDS, call);
     return 0;
   },
 };
@@ -56,28 +60,28 @@ export const keyring: CliCommand = {
 async function list(context: CommandContext, field: 'Keys' | 'PrimaryKeys'): Promise<number> {
   const { client, say } = context;
   say('==> Gathering installed encryption keys...');
-  const call = { path: 'operator/keyring', query: queryOf(context) };
-  const pools = await view(WORDS, client, call);
-  const wanCount = pools.items().filter((pool) => pool.field('WAN').isTrue()).length;
-  for (const pool of pools.items()) {
+  const call = client.call('GET /v1/operator/keyring', { query: queryOf(context) });
+  const pools = await attempt(WORDS, call);
+  const wanCount = pools.filter((pool) => pool.WAN).length;
+  for (const pool of pools) {
     say(`\n${poolName(pool, wanCount)}:`);
-    for (const [key, count] of pool.field(field).entries()) {
-      say(`  ${key} [${count.text()}/${pool.field('NumNodes').text()}]`);
+    for (const [key, count] of sortedEntries(pool[field])) {
+      say(`  ${key} [${count}/${pool.NumNodes}]`);
     }
   }
   return 0;
 }
 
-function queryOf({ flags }: CommandContext): Readonly<Record<string, string | undefined>> {
+function queryOf({ flags }: CommandContext): CallOptions<'GET /v1/operator/keyring'>['query'] {
   return {
-    'relay-factor': flags.text('relay-factor'),
-    'local-only': flags.isOn('local-only') ? 'true' : undefined,
+    'relay-factor': unchecked(flags.text('relay-factor')),
+    'local-only': flags.isOn('local-only'),
   };
 }
 
-function poolName(pool: JsonView, wanCount: number): string {
-  const datacenter = pool.field('Datacenter').text();
-  if (pool.field('WAN').isTrue()) return wanCount === 1 ? 'WAN' : `${datacenter} (WAN)`;
-  const segment = pool.field('Segment').text();
+function poolName(pool: api.KeyringResponse, wanCount: number): string {
+  const datacenter = pool.Datacenter;
+  if (pool.WAN) return wanCount === 1 ? 'WAN' : `${datacenter} (WAN)`;
+  const segment = pool.Segment;
   return `${datacenter} (LAN)${segment === '' ? '' : ` [${segment}]`}`;
 }

@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { listFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
 import { readText } from '../given-data.js';
@@ -25,14 +26,13 @@ export const login: CliCommand = {
     const { client, host, complain } = context;
     const method = required(context, 'method');
     const sink = required(context, 'token-sink-file');
-    const body = JSON.stringify({
+    const body: api.AclLoginParams = {
       AuthMethod: method,
       BearerToken: await bearerToken(context, required(context, 'bearer-token-file')),
       Meta: metaOf(context),
-    });
-    const call = { method: 'POST', path: 'acl/login', body, isAnonymous: true } as const;
-    const token = await view('Error logging in', client, call);
-    const secret = token.field('SecretID').text();
+    };
+    const call = client.call('POST /v1/acl/login', { body, token: '' });
+    const { SecretID: secret } = await attempt('Error logging in', call);
     const folder = await host.writeSecret(sink, secret).catch((cause: unknown) => {
       const reason = cause instanceof Error ? cause.message : String(cause);
       const detail = `Error writing token to file sink: ${reason}`;

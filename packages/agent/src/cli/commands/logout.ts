@@ -9,7 +9,7 @@ export const logout: CliCommand = {
   flags: serverFlags,
   async run({ client, positionals }) {
     refuseMore(positionals, 0);
-    const call = client.sendUntyped({ method: 'POST', path: 'acl/logout' });
+    const call = client.request('POST /v1/acl/logout');
     await attempt('Error destroying token', call);
     return 0;
   },

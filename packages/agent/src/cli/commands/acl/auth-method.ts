@@ -1,27 +1,30 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import {
   type AccessObjects,
-  type ApiFields,
   defined,
   deleteCommand,
   listCommand,
-  pathOf,
   readCommand,
   shownCommand,
 } from './object-commands.js';
 import { required } from './output.js';
 import { renderMethod, renderMethods } from './render.js';
 
-const methods: AccessObjects = {
+type Config = api.AclAuthMethodDefinition['Config'];
+
+const methods: AccessObjects<api.AclAuthMethod, api.AclAuthMethodListEntry> = {
   word: 'auth method',
   flags: valueFlags({ name: 'Name of the auth method.' }),
   usage: '-name NAME [options]',
-  path: 'acl/auth-method',
-  listPath: 'acl/auth-methods',
+  read: (client, name) => client.call('GET /v1/acl/auth-method/*name', { params: { name } }),
+  remove: (client, name) => client.call('DELETE /v1/acl/auth-method/*name', { params: { name } }),
+  list: ({ client }) => client.call('GET /v1/acl/auth-methods'),
   find: async (context) => required(context, 'name'),
   render: renderMethod,
   renderAll: renderMethods,
@@ -48,9 +51,12 @@ async function dataOf({ flags, host }: CommandContext, name: string): Promise<st
 }
 
 /** The fields of an auth method that flags set. @throws AgentError `INVALID_USAGE` */
-async function contentOf(context: CommandContext, before: ApiFields): Promise<ApiFields> {
+async function contentOf(
+  context: CommandContext,
+  before: Config,
+): Promise<Partial<api.AclAuthMethodDefinition>> {
   const { flags } = context;
-  const kubernetes = defined({
+  const kubernetes = defined<Record<string, string>>({
     Host: flags.text('kubernetes-host'),
     CACert: await dataOf(context, 'kubernetes-ca-cert'),
     ServiceAccountJWT: await dataOf(context, 'kubernetes-service-account-jwt'),
@@ -61,7 +67,7 @@ async function contentOf(context: CommandContext, before: ApiFields): Promise<Ap
     throw new AgentError('INVALID_USAGE', 'Cannot use -kubernetes-... flags with -config');
   }
   const config = given === undefined ? undefined : parsed(given);
-  return defined({
+  return defined<api.AclAuthMethodDefinition>({
     DisplayName: flags.text('display-name'),
     Description: flags.text('description'),
     MaxTokenTTL: flags.text('max-token-ttl'),
@@ -70,7 +76,7 @@ async function contentOf(context: CommandContext, before: ApiFields): Promise<Ap
   });
 }
 
-function parsed(text: string): unknown {
+function parsed(text: string): Config {
   try {
     return JSON.parse(text);
   } catch (cause) {
@@ -89,8 +95,8 @@ export const authMethodCreate: CliCommand = shownCommand({
   render: renderMethod,
   async callOf(context) {
     const named = { Type: required(context, 'type'), Name: required(context, 'name') };
-    const body = JSON.stringify({ ...named, ...(await contentOf(context, {})) });
-    return { method: 'PUT', path: 'acl/auth-method', body };
+    const body = { ...named, ...(await contentOf(context, {})) };
+    return () => context.client.call('PUT /v1/acl/auth-method', { body });
   },
 });
 
@@ -107,13 +113,19 @@ export const authMethodUpdate: CliCommand = shownCommand({
   render: renderMethod,
   async callOf(context) {
     const { client, flags } = context;
-    const path = await pathOf(context, methods);
-    const before = await view('Error when retrieving current auth method', client, { path });
+    const name = await methods.find(context);
+    const before = await attempt(
+      'Error when retrieving current auth method',
+      methods.read(client, name),
+    );
     const isMerged = !flags.isOn('no-merge');
-    const given = await contentOf(context, isMerged ? before.field('Config').fields() : {});
-    const { Name, Type } = before.fields();
-    const body = JSON.stringify({ ...(isMerged ? before.fields() : { Name, Type }), ...given });
-    return { method: 'PUT', path, body };
+    const given = await contentOf(
+      context,
+      isMerged ? Object.fromEntries(sortedEntries(before.Config)) : {},
+    );
+    const { Name, Type } = before;
+    const body = { ...(isMerged ? before : { Name, Type }), ...given };
+    return () => client.call('PUT /v1/acl/auth-method/*name', { params: { name }, body });
   },
 });
 

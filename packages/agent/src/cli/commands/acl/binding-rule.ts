@@ -1,27 +1,28 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { fullId, kinds } from './lookup.js';
 import {
   type AccessObjects,
-  type ApiFields,
   defined,
   deleteCommand,
   listCommand,
-  pathOf,
   readCommand,
   shownCommand,
 } from './object-commands.js';
 import { required } from './output.js';
 import { renderRule, renderRules } from './render.js';
 
-const rules: AccessObjects = {
+const rules: AccessObjects<api.AclBindingRule> = {
   word: 'binding rule',
   flags: valueFlags({ id: 'Id of the rule, or a prefix of the id.' }),
   usage: '-id ID [options]',
-  path: 'acl/binding-rule',
-  listPath: 'acl/binding-rules',
+  read: (client, id) => client.call('GET /v1/acl/binding-rule/*id', { params: { id } }),
+  remove: (client, id) => client.call('DELETE /v1/acl/binding-rule/*id', { params: { id } }),
+  list: ({ client, flags }) =>
+    client.call('GET /v1/acl/binding-rules', { query: { authmethod: flags.text('method') } }),
   async find(context) {
     const id = context.flags.text('id') ?? '';
     if (id === '') throw new AgentError('INVALID_USAGE', 'Must specify the -id parameter');
@@ -42,13 +43,13 @@ const content: readonly FlagSpec[] = valueFlags({
     'Variable of a template: name=VALUE. The value may contain variables of the auth method.',
 });
 
-function contentOf({ flags }: CommandContext): ApiFields {
+function contentOf({ flags }: CommandContext): Partial<api.AclBindingRuleDefinition> {
   const variables = flags.text('bind-vars');
   const [, value] = /^name=(.*)$/is.exec(variables ?? '') ?? [];
   if (variables !== undefined && value === undefined) {
     throw new AgentError('INVALID_USAGE', "Failed to decode '-bind-vars': it must be name=VALUE");
   }
-  return defined({
+  return defined<api.AclBindingRuleDefinition>({
     Description: flags.text('description'),
     Selector: flags.text('selector'),
     BindType: flags.text('bind-type'),
@@ -65,13 +66,13 @@ export const bindingRuleCreate: CliCommand = shownCommand({
   failure: 'Failed to create new binding rule',
   render: renderRule,
   async callOf(context) {
-    required(context, 'bind-name');
-    const body = JSON.stringify({
+    const body: api.AclBindingRuleDefinition = {
+      BindName: required(context, 'bind-name'),
       AuthMethod: required(context, 'method'),
       BindType: 'service',
       ...contentOf(context),
-    });
-    return { method: 'PUT', path: 'acl/binding-rule', body };
+    };
+    return () => context.client.call('PUT /v1/acl/binding-rule', { body });
   },
 });
 
@@ -88,11 +89,14 @@ export const bindingRuleUpdate: CliCommand = shownCommand({
   render: renderRule,
   async callOf(context) {
     const { client, flags } = context;
-    const path = await pathOf(context, rules);
-    const before = await view('Error when retrieving current binding rule', client, { path });
-    const kept = flags.isOn('no-merge') ? { BindType: 'service' } : before.fields();
-    const body = JSON.stringify({ ...kept, ...contentOf(context) });
-    return { method: 'PUT', path, body };
+    const id = await rules.find(context);
+    const before = await attempt(
+      'Error when retrieving current binding rule',
+      rules.read(client, id),
+    );
+    const cleared = { AuthMethod: before.AuthMethod, BindType: 'service', BindName: '' };
+    const body = { ...(flags.isOn('no-merge') ? cleared : before), ...contentOf(context) };
+    return () => client.call('PUT /v1/acl/binding-rule/*id', { params: { id }, body });
   },
 });
 
@@ -106,7 +110,8 @@ export const bindingRuleDelete: CliCommand = deleteCommand(
 );
 
 /** `acl binding-rule list`. Source: Consul's command of that name. */
-export const bindingRuleList: CliCommand = listCommand(rules, 'Lists binding rules.', {
-  flags: valueFlags({ method: 'List only the rules of this auth method.' }),
-  parameters: { authmethod: 'method' },
-});
+export const bindingRuleList: CliCommand = listCommand(
+  rules,
+  'Lists binding rules.',
+  valueFlags({ method: 'List only the rules of this auth method.' }),
+);

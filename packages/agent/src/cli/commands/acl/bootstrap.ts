@@ -1,5 +1,6 @@
+import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
@@ -21,8 +22,11 @@ export const aclBootstrap: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'The secret must come from @FILE or, as -, from stdin');
     }
     const secret = from === undefined ? '' : textOf(await readData(from, host)).trim();
-    const body = secret === '' ? '' : JSON.stringify({ BootstrapSecret: secret });
-    const call = { method: 'PUT', path: 'acl/bootstrap', body } as const;
-    return show(context, await view('Failed ACL bootstrapping', client, call), renderToken);
+    const body =
+      secret === ''
+        ? undefined
+        : ({ BootstrapSecret: secret } satisfies api.BodyOf<'PUT /v1/acl/bootstrap'>);
+    const call = client.call('PUT /v1/acl/bootstrap', { body });
+    return show(context, await attempt('Failed ACL bootstrapping', call), renderToken);
   },
 };

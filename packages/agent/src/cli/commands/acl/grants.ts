@@ -1,16 +1,16 @@
+import type * as api from '@konsul/client/api';
 import { type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
 import { fullId, kinds } from './lookup.js';
+import { defined } from './object-commands.js';
 import { type FilledTemplate, readTemplateFile } from './template-file.js';
 
-type Item = Readonly<Record<string, unknown>>;
+/** The lists of rights of a token or role. */
+export type Grants = Pick<api.AclTokenDefinition, GrantField>;
 
-/**
- * The rights of a token or role, under the field names of the API. Contains only fields that flags
- * have set.
- */
-export type Grants = Readonly<Record<string, readonly Item[]>>;
+/** The name of a list of rights. */
+export type GrantField = keyof api.AclGrants | 'Roles';
 
 const flagHelp = {
   'policy-id': 'Id of a policy, or a prefix of the id. Repeatable.',
@@ -61,7 +61,7 @@ export async function grantsOf(
 ): Promise<Grants> {
   const { flags } = context;
   const given = (name: string): readonly string[] => flags.list(prefix + name);
-  const all: Grants = {
+  const all: Required<Grants> = {
     Policies: await linksOf(context, 'policy', given),
     Roles: await linksOf(context, 'role', given),
     ServiceIdentities: given('service-identity').map(serviceIdentity),
@@ -75,20 +75,25 @@ async function linksOf(
   context: CommandContext,
   word: 'policy' | 'role',
   given: (name: string) => readonly string[],
-): Promise<readonly Item[]> {
-  const ids: Item[] = [];
+): Promise<readonly Partial<api.AclLink>[]> {
+  const ids: Partial<api.AclLink>[] = [];
   for (const id of given(`${word}-id`)) ids.push({ ID: await fullId(context, kinds[word], id) });
-  return [...given(`${word}-name`).map((name) => ({ Name: name })), ...ids];
+  return [...given(`${word}-name`).map((name): Partial<api.AclLink> => ({ Name: name })), ...ids];
 }
 
-function serviceIdentity(text: string): Item {
+function serviceIdentity(text: string): api.AclServiceIdentity {
   const [ServiceName = '', places, ...more] = text.split(':');
   if (more.length > 0) throw malformed('service-identity', text);
-  return { ServiceName, ...(places === undefined ? {} : { Datacenters: places.split(',') }) };
+  return {
+    ServiceName,
+    ...(places === undefined
+      ? {}
+      : ({ Datacenters: places.split(',') } satisfies Partial<api.AclServiceIdentity>)),
+  };
 }
 
-function nodeIdentity(text: string): Item {
-  const [NodeName, Datacenter, ...more] = text.split(':');
+function nodeIdentity(text: string): api.AclNodeIdentity {
+  const [NodeName = '', Datacenter, ...more] = text.split(':');
   if (Datacenter === undefined || more.length > 0) throw malformed('node-identity', text);
   return { NodeName, Datacenter };
 }
@@ -108,8 +113,16 @@ async function templatesOf(
   throw new AgentError('INVALID_USAGE', detail);
 }
 
-function templateItem({ name: TemplateName, variable: Name }: FilledTemplate): Item {
-  return { TemplateName, ...(Name === '' ? {} : { TemplateVariables: { Name } }) };
+function templateItem({
+  name: TemplateName,
+  variable: Name,
+}: FilledTemplate): api.AclTemplatedPolicy {
+  return {
+    TemplateName,
+    ...(Name === ''
+      ? {}
+      : ({ TemplateVariables: { Name } } satisfies Partial<api.AclTemplatedPolicy>)),
+  };
 }
 
 /**
@@ -127,27 +140,48 @@ function malformed(flag: string, text: string): AgentError {
 }
 
 /**
- * For each list of rights in the API, the fields that identify one of its items. Two items with
- * equal values in these fields are the same right.
+ * Adds rights to existing ones. A new right replaces an existing one whose identifying fields are
+ * the same. Returns only the lists that `more` has.
  */
-const IDENTITIES: Readonly<Record<string, readonly string[]>> = {
-  ServiceIdentities: ['ServiceName'],
-  NodeIdentities: ['NodeName', 'Datacenter'],
-  TemplatedPolicies: ['TemplateName', 'TemplateVariables'],
-};
+export function added(before: Grants, more: Grants): Grants {
+  return defined<Grants>({
+    Policies: merged(before.Policies, more.Policies, isSameLink),
+    Roles: merged(before.Roles, more.Roles, isSameLink),
+    ServiceIdentities: merged(
+      before.ServiceIdentities,
+      more.ServiceIdentities,
+      sameIn('ServiceName'),
+    ),
+    NodeIdentities: merged(
+      before.NodeIdentities,
+      more.NodeIdentities,
+      sameIn('NodeName', 'Datacenter'),
+    ),
+    TemplatedPolicies: merged(
+      before.TemplatedPolicies,
+      more.TemplatedPolicies,
+      sameIn('TemplateName', 'TemplateVariables'),
+    ),
+  });
+}
 
-/**
- * Adds rights to an existing list. A new right replaces an existing one whose identifying fields
- * are the same.
- */
-export function added(field: string, before: unknown, items: readonly Item[]): readonly Item[] {
-  const known = Array.isArray(before) ? (before as readonly Item[]) : [];
-  const names = IDENTITIES[field];
-  const isSame = (left: Item, right: Item): boolean =>
-    names === undefined
-      ? ['Name', 'ID'].some((name) => left[name] !== undefined && left[name] === right[name])
-      : names.every((name) => textOf(left[name]) === textOf(right[name]));
-  return [...known.filter((one) => !items.some((item) => isSame(one, item))), ...items];
+function merged<Item>(
+  known: readonly Item[] | undefined,
+  items: readonly Item[] | undefined,
+  isSame: NoInfer<(left: Item, right: Item) => boolean>,
+): readonly Item[] | undefined {
+  if (items === undefined) return undefined;
+  return [...(known ?? []).filter((one) => !items.some((item) => isSame(one, item))), ...items];
+}
+
+function isSameLink(left: Partial<api.AclLink>, right: Partial<api.AclLink>): boolean {
+  return (['Name', 'ID'] as const).some(
+    (name) => left[name] !== undefined && left[name] === right[name],
+  );
+}
+
+function sameIn<Item>(...names: readonly (keyof Item)[]): (left: Item, right: Item) => boolean {
+  return (left, right) => names.every((name) => textOf(left[name]) === textOf(right[name]));
 }
 
 /** A value as lower-case text, because letter case does not matter in these fields. */

@@ -1,13 +1,13 @@
 import { AgentError } from '../../../errors.js';
-import { attempt, view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
+import type { CommandClient } from '../../http-client.js';
 
 /** A kind of ACL object that commands can find by a prefix of its id. */
 interface Kind {
   /** The name of the kind in messages. */
   readonly word: string;
-  readonly list: string;
-  readonly id: string;
+  ids(client: CommandClient): Promise<readonly string[]>;
   /** Words that can be used instead of an id. */
   readonly aliases?: Readonly<Record<string, string>>;
 }
@@ -18,18 +18,22 @@ const RESERVED = '00000000-0000-0000-0000-0000000000';
 export const kinds: Readonly<Record<'token' | 'policy' | 'role' | 'rule', Kind>> = {
   token: {
     word: 'token',
-    list: 'acl/tokens',
-    id: 'AccessorID',
+    ids: async (client) => (await client.call('GET /v1/acl/tokens')).map((one) => one.AccessorID),
     aliases: { anonymous: `${RESERVED}02` },
   },
   policy: {
     word: 'policy',
-    list: 'acl/policies',
-    id: 'ID',
+    ids: async (client) => (await client.call('GET /v1/acl/policies')).map((one) => one.ID),
     aliases: { 'global-management': `${RESERVED}01`, 'builtin/global-read-only': `${RESERVED}02` },
   },
-  role: { word: 'role', list: 'acl/roles', id: 'ID' },
-  rule: { word: 'binding rule', list: 'acl/binding-rules', id: 'ID' },
+  role: {
+    word: 'role',
+    ids: async (client) => (await client.call('GET /v1/acl/roles')).map((one) => one.ID),
+  },
+  rule: {
+    word: 'binding rule',
+    ids: async (client) => (await client.call('GET /v1/acl/binding-rules')).map((one) => one.ID),
+  },
 };
 
 const ID_LENGTH = 36;
@@ -44,9 +48,8 @@ export async function fullId(
   if (known !== undefined) return known;
   if (given.length === ID_LENGTH) return given;
   const words = `Error determining ${kind.word} ID`;
-  const all = await view(words, client, { path: kind.list });
+  const ids = await attempt(words, kind.ids(client));
   const wanted = given.toLowerCase();
-  const ids = all.items().map((item) => item.field(kind.id).text());
   const [found, ...more] = ids.filter((id) => id.toLowerCase().startsWith(wanted));
   if (found !== undefined && more.length === 0) return found;
   const reason =
@@ -67,9 +70,10 @@ export async function idOrName(context: CommandContext, word: 'policy' | 'role')
   }
   const found = await attempt(
     `Error determining ${word} ID`,
-    view(`Failed to find ${word} with name ${name}`, client, {
-      path: `acl/${word}/name/${encodeURIComponent(name)}`,
-    }),
+    attempt(
+      `Failed to find ${word} with name ${name}`,
+      client.call(`GET /v1/acl/${word}/name/*name`, { params: { name } }),
+    ),
   );
-  return found.field('ID').text();
+  return found.ID;
 }

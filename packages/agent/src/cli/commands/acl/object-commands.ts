@@ -1,54 +1,57 @@
 import type { FlagSpec } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import type { ApiCall } from '../../http-client.js';
+import type { CommandClient } from '../../http-client.js';
 import { checkFormat, outputFlags, type Render, show } from './output.js';
 
 /**
  * Describes a kind of ACL object, such as a policy or role, for the commands that all kinds share.
  */
-export interface AccessObjects {
+export interface AccessObjects<Value, Listed = Value> {
   /** The name of the kind in messages. */
   readonly word: string;
   /** Flags that identify an object. */
   readonly flags: readonly FlagSpec[];
   readonly usage: string;
-  /** The API path of an object, without its id or name. */
-  readonly path: string;
-  /** The API path of the list. */
-  readonly listPath: string;
   /** The id or name of the object that the flags identify. @throws AgentError */
   find(context: CommandContext): Promise<string>;
-  readonly render: Render;
-  readonly renderAll: Render;
+  read(client: CommandClient, id: string): Promise<Value>;
+  remove(client: CommandClient, id: string): Promise<boolean>;
+  list(context: CommandContext): Promise<readonly Listed[]>;
+  readonly render: Render<Value>;
+  readonly renderAll: Render<readonly Listed[]>;
 }
 
-/** The fields of an ACL object, with the field names of the API. */
-export type ApiFields = Readonly<Record<string, unknown>>;
+/** The fields of `Whole` as flags give them: undefined if a flag is missing. */
+type Given<Whole> = { readonly [Name in keyof Whole]?: Whole[Name] | undefined };
 
 /** Removes the fields that no flag has set. */
-export function defined(fields: ApiFields): ApiFields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+export function defined<Whole>(fields: Given<Whole>): Partial<Whole> {
+  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries) as Partial<Whole>;
 }
 
 /** A command that makes one call and shows the object in the answer. */
-interface ShownCommand extends Omit<CliCommand, 'run'> {
+interface ShownCommand<Value> extends Omit<CliCommand, 'run'> {
   /** The text that is printed before the reason if the call fails. */
   readonly failure: string;
-  readonly render: Render;
-  /** The call that the flags ask for. @throws AgentError */
-  callOf(context: CommandContext): Promise<ApiCall>;
+  readonly render: Render<Value>;
+  /**
+   * Prepares the call that the flags ask for. Its own errors do not get the prefix `failure`.
+   * @throws AgentError
+   */
+  callOf(context: CommandContext): Promise<() => Promise<Value>>;
 }
 
 /** Makes a command that shows one object. Adds the common output and server flags to it. */
-export function shownCommand({
+export function shownCommand<Value>({
   failure,
   render,
   callOf,
   flags = [],
   ...texts
-}: ShownCommand): CliCommand {
+}: ShownCommand<Value>): CliCommand {
   return {
     ...texts,
     flags: [...flags, ...outputFlags, ...serverFlags],
@@ -56,13 +59,16 @@ export function shownCommand({
       refuseMore(context.positionals, 0);
       checkFormat(context);
       const call = await callOf(context);
-      return show(context, await view(failure, context.client, call), render);
+      return show(context, await attempt(failure, call()), render);
     },
   };
 }
 
 /** Makes the command that reads one object. */
-export function readCommand(objects: AccessObjects, help: string): CliCommand {
+export function readCommand<Value, Listed>(
+  objects: AccessObjects<Value, Listed>,
+  help: string,
+): CliCommand {
   const { usage, flags, word, render } = objects;
   return shownCommand({
     usage,
@@ -70,12 +76,18 @@ export function readCommand(objects: AccessObjects, help: string): CliCommand {
     flags,
     failure: `Error reading ${word}`,
     render,
-    callOf: async (context) => ({ path: await pathOf(context, objects) }),
+    async callOf(context) {
+      const id = await objects.find(context);
+      return () => objects.read(context.client, id);
+    },
   });
 }
 
 /** Makes the command that deletes one object. */
-export function deleteCommand(objects: AccessObjects, help: string): CliCommand {
+export function deleteCommand<Value, Listed>(
+  objects: AccessObjects<Value, Listed>,
+  help: string,
+): CliCommand {
   const { word } = objects;
   return {
     usage: objects.usage,
@@ -84,49 +96,28 @@ export function deleteCommand(objects: AccessObjects, help: string): CliCommand 
     async run(context) {
       refuseMore(context.positionals, 0);
       const name = await objects.find(context);
-      const path = `${objects.path}/${encodeURIComponent(name)}`;
-      await view(`Error deleting ${word} "${name}"`, context.client, { method: 'DELETE', path });
+      await attempt(`Error deleting ${word} "${name}"`, objects.remove(context.client, name));
       context.say(`${word[0]?.toUpperCase()}${word.slice(1)} "${name}" deleted successfully`);
       return 0;
     },
   };
 }
 
-/**
- * Makes the command that lists all objects. @param filters - flags that become query parameters.
- */
-export function listCommand(
-  objects: AccessObjects,
+/** Makes the command that lists all objects. @param filters - the flags that `objects.list` reads. */
+export function listCommand<Value, Listed>(
+  objects: AccessObjects<Value, Listed>,
   help: string,
-  filters: { readonly flags: readonly FlagSpec[]; readonly parameters: Parameters } = NO_FILTERS,
+  filters: readonly FlagSpec[] = [],
 ): CliCommand {
   return {
     usage: '[options]',
     help,
-    flags: [...filters.flags, ...outputFlags, ...serverFlags],
+    flags: [...filters, ...outputFlags, ...serverFlags],
     async run(context) {
       refuseMore(context.positionals, 0);
       checkFormat(context);
       const words = `Failed to retrieve the ${objects.word} list`;
-      const given = Object.entries(filters.parameters);
-      const query = Object.fromEntries(
-        given.map(([name, flag]) => [name, context.flags.text(flag)]),
-      );
-      const all = await view(words, context.client, { path: objects.listPath, query });
-      return show(context, all, objects.renderAll);
+      return show(context, await attempt(words, objects.list(context)), objects.renderAll);
     },
   };
-}
-
-/** The query parameters of the API, each with the flag that sets it. */
-type Parameters = Readonly<Record<string, string>>;
-
-const NO_FILTERS: { readonly flags: readonly FlagSpec[]; readonly parameters: Parameters } = {
-  flags: [],
-  parameters: {},
-};
-
-/** The API path of the object that the flags identify. @throws AgentError */
-export async function pathOf(context: CommandContext, objects: AccessObjects): Promise<string> {
-  return `${objects.path}/${encodeURIComponent(await objects.find(context))}`;
 }

@@ -1,7 +1,6 @@
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import type { CommandContext } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
 
 /** Flags of commands that show objects of access control. */
 export const outputFlags: readonly FlagSpec[] = [
@@ -12,13 +11,17 @@ export const outputFlags: readonly FlagSpec[] = [
 /**
  * Writes an object as lines for people. @param hasMeta - whether to show hashes and indexes, too.
  */
-export type Render = (view: JsonView, hasMeta: boolean) => string;
+export type Render<Value> = (value: Value, hasMeta: boolean) => string;
 
 /** Prints an object or a list, either as JSON or as `render` writes it. @returns the exit code 0 */
-export function show({ flags, say }: CommandContext, view: JsonView, render: Render): number {
+export function show<Value>(
+  { flags, say }: CommandContext,
+  value: Value,
+  render: Render<Value>,
+): number {
   const format = flags.text('format') ?? 'pretty';
-  if (format === 'json') say(JSON.stringify(view.raw(), undefined, 4));
-  else say(render(view, flags.isOn('meta')));
+  if (format === 'json') say(JSON.stringify(value, undefined, 4));
+  else say(render(value, flags.isOn('meta')));
   return 0;
 }
 

@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, listFlags, valueFlags } from '@konsul/runtime/command-line';
 import { readRules } from '../../../features/access/acl/rules/read-rules.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { readData, textOf } from '../../given-data.js';
 import { idOrName } from './lookup.js';
@@ -9,22 +10,22 @@ import {
   defined,
   deleteCommand,
   listCommand,
-  pathOf,
   readCommand,
   shownCommand,
 } from './object-commands.js';
 import { required } from './output.js';
 import { renderPolicies, renderPolicy } from './render.js';
 
-const policies: AccessObjects = {
+const policies: AccessObjects<api.AclPolicy, api.AclPolicyListEntry> = {
   word: 'policy',
   flags: valueFlags({
     id: 'Id of the policy, or a prefix of the id.',
     name: 'Name of the policy.',
   }),
   usage: '[options]',
-  path: 'acl/policy',
-  listPath: 'acl/policies',
+  read: (client, id) => client.call('GET /v1/acl/policy/*id', { params: { id } }),
+  remove: (client, id) => client.call('DELETE /v1/acl/policy/*id', { params: { id } }),
+  list: ({ client }) => client.call('GET /v1/acl/policies'),
   find: (context) => idOrName(context, 'policy'),
   render: renderPolicy,
   renderAll: renderPolicies,
@@ -64,14 +65,14 @@ export const policyCreate: CliCommand = shownCommand({
   async callOf(context) {
     const { flags } = context;
     const rules = await rulesOf(context);
-    const body = {
+    const body: api.AclPolicyDefinition = {
       Name: required(context, 'name'),
       Description: flags.text('description') ?? '',
       Datacenters: flags.list('valid-datacenter'),
       Rules: rules,
     };
     warnOfUnknown(context, rules);
-    return { method: 'PUT', path: 'acl/policy', body: JSON.stringify(body) };
+    return () => context.client.call('PUT /v1/acl/policy', { body });
   },
 });
 
@@ -91,19 +92,22 @@ export const policyUpdate: CliCommand = shownCommand({
   render: renderPolicy,
   async callOf(context) {
     const { client, flags } = context;
-    const path = await pathOf(context, policies);
-    const before = (await view('Error reading policy', client, { path })).fields();
+    const id = await policies.find(context);
+    const before = await attempt('Error reading policy', policies.read(client, id));
     const rules = flags.text('rules') === undefined ? undefined : await rulesOf(context);
     const datacenters = flags.list('valid-datacenter');
-    const given = defined({
-      Name: flags.text('name') || before['Name'],
+    const given = defined<api.AclPolicyDefinition>({
       Description: flags.text('description'),
       Rules: rules,
       Datacenters: datacenters.length === 0 ? undefined : datacenters,
     });
-    const body = JSON.stringify(flags.isOn('no-merge') ? given : { ...before, ...given });
+    const body = {
+      ...(flags.isOn('no-merge') ? {} : before),
+      Name: flags.text('name') || before.Name,
+      ...given,
+    };
     warnOfUnknown(context, rules ?? '');
-    return { method: 'PUT', path, body };
+    return () => client.call('PUT /v1/acl/policy/*id', { params: { id }, body });
   },
 });
 

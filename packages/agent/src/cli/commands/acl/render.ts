@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { JsonView } from '../../json-view.js';
+import type * as api from '@konsul/client/api';
 import type { Render } from './output.js';
 
 /** A name and its value. A row with an undefined value is left out. */
@@ -16,19 +16,21 @@ function indented(text: string, by: string): string {
   return text.replace(/^(?=.)/gm, by);
 }
 
-function metaRows(view: JsonView, hasMeta: boolean): readonly Row[] {
+function metaRows(
+  view: api.RaftIndexes & { readonly Hash?: api.Base64 },
+  hasMeta: boolean,
+): readonly Row[] {
   if (!hasMeta) return [];
-  const hash = view.field('Hash').text();
+  const hash = view.Hash ?? '';
   return [
     ['Hash', hash === '' ? undefined : Buffer.from(hash, 'base64').toString('hex')],
-    ['Create Index', view.field('CreateIndex').text()],
-    ['Modify Index', view.field('ModifyIndex').text()],
+    ['Create Index', String(view.CreateIndex)],
+    ['Modify Index', String(view.ModifyIndex)],
   ];
 }
 
 /** A time as Go prints it: `2006-01-02 15:04:05.999 +0000 UTC`. */
-function timeText(view: JsonView): string | undefined {
-  const time = view.text();
+function timeText(time: api.Timestamp = ''): string | undefined {
   if (time === '') return undefined;
   return `${time
     .replace('T', ' ')
@@ -36,180 +38,170 @@ function timeText(view: JsonView): string | undefined {
     .replace(/\.$/, '')} +0000 UTC`;
 }
 
-function joined(view: JsonView): string {
-  return view
-    .items()
-    .map((item) => item.text())
-    .join(', ');
+function joined(names: readonly string[] | null | undefined): string {
+  return names?.join(', ') ?? '';
 }
 
-function linkLines(title: string, links: readonly JsonView[]): string {
+function linkLines(title: string, links: readonly api.AclLink[] = []): string {
   if (links.length === 0) return '';
-  const lines = links.map((one) => `   ${one.field('ID').text()} - ${one.field('Name').text()}\n`);
+  const lines = links.map((one) => `   ${one.ID} - ${one.Name}\n`);
   return `${title}:\n${lines.join('')}`;
 }
 
 /** The rights of a token or a role. */
-function grantLines(view: JsonView): string {
-  const services = view.field('ServiceIdentities').items();
-  const nodes = view.field('NodeIdentities').items();
-  const templates = view.field('TemplatedPolicies').items();
-  const places = (one: JsonView): string => joined(one.field('Datacenters')) || 'all';
+function grantLines(view: api.AclGrants & Pick<api.AclToken, 'Roles'>): string {
+  const services = view.ServiceIdentities ?? [];
+  const nodes = view.NodeIdentities ?? [];
+  const templates = view.TemplatedPolicies ?? [];
+  const places = (one: api.AclServiceIdentity | api.AclTemplatedPolicy): string =>
+    joined(one.Datacenters) || 'all';
   return [
-    linkLines('Policies', view.field('Policies').items()),
-    linkLines('Roles', view.field('Roles').items()),
+    linkLines('Policies', view.Policies),
+    linkLines('Roles', view.Roles),
     services.length === 0 ? '' : 'Service Identities:\n',
-    ...services.map(
-      (one) => `   ${one.field('ServiceName').text()} (Datacenters: ${places(one)})\n`,
-    ),
+    ...services.map((one) => `   ${one.ServiceName} (Datacenters: ${places(one)})\n`),
     nodes.length === 0 ? '' : 'Node Identities:\n',
-    ...nodes.map(
-      (one) =>
-        `   ${one.field('NodeName').text()} (Datacenter: ${one.field('Datacenter').text()})\n`,
-    ),
+    ...nodes.map((one) => `   ${one.NodeName} (Datacenter: ${one.Datacenter})\n`),
     templates.length === 0 ? '' : 'Templated Policies:\n',
     ...templates.map((one) => {
-      const name = one.field('TemplateVariables').field('name').text();
+      const name = one.TemplateVariables?.name ?? '';
       const nameLine = name === '' ? '' : `      Name: ${name}\n`;
-      return `   ${one.field('TemplateName').text()}\n${nameLine}      Datacenters: ${places(one)}\n`;
+      return `   ${one.TemplateName}\n${nameLine}      Datacenters: ${places(one)}\n`;
     }),
   ].join('');
 }
 
 const TOKEN_WIDTH = 18;
 
-function tokenHead(view: JsonView, hasMeta: boolean): string {
+function tokenHead(view: api.AclToken, hasMeta: boolean): string {
   return rows(TOKEN_WIDTH, [
-    ['AccessorID', view.field('AccessorID').text()],
-    ['SecretID', view.field('SecretID').text()],
-    ['Description', view.field('Description').text()],
-    ['Local', String(view.field('Local').isTrue())],
-    ['Auth Method', view.field('AuthMethod').text() || undefined],
-    ['Create Time', timeText(view.field('CreateTime'))],
-    ['Expiration Time', timeText(view.field('ExpirationTime'))],
+    ['AccessorID', view.AccessorID],
+    ['SecretID', view.SecretID],
+    ['Description', view.Description],
+    ['Local', String(view.Local)],
+    ['Auth Method', view.AuthMethod || undefined],
+    ['Create Time', timeText(view.CreateTime)],
+    ['Expiration Time', timeText(view.ExpirationTime)],
     ...metaRows(view, hasMeta),
   ]);
 }
 
 /** Renders a token. */
-export const renderToken: Render = (view, hasMeta) => tokenHead(view, hasMeta) + grantLines(view);
+export const renderToken: Render<api.AclToken> = (view, hasMeta) =>
+  tokenHead(view, hasMeta) + grantLines(view);
 
 /** Renders tokens with an empty line between them. */
-export const renderTokens: Render = (view, hasMeta) =>
-  view
-    .items()
-    .map((token) => renderToken(token, hasMeta))
-    .join('\n');
+export const renderTokens: Render<readonly api.AclToken[]> = (view, hasMeta) =>
+  view.map((token) => renderToken(token, hasMeta)).join('\n');
 
 /** Renders a token with the rules of all policies and roles that give it rights. */
-export const renderExpandedToken: Render = (view, hasMeta) => {
-  const policies = view.field('ExpandedPolicies').items();
-  const roles = view.field('ExpandedRoles').items();
+export const renderExpandedToken: Render<api.AclTokenExpanded> = (view, hasMeta) => {
+  const policies = view.ExpandedPolicies ?? [];
+  const roles = view.ExpandedRoles ?? [];
   const ruled = policies.map((policy) => {
-    const rules = indented(policy.field('Rules').text(), '\t\t\t');
-    const own = ['ID', 'Description'].map((name) => `\t\t${name}: ${policy.field(name).text()}\n`);
-    return `\tPolicy Name: ${policy.field('Name').text()}\n${own.join('')}\t\tRules:\n${rules}\n\n`;
+    const rules = indented(policy.Rules, '\t\t\t');
+    const own = (['ID', 'Description'] as const).map((name) => `\t\t${name}: ${policy[name]}\n`);
+    return `\tPolicy Name: ${policy.Name}\n${own.join('')}\t\tRules:\n${rules}\n\n`;
   });
   return [
     renderToken(view, hasMeta),
-    ...roles.map(
-      (role) => `Role ${role.field('Name').text()}:\n${indented(grantLines(role), '   ')}`,
-    ),
+    ...roles.map((role) => `Role ${role.Name}:\n${indented(grantLines(role), '   ')}`),
     ruled.length === 0 ? '' : 'Rules of these, and of identities:\n',
     ...ruled,
     '=== End of Authorizer Layer 0: Token ===\n',
     '=== Start of Authorizer Layer 2: Agent Configuration Defaults (Inherited) ===\n',
-    `Resolved By Agent: ${JSON.stringify(view.field('ResolvedByAgent').text())}\n\n`,
-    `Default Policy: ${view.field('AgentACLDefaultPolicy').text()}\n`,
+    `Resolved By Agent: ${JSON.stringify(view.ResolvedByAgent)}\n\n`,
+    `Default Policy: ${view.AgentACLDefaultPolicy}\n`,
     '\tDescription: Counts where no rule above speaks of what is asked\n\n',
-    `Down Policy: ${view.field('AgentACLDownPolicy').text()}\n`,
+    `Down Policy: ${view.AgentACLDownPolicy}\n`,
     '\tDescription: Counts where the token cannot be looked up\n',
   ].join('');
 };
 
 const WIDTH = 14;
 
-function policyHead(view: JsonView, hasMeta: boolean, isListed: boolean): string {
+function policyHead(view: api.AclPolicyListEntry, hasMeta: boolean, isListed: boolean): string {
   return rows(WIDTH, [
-    ['ID', view.field('ID').text()],
-    ['Name', isListed ? undefined : view.field('Name').text()],
-    ['Description', view.field('Description').text()],
-    ['Datacenters', joined(view.field('Datacenters'))],
+    ['ID', view.ID],
+    ['Name', isListed ? undefined : view.Name],
+    ['Description', view.Description],
+    ['Datacenters', joined(view.Datacenters)],
     ...metaRows(view, hasMeta),
   ]);
 }
 
 /** Renders a policy with its rules. */
-export const renderPolicy: Render = (view, hasMeta) =>
-  `${policyHead(view, hasMeta, false)}Rules:\n${view.field('Rules').text()}`;
+export const renderPolicy: Render<api.AclPolicy> = (view, hasMeta) =>
+  `${policyHead(view, hasMeta, false)}Rules:\n${view.Rules}`;
 
 /** Renders a list of policies, without their rules. */
-export const renderPolicies: Render = (view, hasMeta) =>
+export const renderPolicies: Render<readonly api.AclPolicyListEntry[]> = (view, hasMeta) =>
   listed(view, 'Name', (policy) => policyHead(policy, hasMeta, true));
 
-function roleHead(view: JsonView, hasMeta: boolean, isListed: boolean): string {
+function roleHead(view: api.AclRole, hasMeta: boolean, isListed: boolean): string {
   const head = rows(WIDTH, [
-    ['ID', view.field('ID').text()],
-    ['Name', isListed ? undefined : view.field('Name').text()],
-    ['Description', view.field('Description').text()],
+    ['ID', view.ID],
+    ['Name', isListed ? undefined : view.Name],
+    ['Description', view.Description],
     ...metaRows(view, hasMeta),
   ]);
   return head + grantLines(view);
 }
 
 /** Renders a role. */
-export const renderRole: Render = (view, hasMeta) => roleHead(view, hasMeta, false);
+export const renderRole: Render<api.AclRole> = (view, hasMeta) => roleHead(view, hasMeta, false);
 
 /** Renders a list of roles, each under its name. */
-export const renderRoles: Render = (view, hasMeta) =>
+export const renderRoles: Render<readonly api.AclRole[]> = (view, hasMeta) =>
   listed(view, 'Name', (role) => roleHead(role, hasMeta, true));
 
 /** Renders an auth method with its configuration. */
-export const renderMethod: Render = (view, hasMeta) => {
+export const renderMethod: Render<api.AclAuthMethod> = (view, hasMeta) => {
   const head = rows(WIDTH + 1, [
-    ['Name', view.field('Name').text()],
-    ['Type', view.field('Type').text()],
-    ['DisplayName', view.field('DisplayName').text() || undefined],
-    ['Description', view.field('Description').text()],
-    ['MaxTokenTTL', view.field('MaxTokenTTL').text() || undefined],
-    ['TokenLocality', view.field('TokenLocality').text() || undefined],
+    ['Name', view.Name],
+    ['Type', view.Type],
+    ['DisplayName', view.DisplayName || undefined],
+    ['Description', view.Description ?? ''],
+    ['MaxTokenTTL', view.MaxTokenTTL || undefined],
+    ['TokenLocality', view.TokenLocality || undefined],
     ...metaRows(view, hasMeta),
   ]);
-  return `${head}Config:\n${JSON.stringify(view.field('Config').raw(), undefined, 2)}`;
+  return `${head}Config:\n${JSON.stringify(view.Config, undefined, 2)}`;
 };
 
 /** Renders a list of auth methods, without their configurations. */
-export const renderMethods: Render = (view, hasMeta) =>
+export const renderMethods: Render<readonly api.AclAuthMethodListEntry[]> = (view, hasMeta) =>
   listed(view, 'Name', (method) =>
     rows(WIDTH, [
-      ['Type', method.field('Type').text()],
-      ['DisplayName', method.field('DisplayName').text() || undefined],
-      ['Description', method.field('Description').text()],
+      ['Type', method.Type],
+      ['DisplayName', method.DisplayName || undefined],
+      ['Description', method.Description ?? ''],
       ...metaRows(method, hasMeta),
     ]),
   );
 
-function ruleRows(view: JsonView, hasMeta: boolean): readonly Row[] {
-  const fields = ['AuthMethod', 'Description', 'BindType', 'BindName'];
+function ruleRows(view: api.AclBindingRule, hasMeta: boolean): readonly Row[] {
+  const fields = ['AuthMethod', 'Description', 'BindType', 'BindName'] as const;
   return [
-    ...fields.map((name): Row => [name, view.field(name).text()]),
-    ['BindVars', view.field('BindVars').field('Name').text() || undefined],
-    ['Selector', view.field('Selector').text()],
+    ...fields.map((name): Row => [name, view[name]]),
+    ['BindVars', view.BindVars?.Name || undefined],
+    ['Selector', view.Selector],
     ...metaRows(view, hasMeta),
   ];
 }
 
 /** Renders a binding rule. */
-export const renderRule: Render = (view, hasMeta) =>
-  rows(WIDTH, [['ID', view.field('ID').text()], ...ruleRows(view, hasMeta)]);
+export const renderRule: Render<api.AclBindingRule> = (view, hasMeta) =>
+  rows(WIDTH, [['ID', view.ID], ...ruleRows(view, hasMeta)]);
 
 /** Renders a list of binding rules, each under its id. */
-export const renderRules: Render = (view, hasMeta) =>
+export const renderRules: Render<readonly api.AclBindingRule[]> = (view, hasMeta) =>
   listed(view, 'ID', (rule) => rows(WIDTH, ruleRows(rule, hasMeta)));
 
-function listed(view: JsonView, title: string, render: (item: JsonView) => string): string {
-  return view
-    .items()
-    .map((item) => `${item.field(title).text()}:\n${indented(render(item), '   ')}`)
-    .join('');
+function listed<Item>(
+  view: readonly Item[],
+  title: keyof Item,
+  render: (item: Item) => string,
+): string {
+  return view.map((item) => `${item[title]}:\n${indented(render(item), '   ')}`).join('');
 }

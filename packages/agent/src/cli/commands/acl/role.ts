@@ -1,26 +1,28 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';
 import { added, grantsOf, roleGrantFlags } from './grants.js';
 import { idOrName } from './lookup.js';
 import {
   type AccessObjects,
+  defined,
   deleteCommand,
   listCommand,
-  pathOf,
   readCommand,
   shownCommand,
 } from './object-commands.js';
 import { required } from './output.js';
 import { renderRole, renderRoles } from './render.js';
 
-const roles: AccessObjects = {
+const roles: AccessObjects<api.AclRole> = {
   word: 'role',
   flags: valueFlags({ id: 'Id of the role, or a prefix of the id.', name: 'Name of the role.' }),
   usage: '[options]',
-  path: 'acl/role',
-  listPath: 'acl/roles',
+  read: (client, id) => client.call('GET /v1/acl/role/*id', { params: { id } }),
+  remove: (client, id) => client.call('DELETE /v1/acl/role/*id', { params: { id } }),
+  list: ({ client }) => client.call('GET /v1/acl/roles'),
   find: (context) => idOrName(context, 'role'),
   render: renderRole,
   renderAll: renderRoles,
@@ -46,12 +48,11 @@ export const roleCreate: CliCommand = shownCommand({
       const detail = `Cannot create a role without specifying ${all} or -templated-policy at least once`;
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const body = JSON.stringify({
-      Name: name,
-      Description: flags.text('description') ?? '',
-      ...grants,
-    });
-    return { method: 'PUT', path: 'acl/role', body };
+    const description = flags.text('description') ?? '';
+    return () =>
+      context.client.call('PUT /v1/acl/role', {
+        body: { Name: name, Description: description, ...grants },
+      });
   },
 });
 
@@ -71,23 +72,17 @@ export const roleUpdate: CliCommand = shownCommand({
   render: renderRole,
   async callOf(context) {
     const { client, flags } = context;
-    const path = await pathOf(context, roles);
-    const before = (await view('Error when retrieving current role', client, { path })).fields();
+    const id = await roles.find(context);
+    const before = await attempt('Error when retrieving current role', roles.read(client, id));
     const grants = await grantsOf(context);
     const own = {
-      Name: flags.text('name') || before['Name'],
-      ...(flags.text('description') ? { Description: flags.text('description') } : {}),
+      Name: flags.text('name') || before.Name,
+      ...defined<api.AclRoleDefinition>({ Description: flags.text('description') || undefined }),
     };
-    const merged = Object.entries(grants).map(([field, items]) => [
-      field,
-      added(field, before[field], items),
-    ]);
-    const body = JSON.stringify(
-      flags.isOn('no-merge')
-        ? { ...own, ...grants }
-        : { ...before, ...own, ...Object.fromEntries(merged) },
-    );
-    return { method: 'PUT', path, body };
+    const body = flags.isOn('no-merge')
+      ? { ...own, ...grants }
+      : { ...before, ...own, ...added(before, grants) };
+    return () => client.call('PUT /v1/acl/role/*id', { params: { id }, body });
   },
 });
 

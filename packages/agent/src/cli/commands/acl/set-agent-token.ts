@@ -29,8 +29,11 @@ export const setAgentToken: CliCommand = {
     if (more.length > 0) {
       throw usage(`Error! Too many arguments: expected 2 got ${positionals.length}`);
     }
-    const body = JSON.stringify({ Token: textOf(await readData(given, host)).trim() });
-    const call = client.sendUntyped({ method: 'PUT', path: `agent/token/${name}`, body });
+    const token = textOf(await readData(given, host)).trim();
+    const call = client.request('PUT /v1/agent/token/*name', {
+      params: { name },
+      body: { Token: token },
+    });
     await attempt(`Failed to set ACL token "${type}"`, call);
     say(`ACL token "${type}" set successfully`);
     return 0;

@@ -1,8 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import { templateVariable } from './grants.js';
 import { checkFormat, outputFlags, type Render, required, show } from './output.js';
 import { renderPolicy } from './render.js';
@@ -10,22 +12,21 @@ import { type FilledTemplate, readTemplateFile } from './template-file.js';
 
 const nameFlag = valueFlags({ name: 'Name of the template, such as builtin/service.' });
 
-const renderNames: Render = (all) =>
-  all
-    .entries()
+const renderNames: Render<Readonly<Record<string, api.AclPolicyTemplate>>> = (all) =>
+  sortedEntries(all)
     .map(([name]) => `${name}\n`)
     .join('');
 
-const renderTemplate: Render = (template, hasMeta) => {
-  const name = template.field('TemplateName').text();
-  const schema = template.field('Schema').text();
+const renderTemplate: Render<api.AclPolicyTemplate> = (template, hasMeta) => {
+  const name = template.TemplateName;
+  const schema = template.Schema;
   const example = `konsul acl token create -templated-policy ${name}`;
-  const head = `Name:            ${name}\nDescription:     ${template.field('Description').text()}\n`;
+  const head = `Name:            ${name}\nDescription:     ${template.Description}\n`;
   const usage =
     schema === ''
       ? `Input variables: None\nExample usage:\n\t${example}\n`
       : `Input variables:\n\tName: String - Required\nExample usage:\n\t${example} -var name:api\n`;
-  const source = `Raw Template:\n${template.field('Template').text()}\n`;
+  const source = `Raw Template:\n${template.Template}\n`;
   const meta = `${schema === '' ? '' : `Schema:\n${schema}\n\n`}${source}`;
   return head + usage + (hasMeta ? meta : '');
 };
@@ -38,8 +39,8 @@ export const templatedPolicyList: CliCommand = {
   async run(context) {
     refuseMore(context.positionals, 0);
     checkFormat(context);
-    const call = { path: 'acl/templated-policies' };
-    const all = await view('Failed to retrieve the templated policies list', context.client, call);
+    const call = context.client.call('GET /v1/acl/templated-policies');
+    const all = await attempt('Failed to retrieve the templated policies list', call);
     return show(context, all, renderNames);
   },
 };
@@ -52,9 +53,9 @@ export const templatedPolicyRead: CliCommand = {
   async run(context) {
     refuseMore(context.positionals, 0);
     checkFormat(context);
-    const name = encodeURIComponent(required(context, 'name'));
-    const call = { path: `acl/templated-policy/name/${name}` };
-    const found = await view('Error reading templated policy', context.client, call);
+    const params = { name: required(context, 'name') };
+    const call = context.client.call('GET /v1/acl/templated-policy/name/*name', { params });
+    const found = await attempt('Error reading templated policy', call);
     return show(context, found, renderTemplate);
   },
 };
@@ -76,10 +77,12 @@ export const templatedPolicyPreview: CliCommand = {
     refuseMore(context.positionals, 0);
     checkFormat(context);
     const { name, variable } = await chosenTemplate(context);
-    const path = `acl/templated-policy/preview/${encodeURIComponent(name)}`;
-    const body = JSON.stringify({ Name: variable });
+    const call = context.client.call('POST /v1/acl/templated-policy/preview/*name', {
+      params: { name },
+      body: { Name: variable },
+    });
     const words = 'Failed to generate the templated policy preview';
-    const made = await view(words, context.client, { method: 'POST', path, body });
+    const made = await attempt(words, call);
     return show(context, made, renderPolicy);
   },
 };

@@ -1,8 +1,16 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CliCommand } from '../../command.js';
-import { added, appendFlags, grantsOf, tokenGrantFlags } from './grants.js';
+import {
+  added,
+  appendFlags,
+  type GrantField,
+  type Grants,
+  grantsOf,
+  tokenGrantFlags,
+} from './grants.js';
 import { shownCommand } from './object-commands.js';
 import { renderToken } from './render.js';
 import { accessorFlags, accessorOf } from './token.js';
@@ -16,7 +24,7 @@ const MERGING: Readonly<Record<string, string>> = {
   Roles: 'merge-roles',
   ServiceIdentities: 'merge-service-identities',
   NodeIdentities: 'merge-node-identities',
-};
+} satisfies Partial<Record<GrantField, string>>;
 
 /** `acl token update`. Source: Consul's command of that name. */
 export const tokenUpdate: CliCommand = shownCommand({
@@ -40,24 +48,24 @@ export const tokenUpdate: CliCommand = shownCommand({
   render: renderToken,
   async callOf(context) {
     const { client, flags } = context;
-    const path = `acl/token/${await accessorOf(context)}`;
+    const params = { accessor: await accessorOf(context) };
     const [wanted, more] = [await grantsOf(context), await grantsOf(context, 'append-')];
-    const both = Object.keys(wanted).find((field) => more[field] !== undefined);
+    const both = Object.keys(wanted).find((field) => field in more);
     if (both !== undefined) {
       const detail = `${both}: flags that replace them cannot be combined with -append-... ones`;
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const before = (await view('Error when retrieving current token', client, { path })).fields();
-    const changes = Object.entries({ ...wanted, ...more }).map(([field, items]) => {
-      const isAdded = more[field] !== undefined || flags.isOn(MERGING[field] ?? '');
-      return [field, isAdded ? added(field, before[field], items) : items];
-    });
-    const description = flags.text('description') ?? '';
-    const body = JSON.stringify({
+    const read = client.call('GET /v1/acl/token/*accessor', { params });
+    const before = await attempt('Error when retrieving current token', read);
+    const merging: Grants = Object.fromEntries(
+      Object.entries(wanted).filter(([field]) => flags.isOn(MERGING[field] ?? '')),
+    );
+    const body: api.AclTokenDefinition = {
       ...before,
-      ...Object.fromEntries(changes),
-      ...(description === '' ? {} : { Description: description }),
-    });
-    return { method: 'PUT', path, body };
+      ...wanted,
+      ...added(before, { ...merging, ...more }),
+      Description: flags.text('description') || before.Description,
+    };
+    return () => client.call('PUT /v1/acl/token/*accessor', { params, body });
   },
 });

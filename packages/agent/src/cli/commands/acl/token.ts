@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { grantsOf, tokenGrantFlags } from './grants.js';
@@ -47,15 +48,17 @@ export const tokenCreate: CliCommand = shownCommand({
       const detail = `Cannot create a token without specifying ${all}, -node-identity or -templated-policy at least once`;
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const body = JSON.stringify({
-      AccessorID: flags.text('accessor'),
-      SecretID: flags.text('secret'),
-      Description: flags.text('description') ?? '',
-      Local: flags.isOn('local'),
-      ExpirationTTL: flags.text('expires-ttl'),
-      ...grants,
-    });
-    return { method: 'PUT', path: 'acl/token', body };
+    return () =>
+      context.client.call('PUT /v1/acl/token', {
+        body: {
+          AccessorID: flags.text('accessor'),
+          SecretID: flags.text('secret'),
+          Description: flags.text('description') ?? '',
+          Local: flags.isOn('local'),
+          ExpirationTTL: flags.text('expires-ttl'),
+          ...grants,
+        },
+      });
   },
 });
 
@@ -77,11 +80,14 @@ export const tokenRead: CliCommand = {
     const { client, flags, positionals } = context;
     refuseMore(positionals, 0);
     checkFormat(context);
-    const name = flags.isOn('self') ? 'self' : await accessorOf(context);
-    const isExpanded = flags.isOn('expanded');
-    const query = isExpanded ? ({ expanded: true } as const) : {};
-    const found = await view('Error reading token', client, { path: `acl/token/${name}`, query });
-    return show(context, found, isExpanded ? renderExpandedToken : renderToken);
+    // The path of the caller's own token is that of an accessor id `self`.
+    const params = { accessor: flags.isOn('self') ? 'self' : await accessorOf(context) };
+    const words = 'Error reading token';
+    if (flags.isOn('expanded')) {
+      const call = client.call('GET /v1/acl/token/*accessor?expanded=true', { params });
+      return show(context, await attempt(words, call), renderExpandedToken);
+    }
+    return show(context, await attempt(words, tokens.read(client, params.accessor)), renderToken);
   },
 };
 
@@ -96,19 +102,25 @@ export const tokenClone: CliCommand = shownCommand({
   failure: 'Error cloning token',
   render: renderToken,
   async callOf(context) {
-    const { flags } = context;
-    const path = `acl/token/${await accessorOf(context)}/clone`;
-    const body = JSON.stringify({ Description: flags.text('description') ?? '' });
-    return { method: 'PUT', path, body };
+    const { client, flags } = context;
+    const params = { accessor: await accessorOf(context) };
+    const description = flags.text('description') ?? '';
+    return () =>
+      client.call('PUT /v1/acl/token/:accessor/clone', {
+        params,
+        body: { Description: description },
+      });
   },
 });
 
-const tokens: AccessObjects = {
+const tokens: AccessObjects<api.AclToken> = {
   word: 'token',
   flags: accessorFlags,
   usage: '[options]',
-  path: 'acl/token',
-  listPath: 'acl/tokens',
+  read: (client, id) => client.call('GET /v1/acl/token/*accessor', { params: { accessor: id } }),
+  remove: (client, id) =>
+    client.call('DELETE /v1/acl/token/*accessor', { params: { accessor: id } }),
+  list: ({ client }) => client.call('GET /v1/acl/tokens'),
   find: accessorOf,
   render: renderToken,
   renderAll: renderTokens,

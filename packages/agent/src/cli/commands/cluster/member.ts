@@ -1,4 +1,4 @@
-import type { JsonView } from '../../json-view.js';
+import type * as api from '@konsul/client/api';
 
 /** The state of a datacenter in its federation, as it reports it. */
 export interface Member {
@@ -34,26 +34,19 @@ export interface Member {
 }
 
 /** Reads the state that a datacenter has reported. */
-export function memberOf(standing: JsonView): Member {
-  const number = (name: string): number => standing.field(name).number() ?? 0;
-  const text = (name: string): string => standing.field(name).text();
-  const names = (name: string): readonly string[] =>
-    standing
-      .field(name)
-      .items()
-      .map((item) => item.text());
+export function memberOf(status: api.FederationStatus): Member {
   return {
-    name: text('Datacenter'),
+    name: status.Datacenter,
     error: '',
-    federation: text('Federation'),
-    primary: text('Primary'),
-    listed: names('Members'),
-    epoch: number('Epoch'),
-    removals: number('Removals'),
-    state: text('State'),
-    heard: names('Heard'),
-    proofAge: text('ProofAge'),
-    setAsideCount: number('SetAside'),
-    itemCount: number('GlobalItems'),
+    federation: status.Federation,
+    primary: status.Primary,
+    listed: status.Members,
+    epoch: status.Epoch,
+    removals: status.Removals,
+    state: status.State,
+    heard: status.Heard ?? [],
+    proofAge: status.ProofAge ?? '',
+    setAsideCount: status.SetAside,
+    itemCount: status.GlobalItems,
   };
 }

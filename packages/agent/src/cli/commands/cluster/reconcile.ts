@@ -1,6 +1,6 @@
 import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import type { CommandClient } from '../../http-client.js';
@@ -54,8 +54,11 @@ async function lookAround(client: CommandClient): Promise<FederationView> {
     const detail = `${own.name} belongs to no federation; see "datacenter federate"`;
     throw new AgentError('INVALID_USAGE', detail);
   }
-  const known = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
-  const names = [...standing.field('Members').items(), ...known.items()].map((name) => name.text());
+  const known = await attempt(
+    'Error listing datacenters',
+    client.call('GET /v1/catalog/datacenters'),
+  );
+  const names = [...standing.Members, ...known];
   const others = [...new Set(names)].filter((name) => name !== own.name);
   return viewFederation(own, [
     own,
@@ -100,7 +103,7 @@ async function goOn(client: CommandClient, before: FederationView): Promise<void
   if (closed === undefined) return;
   await change(client, 'promote', {
     dc: closed.name,
-    epoch: String(closed.epoch),
+    epoch: closed.epoch,
     without: 'silent',
   });
 }

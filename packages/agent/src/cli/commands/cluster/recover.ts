@@ -1,12 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import { JsonView } from '../../json-view.js';
 
-const PATH = 'operator/raft/recover';
 /** Maximum time until the restarted server is the leader. */
 const LEAD_WAIT_MS = 60_000;
 const LOOK_INTERVAL_MS = 250;
@@ -25,15 +24,16 @@ export const clusterRecover: CliCommand = {
   async run(context) {
     const { client, flags, positionals, say } = context;
     refuseMore(positionals, 0);
-    const plan = new JsonView(
-      await attempt('Error asking the server how it stands', client.json({ path: PATH })),
+    const plan = await attempt(
+      'Error asking the server how it stands',
+      client.call('GET /v1/operator/raft/recover'),
     );
-    const refusal = plan.field('Refusal').text();
+    const refusal = plan.Refusal;
     if (refusal !== '') throw new AgentError('INVALID_USAGE', `Nothing to recover: ${refusal}`);
     if (!(await isConfirmed(context, wordsOf(plan)))) return 2;
     await attempt(
       'Error: the recovery was refused',
-      client.sendUntyped({ method: 'PUT', path: PATH }),
+      client.request('PUT /v1/operator/raft/recover'),
     );
     const leader = await leaderAfter(context);
     if (flags.text('format') === 'json') say(JSON.stringify({ Leader: leader }));
@@ -44,20 +44,16 @@ export const clusterRecover: CliCommand = {
   },
 };
 
-function wordsOf(plan: JsonView): readonly string[] {
-  const namesOf = (field: string): string =>
-    plan
-      .field(field)
-      .items()
-      .map((server) => `${server.field('Node').text()} (${server.field('Address').text()})`)
-      .join(', ');
-  const alive = namesOf('Alive');
-  const uncertain = plan.field('UncertainEntries').text();
+function wordsOf(plan: api.RaftRecoveryPlan): readonly string[] {
+  const namesOf = (servers: api.RaftRecoveryPlan['Lost']): string =>
+    servers.map((server) => `${server.Node} (${server.Address})`).join(', ');
+  const alive = namesOf(plan.Alive);
+  const uncertain = plan.UncertainEntries;
   return [
-    `This server goes on alone, from entry ${plan.field('LastIndex').text()} of its log. It restarts in place; connections to it end.`,
-    `Taken for lost: ${namesOf('Lost')}.`,
+    `This server goes on alone, from entry ${plan.LastIndex} of its log. It restarts in place; connections to it end.`,
+    `Taken for lost: ${namesOf(plan.Lost)}.`,
     'What they had accepted and this server never heard of is lost.',
-    ...(uncertain === '0'
+    ...(uncertain === 0
       ? []
       : [
           `${uncertain} entries of which nobody knows whether they were accepted count as accepted.`,
@@ -79,12 +75,12 @@ async function leaderAfter({ client, host }: CommandContext): Promise<string> {
   host.progress?.describe('Waiting until the server has restarted and leads');
   for (let waitedMs = 0; waitedMs < LEAD_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
     await host.pause(LOOK_INTERVAL_MS);
-    const leader = await client.json({ path: 'status/leader' }).catch((error: unknown) => {
+    const leader = await client.call('GET /v1/status/leader').catch((error: unknown) => {
       // The agent does not answer while it restarts.
       if (error instanceof AgentError) return '';
       throw error;
     });
-    if (typeof leader === 'string' && leader !== '') return leader;
+    if (leader !== '') return leader;
   }
   return '';
 }

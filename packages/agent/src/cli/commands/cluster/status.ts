@@ -1,10 +1,9 @@
 import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 
 const COLUMNS = ['Datacenter', 'Leader', 'Voters', 'Servers', 'Healthy', 'May fail', 'Federation'];
 
@@ -44,33 +43,31 @@ export const clusterStatus: CliCommand = {
   },
 };
 
-async function allDatacenters(client: CommandClient): Promise<readonly string[]> {
-  const answer = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
-  return answer.items().map((name) => name.text());
+function allDatacenters(client: CommandClient): Promise<readonly string[]> {
+  return attempt('Error listing datacenters', client.call('GET /v1/catalog/datacenters'));
 }
 
 async function standingOf(client: CommandClient, name: string | undefined): Promise<Standing> {
-  const query = name === undefined ? {} : { dc: name };
-  const ask = async (path: string, accepts: readonly number[] = []): Promise<JsonView> =>
-    new JsonView(await client.json({ path, accepts, query }));
+  const query = { dc: name };
   try {
     const [health, federation] = await Promise.all([
-      ask('operator/autopilot/health', [429]),
-      ask('operator/federation'),
+      client
+        .request('GET /v1/operator/autopilot/health', { query, accepts: [429] })
+        .then((answer) => answer.json()),
+      client.call('GET /v1/operator/federation', { query }),
     ]);
-    const servers = health.field('Servers').items();
-    const leader = servers.find((server) => server.field('Leader').isTrue());
+    const servers = health.Servers;
+    const leader = servers.find((server) => server.Leader);
     const row = [
-      federation.field('Datacenter').text(),
-      leader?.field('Name').text() ?? 'none',
-      String(servers.filter((server) => server.field('Voter').isTrue()).length),
+      federation.Datacenter,
+      leader?.Name ?? 'none',
+      String(servers.filter((server) => server.Voter).length),
       String(servers.length),
-      health.field('Healthy').isTrue() ? 'yes' : 'no',
-      health.field('FailureTolerance').text(),
-      `${federation.field('Role').text()}, ${federation.field('State').text()}`,
+      health.Healthy ? 'yes' : 'no',
+      String(health.FailureTolerance),
+      `${federation.Role}, ${federation.State}`,
     ];
-    const warnings = health.field('Warnings').items();
-    return { row, warnings: warnings.map((warning) => warning.text()) };
+    return { row, warnings: health.Warnings ?? [] };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     const row = [name ?? '-', 'unknown', '-', '-', 'no', '-', error.detail];

@@ -1,9 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { kindNamed } from '../../../features/mesh/config-entries/kinds.js';
-import { attempt, refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore, unchecked } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
+import { jsonText } from '../../json-output.js';
 import { readEntryFile } from './entry-text.js';
 
 const kindFlag = valueFlags({ kind: 'Kind of the entry, such as service-defaults.' });
@@ -15,9 +17,8 @@ function required(flags: FlagValues, name: string): string {
   throw new AgentError('INVALID_USAGE', `Must specify the -${name} parameter`);
 }
 
-function pathOf(flags: FlagValues): string {
-  const kind = encodeURIComponent(required(flags, 'kind'));
-  return `config/${kind}/${encodeURIComponent(required(flags, 'name'))}`;
+function conditionOf(flags: FlagValues): { readonly cas?: api.Uint64 } {
+  return flags.isOn('cas') ? { cas: unchecked(flags.text('modify-index') ?? '0') } : {};
 }
 
 /** `config read`. Source: Consul's command of that name. */
@@ -27,9 +28,10 @@ export const configRead: CliCommand = {
   flags: [...serverFlags, ...kindFlag, ...nameFlag],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
-    const path = pathOf(flags);
-    const words = `Error reading config entry ${path.slice('config/'.length)}`;
-    say(JSON.stringify(await attempt(words, client.json({ path })), undefined, 4));
+    const params = { kind: required(flags, 'kind'), name: required(flags, 'name') };
+    const words = `Error reading config entry ${Object.values(params).map(encodeURIComponent).join('/')}`;
+    const call = client.call('GET /v1/config/:kind/:name', { params });
+    say(jsonText(await attempt(words, call), 4));
     return 0;
   },
 };
@@ -42,9 +44,9 @@ export const configList: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const kind = required(flags, 'kind');
-    const path = `config/${encodeURIComponent(kind)}`;
-    const entries = await view(`Error listing config entries for kind "${kind}"`, client, { path });
-    for (const entry of entries.items()) say(entry.field('Name').text());
+    const call = client.call('GET /v1/config/:kind', { params: { kind } });
+    const entries = await attempt(`Error listing config entries for kind "${kind}"`, call);
+    for (const entry of entries) say(entry.Name);
     return 0;
   },
 };
@@ -69,23 +71,21 @@ export const configWrite: CliCommand = {
       );
     }
     const entry = await readEntryFile(path, host);
-    const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
-    const call = client.sendUntyped({
-      method: 'PUT',
-      path: 'config',
+    const query = conditionOf(flags);
+    const call = client.request('PUT /v1/config', {
       query,
-      body: JSON.stringify(entry),
+      body: unchecked<api.ConfigEntryDefinition>(entry),
     });
-    const { body, headers } = await attempt('Error writing config entry', call);
+    const answer = await attempt('Error writing config entry', call);
     const kind = String(entry['Kind'] ?? entry['kind']);
     const name = `${kind}/${String(entry['Name'] ?? entry['name'] ?? '')}`.replace(/\/$/, '');
-    if (new TextDecoder().decode(body).trim() === 'false') {
+    if (answer.json() === false) {
       complain(`Config entry not updated: ${name} was changed meanwhile`);
       return 1;
     }
     say(`Config entry written: ${name}`);
-    const effect = headers['x-konsul-no-effect'];
-    if (effect !== undefined) say(`Note: ${String(effect)}`);
+    const effect = answer.header('X-Konsul-No-Effect');
+    if (effect !== undefined) say(`Note: ${effect}`);
     return 0;
   },
 };
@@ -107,11 +107,10 @@ export const configDelete: CliCommand = {
   async run(context) {
     const { client, flags, positionals, say, complain } = context;
     refuseMore(positionals, 0);
-    const entry = await entryToDelete(context);
-    const path = `config/${entry.map(encodeURIComponent).join('/')}`;
-    const name = entry.join('/');
-    const query = flags.isOn('cas') ? { cas: flags.text('modify-index') ?? '0' } : {};
-    const call = client.json({ method: 'DELETE', path, query });
+    const params = await entryToDelete(context);
+    const name = `${params.kind}/${params.name}`;
+    const query = conditionOf(flags);
+    const call = client.call('DELETE /v1/config/:kind/:name', { params, query });
     if ((await attempt(`Error deleting config entry ${name}`, call)) === false) {
       complain(`Config entry not deleted: ${name} was changed meanwhile`);
       return 1;
@@ -125,9 +124,9 @@ export const configDelete: CliCommand = {
 async function entryToDelete({
   flags,
   host,
-}: CommandContext): Promise<readonly [kind: string, name: string]> {
+}: CommandContext): Promise<{ readonly kind: string; readonly name: string }> {
   const path = flags.text('filename');
-  if (path === undefined) return [required(flags, 'kind'), required(flags, 'name')];
+  if (path === undefined) return { kind: required(flags, 'kind'), name: required(flags, 'name') };
   if (flags.text('kind') !== undefined || flags.text('name') !== undefined) {
     throw new AgentError('INVALID_USAGE', '-filename takes the place of -kind and -name');
   }
@@ -136,6 +135,6 @@ async function entryToDelete({
   if (typeof kind !== 'string') throw new AgentError('INVALID_USAGE', `${path}: must have Kind`);
   // The name is optional for kinds of entries that allow only one name.
   const name = entry['Name'] ?? entry['name'] ?? kindNamed(kind.toLowerCase())?.onlyName;
-  if (typeof name === 'string') return [kind, name];
+  if (typeof name === 'string') return { kind, name };
   throw new AgentError('INVALID_USAGE', `${path}: must have Name`);
 }

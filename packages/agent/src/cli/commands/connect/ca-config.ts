@@ -1,11 +1,10 @@
+import { Buffer } from 'node:buffer';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { readText } from '../../given-data.js';
-
-const PATH = 'connect/ca/configuration';
 
 /** `connect ca get-config`. Source: Consul's command of that name. */
 export const caGetConfig: CliCommand = {
@@ -14,7 +13,7 @@ export const caGetConfig: CliCommand = {
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    const call = client.json({ path: PATH });
+    const call = client.call('GET /v1/connect/ca/configuration');
     const config = await attempt('Error querying CA configuration', call);
     say(JSON.stringify(config, undefined, '\t'));
     return 0;
@@ -37,8 +36,8 @@ export const caSetConfig: CliCommand = {
     if (path === undefined) {
       throw new AgentError('INVALID_USAGE', 'The -config-file flag is required');
     }
-    const body = await readText(path, host);
-    const call = client.sendUntyped({ method: 'PUT', path: PATH, body });
+    const body = Buffer.from(await readText(path, host));
+    const call = client.request('PUT /v1/connect/ca/configuration', { body });
     await attempt('Error setting CA configuration', call);
     say('Configuration updated!');
     return 0;
@@ -56,11 +55,10 @@ export const caRotate: CliCommand = {
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
     const words = 'Error rotating the root certificate';
-    const config = await attempt(words, client.json({ path: PATH }));
-    const body = JSON.stringify(config);
+    const config = await attempt(words, client.call('GET /v1/connect/ca/configuration'));
     await attempt(
       words,
-      client.sendUntyped({ method: 'PUT', path: PATH, query: { rotate: true }, body }),
+      client.request('PUT /v1/connect/ca/configuration', { query: { rotate: true }, body: config }),
     );
     say('A new root certificate signs.');
     return 0;

@@ -1,12 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { FollowedValue } from '@konsul/discovery';
 import { ownDatacenterOf, type SidecarProxy } from '@konsul/mesh';
-import {
-  listenerFields,
-  type ProxyPlan,
-  placeText,
-  planOfRegistration,
-  type RegisteredProxy,
-} from '@konsul/mesh/core';
+import { listenerFields, type ProxyPlan, placeText, planOfRegistration } from '@konsul/mesh/core';
 import { AgentError } from '../../../errors.js';
 import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
@@ -75,8 +70,8 @@ function withPort(plan: ProxyPlan, port: number | undefined): ProxyPlan {
  * letter case.
  */
 async function sidecarOf({ client }: CommandContext, serviceId: string): Promise<string> {
-  const all = await attempt('Failed looking up the proxy', client.json({ path: 'agent/services' }));
-  const ids = Object.values(all as Record<string, RegisteredProxy>)
+  const all = await attempt('Failed looking up the proxy', client.call('GET /v1/agent/services'));
+  const ids = Object.values(all)
     .filter((one) => one.Proxy?.DestinationServiceID?.toLowerCase() === serviceId.toLowerCase())
     .map(({ ID }) => ID);
   if (ids[0] !== undefined && ids.length === 1) return ids[0];
@@ -135,19 +130,23 @@ async function register(
   { service, inbound }: ProxyPlan,
 ): Promise<() => Promise<void>> {
   const local = inbound !== undefined && 'host' in inbound.local ? inbound.local : undefined;
-  const body = JSON.stringify({
-    ...{ ID: id, Name: `${service}-proxy`, Kind: 'connect-proxy' },
+  const body: api.AgentServiceRegistration = {
+    ID: id,
+    Name: `${service}-proxy`,
+    Kind: 'connect-proxy',
     ...(inbound && listenerFields(inbound.listen)),
     Proxy: {
       DestinationServiceName: service,
       ...(local && { LocalServiceAddress: local.host, LocalServicePort: local.port }),
     },
-  });
-  const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
+  };
+  const call = client.request('PUT /v1/agent/service/register', { body });
   await attempt('Failed registering the proxy', call);
   return async () => {
-    const path = `agent/service/deregister/${encodeURIComponent(id)}`;
-    await client.sendUntyped({ method: 'PUT', path, timeoutMs: LEAVE_MS_MAX });
+    await client.request('PUT /v1/agent/service/deregister/*id', {
+      params: { id },
+      timeoutMs: LEAVE_MS_MAX,
+    });
   };
 }
 

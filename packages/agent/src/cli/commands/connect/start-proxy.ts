@@ -28,7 +28,7 @@ export async function waitForRights(
   world: MeshWorld,
 ): Promise<boolean> {
   const isKnown = await repeatWhileTemporary(host, world, async (signal) => {
-    await client.sendUntyped({ path: 'agent/self', signal }).catch((error: unknown) => {
+    await client.request('GET /v1/agent/self', { signal }).catch((error: unknown) => {
       // Ignore other errors: the token needs no right to this path, and the next request reports an
       // agent that does not answer.
       if (areRightsUnknown(error)) throw error;

@@ -1,7 +1,4 @@
 import type { CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-
-const PATH = 'operator/reach';
 
 /**
  * Warns about members that could not reach a new primary, for example because the datacenter that
@@ -31,9 +28,9 @@ export async function warnOfCutOff(
 /** Returns the datacenters that `dc` can reach, or undefined if it does not report them. */
 async function reachedFrom(client: CommandClient, dc: string): Promise<Set<string> | undefined> {
   try {
-    const list = new JsonView(await client.json({ path: PATH, query: { dc } }));
-    const reached = list.items().filter((one) => one.field('Route').items().length > 0);
-    return new Set(reached.map((one) => one.field('Datacenter').text()));
+    const list = await client.call('GET /v1/operator/reach', { query: { dc } });
+    const reached = list.filter((one) => one.Route.length > 0);
+    return new Set(reached.map((one) => one.Datacenter));
   } catch {
     return undefined;
   }

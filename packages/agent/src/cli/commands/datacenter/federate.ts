@@ -37,12 +37,12 @@ async function federate(context: CommandContext): Promise<number> {
   const primary = flags.text('primary')?.toLowerCase();
   if (primary === undefined) throw new AgentError('INVALID_USAGE', '-primary is missing');
   const own = await standingOf(client);
-  const ownName = own.field('Datacenter').text();
+  const ownName = own.Datacenter;
   const named = flags.text('secondary')?.toLowerCase();
   const secondary = named ?? ownName;
   const placeOf = (name: string): string | undefined => (name === ownName ? undefined : name);
   const before = secondary === ownName ? own : await standingOf(client, secondary);
-  if (before.field('Primary').text() === primary) {
+  if (before.Primary === primary) {
     tell(context, before);
     return 0;
   }

@@ -1,10 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import type { JsonView } from '../../json-view.js';
 import { memberOf } from '../cluster/member.js';
 import { type Union, unionsOf } from '../cluster/rival-federations.js';
 import { lastKnownStandingOf, silentState } from './standing.js';
@@ -18,9 +18,12 @@ export const datacenterList: CliCommand = {
   flags: [...clientFlags, ...valueFlags({ format: 'pretty, or json for tools.' })],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
-    const names = await view('Error listing datacenters', client, { path: 'catalog/datacenters' });
+    const names = await attempt(
+      'Error listing datacenters',
+      client.call('GET /v1/catalog/datacenters'),
+    );
     const federation = await federationOf(client);
-    const known = new Set([...names.items().map((name) => name.text()), ...federation.members]);
+    const known = new Set([...names, ...federation.members]);
     const answers = await Promise.all([...known].map((name) => ask(client, name)));
     const standings = answers.flatMap(({ standing }) => standing ?? []);
     const unions = unionsOf(standings.map(memberOf));
@@ -47,11 +50,7 @@ interface Federation {
 async function federationOf(client: CommandClient): Promise<Federation> {
   try {
     const standing = await lastKnownStandingOf(client);
-    const members = standing.field('Members').items();
-    return {
-      primary: standing.field('Primary').text(),
-      members: members.map((name) => name.text()),
-    };
+    return { primary: standing.Primary, members: standing.Members };
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     return { primary: '', members: [] };
@@ -60,7 +59,7 @@ async function federationOf(client: CommandClient): Promise<Federation> {
 
 /** The state that a datacenter reports, or the reason why there is none. */
 type Answer =
-  | { readonly name: string; readonly standing: JsonView }
+  | { readonly name: string; readonly standing: api.FederationStatus }
   | { readonly name: string; readonly standing?: undefined; readonly error: AgentError };
 
 async function ask(client: CommandClient, name: string): Promise<Answer> {
@@ -82,15 +81,15 @@ function rowOf(
     const role = name === primary ? 'primary' : members.includes(name) ? 'secondary' : 'unknown';
     return [name, role, silentState(answer.error), '-', '-', '-', answer.error.detail];
   }
-  const ago = standing.field('ProofAge').text();
+  const ago = standing.ProofAge ?? '';
   const rivals = unions.filter(({ yielding }) => yielding.includes(name));
-  const errors = [standing.field('LastError').text(), ...rivals.map(({ advice }) => advice)];
+  const errors = [standing.LastError, ...rivals.map(({ advice }) => advice)];
   return [
     name,
-    standing.field('Role').text(),
-    standing.field('State').text(),
-    standing.field('Epoch').text(),
-    standing.field('Lag').text() || '-',
+    standing.Role,
+    standing.State,
+    String(standing.Epoch),
+    standing.Lag || '-',
     ago === '' ? '-' : `${ago} ago`,
     errors.filter((error) => error !== '').join('; ') || '-',
   ];

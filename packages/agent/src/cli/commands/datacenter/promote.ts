@@ -1,18 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
+import { unchecked } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import type { JsonView } from '../../json-view.js';
 import { warnOfCutOff } from './cut-off.js';
-import {
-  change,
-  changeFlags,
-  checkChange,
-  membersOf,
-  standingOf,
-  tell,
-  tellAlready,
-} from './standing.js';
+import { change, changeFlags, checkChange, standingOf, tell, tellAlready } from './standing.js';
 
 /**
  * The time that the members have to answer. After that, the promotion continues without those that
@@ -22,6 +15,8 @@ const ANSWER_WAIT_MS = 3000;
 /** Maximum time to wait until the members' data is merged. */
 const OPEN_WAIT_MS = 60_000;
 const LOOK_INTERVAL_MS = 250;
+
+type Without = api.FederationActionQuery['without'];
 
 /** `datacenter promote`. */
 export const datacenterPromote: CliCommand = {
@@ -38,15 +33,15 @@ export const datacenterPromote: CliCommand = {
     const { client, flags, positionals } = context;
     const dc = otherThanAsked(positionals, flags.text('datacenter'));
     const before = await standingOf(client, dc);
-    const own = before.field('Datacenter').text();
-    const primary = before.field('Primary').text();
+    const own = before.Datacenter;
+    const primary = before.Primary;
     if (primary === '') throw new AgentError('INVALID_USAGE', `${own} belongs to no federation`);
     if (primary === own && isOpen(before)) {
       tellAlready(context, before);
       return 0;
     }
-    const without = flags.text('without') ?? 'silent';
-    await checkChange(client, 'promote', { dc, epoch: before.field('Epoch').text(), without });
+    const without = unchecked<Without>(flags.text('without') ?? 'silent');
+    await checkChange(client, 'promote', { dc, epoch: before.Epoch, without });
     if (!(await isConfirmed(context, await planOfPromotion(context, before)))) return 2;
     const standing = await promote(context, before, { dc, without });
     tell(context, standing);
@@ -75,11 +70,11 @@ function otherThanAsked(
  */
 export async function promote(
   context: CommandContext,
-  before: JsonView,
-  { dc, without }: { readonly dc: string | undefined; readonly without: string },
-): Promise<JsonView> {
+  before: api.FederationStatus,
+  { dc, without }: { readonly dc: string | undefined; readonly without: Without },
+): Promise<api.FederationStatus> {
   const { client } = context;
-  const epoch = before.field('Epoch').text();
+  const epoch = before.Epoch;
   let standing = await change(client, 'promote', { dc, epoch, without: 'nobody' });
   standing = await untilOpen(context, { dc, standing }, ANSWER_WAIT_MS);
   if (isOpen(standing) || without === 'nobody') return standing;
@@ -90,25 +85,25 @@ export async function promote(
 /** Describes a promotion, and the data that it may lose, for the operator to confirm. */
 export async function planOfPromotion(
   { client }: Pick<CommandContext, 'client'>,
-  standing: JsonView,
+  standing: api.FederationStatus,
 ): Promise<readonly string[]> {
-  const own = standing.field('Datacenter').text();
-  const primary = standing.field('Primary').text();
+  const own = standing.Datacenter;
+  const primary = standing.Primary;
   if (primary === own) {
     return [
       `${own} is the primary already, but takes no global writes: it goes on without datacenters that are silent.`,
       'What they alone hold is merged when they return, or set aside there.',
     ];
   }
-  const proof = standing.field('ProofAge').text();
+  const proof = standing.ProofAge ?? '';
   // Check that the old primary is still in this federation. If it lost its data and created a new
   // federation, it has nothing to hand over.
-  const mark = standing.field('Federation').text();
+  const mark = standing.Federation;
   const isThere = await standingOf(client, primary).then(
-    (other) => other.field('Federation').text() === mark,
+    (other) => other.Federation === mark,
     () => false,
   );
-  const others = membersOf(standing).filter((name) => name !== own && name !== primary);
+  const others = standing.Members.filter((name) => name !== own && name !== primary);
   return [
     `${own} becomes the primary datacenter in place of ${primary}.`,
     ...(await warnOfCutOff(client, { primary: own, others })),
@@ -124,15 +119,15 @@ export async function planOfPromotion(
 }
 
 /** Whether a primary accepts global writes, by its reported state. */
-export function isOpen(standing: JsonView): boolean {
-  return standing.field('State').text() === 'open';
+export function isOpen(standing: api.FederationStatus): boolean {
+  return standing.State === 'open';
 }
 
 async function untilOpen(
   { client, host }: CommandContext,
-  first: { readonly dc: string | undefined; readonly standing: JsonView },
+  first: { readonly dc: string | undefined; readonly standing: api.FederationStatus },
   waitMs: number,
-): Promise<JsonView> {
+): Promise<api.FederationStatus> {
   host.progress?.describe('Waiting until the new primary accepts global writes');
   let { standing } = first;
   for (let waitedMs = 0; !isOpen(standing) && waitedMs < waitMs; waitedMs += LOOK_INTERVAL_MS) {

@@ -21,7 +21,7 @@ export const datacenterRemove: CliCommand = {
     const name = namedDatacenter(positionals, 'who is to go');
     const { dc, standing } = await askPrimary(client, await standingOf(client));
     requireMember(standing, name);
-    const query = { dc, name, epoch: standing.field('Epoch').text() };
+    const query = { dc, name, epoch: standing.Epoch };
     await checkChange(client, 'remove', query);
     const plan = [
       `${name} leaves the federation for good; nobody waits for its answers any more.`,

@@ -1,12 +1,13 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt, refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import type { JsonView } from '../../json-view.js';
+import { jsonText } from '../../json-output.js';
 import { itemName } from './item-name.js';
 import { changeFlags } from './standing.js';
-import { type Fates, newestOf, previewWriteBack, SET_ASIDE_PATH, writeBack } from './write-back.js';
+import { type Fates, newestOf, previewWriteBack, writeBack } from './write-back.js';
 
 const COLUMNS = ['Index', 'Key', 'Value', 'Reason', 'Set aside'];
 /** Maximum number of characters of a value that the table shows. */
@@ -36,12 +37,11 @@ export const datacenterSetAside: CliCommand = {
       const detail = '-forget is about the whole list: it goes with no -prefix and no -write-back';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const call = { path: SET_ASIDE_PATH };
-    const listed = await view('Error reading what was set aside', client, call);
-    const items = listed
-      .items()
-      .filter((item) => itemName(item.field('Key').text()).startsWith(prefix))
-      .sort(compareItems);
+    const listed = await attempt(
+      'Error reading what was set aside',
+      client.call('GET /v1/operator/federation/set-aside'),
+    );
+    const items = listed.filter((item) => itemName(item.Key).startsWith(prefix)).sort(compareItems);
     if (flags.isOn('write-back')) return await writeItemsBack(context, items);
     if (flags.isOn('forget') && items.length > 0) return await forget(context, items);
     show(context, items);
@@ -50,26 +50,14 @@ export const datacenterSetAside: CliCommand = {
 };
 
 /** Sorts set-aside items by key, and those with the same key by age. */
-function compareItems(one: JsonView, other: JsonView): number {
-  const [a, b] = [one, other].map((item) => item.field('Key').text());
-  if (a === b) return indexOf(one) - indexOf(other);
-  return (a ?? '') < (b ?? '') ? -1 : 1;
+function compareItems(one: api.SetAsideItem, other: api.SetAsideItem): number {
+  if (one.Key === other.Key) return one.Index - other.Index;
+  return one.Key < other.Key ? -1 : 1;
 }
 
-function indexOf(item: JsonView): number {
-  return item.field('Index').number() ?? 0;
-}
-
-function show({ flags, say }: CommandContext, items: readonly JsonView[]): void {
-  if (flags.text('format') === 'json') {
-    say(
-      JSON.stringify(
-        items.map((item) => item.raw()),
-        undefined,
-        2,
-      ),
-    );
-  } else if (items.length === 0) say('Nothing was set aside.');
+function show({ flags, say }: CommandContext, items: readonly api.SetAsideItem[]): void {
+  if (flags.text('format') === 'json') say(jsonText(items, 2));
+  else if (items.length === 0) say('Nothing was set aside.');
   else {
     const rows = items.map(rowOf);
     const isCut = rows.some(([, , value = '']) => value.endsWith('...'));
@@ -78,22 +66,21 @@ function show({ flags, say }: CommandContext, items: readonly JsonView[]): void 
   }
 }
 
-function rowOf(item: JsonView): readonly string[] {
-  const isDeletion = item.field('IsDeletion').text() === 'true';
-  const value = Buffer.from(item.field('Value').text(), 'base64').toString();
+function rowOf(item: api.SetAsideItem): readonly string[] {
+  const value = Buffer.from(item.Value ?? '', 'base64').toString();
   const shown = JSON.stringify(value.slice(0, CHARACTERS_MAX));
   return [
-    item.field('Index').text(),
-    itemName(item.field('Key').text()),
-    isDeletion ? '(deleted)' : value.length > CHARACTERS_MAX ? `${shown}...` : shown,
-    item.field('Reason').text(),
-    item.field('SetAsideAt').text() || '-',
+    String(item.Index),
+    itemName(item.Key),
+    item.IsDeletion ? '(deleted)' : value.length > CHARACTERS_MAX ? `${shown}...` : shown,
+    item.Reason,
+    item.SetAsideAt || '-',
   ];
 }
 
 async function writeItemsBack(
   context: CommandContext,
-  items: readonly JsonView[],
+  items: readonly api.SetAsideItem[],
 ): Promise<number> {
   const { flags, say } = context;
   const newest = newestOf(items);
@@ -122,7 +109,10 @@ async function writeItemsBack(
   return done.changed.length === 0 ? 0 : 1;
 }
 
-async function forget(context: CommandContext, items: readonly JsonView[]): Promise<number> {
+async function forget(
+  context: CommandContext,
+  items: readonly api.SetAsideItem[],
+): Promise<number> {
   const { client, flags } = context;
   const fates: Fates = await previewWriteBack(context, newestOf(items));
   const lost = [...fates.written, ...fates.changed];
@@ -137,10 +127,11 @@ async function forget(context: CommandContext, items: readonly JsonView[]): Prom
   if (!(await isConfirmed(context, plan))) return 2;
   // Print the items as JSON before deleting them: this output will be their only copy.
   if (isForTools) show(context, items);
-  const last = items.reduce((most, item) => Math.max(most, indexOf(item)), 0);
-  const query = { 'up-to': String(last) };
-  const call = { method: 'DELETE', path: SET_ASIDE_PATH, query } as const;
-  await attempt('Error forgetting what was set aside', client.json(call));
+  const last = items.reduce((most, item) => Math.max(most, item.Index), 0);
+  const call = client.call('DELETE /v1/operator/federation/set-aside', {
+    query: { 'up-to': last },
+  });
+  await attempt('Error forgetting what was set aside', call);
   return 0;
 }
 

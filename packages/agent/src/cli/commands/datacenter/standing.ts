@@ -1,14 +1,13 @@
+import type * as api from '@konsul/client/api';
+import type { CallOptions } from '@konsul/client/fetch';
 import type { FlagSpec } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { LEADERLESS } from '../../../features/global/federation/messages.js';
-import { attempt, view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CommandContext } from '../../command.js';
 import { confirmFlags } from '../../confirm.js';
-import type { ApiCall, CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-
-const PATH = 'operator/federation';
+import type { CommandClient } from '../../http-client.js';
 
 /** Flags of commands that change the primary or the members of a federation. */
 export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags];
@@ -17,29 +16,34 @@ export const changeFlags: readonly FlagSpec[] = [...serverFlags, ...confirmFlags
  * The state of a datacenter in its federation, as reported by its leader. Without a leader, the
  * request fails. Use this before changes, which also need a leader.
  */
-export async function standingOf(client: CommandClient, datacenter?: string): Promise<JsonView> {
+export async function standingOf(
+  client: CommandClient,
+  datacenter?: string,
+): Promise<api.FederationStatus> {
   const standing = await lastKnownStandingOf(client, datacenter);
-  if (standing.field('State').text() !== LEADERLESS) return standing;
+  if (standing.State !== LEADERLESS) return standing;
   // Ask again with a consistent read, which waits for a leader: an election may be running.
-  return await ask(client, datacenter, { consistent: true });
+  return await ask(client, datacenter, true);
 }
 
 /**
  * The state of a datacenter in its federation. Without a leader, the remaining servers report the
  * last state that they know.
  */
-export function lastKnownStandingOf(client: CommandClient, datacenter?: string): Promise<JsonView> {
+export function lastKnownStandingOf(
+  client: CommandClient,
+  datacenter?: string,
+): Promise<api.FederationStatus> {
   return ask(client, datacenter);
 }
 
-async function ask(
+function ask(
   client: CommandClient,
-  datacenter: string | undefined,
-  more: ApiCall['query'] = {},
-): Promise<JsonView> {
-  const query = datacenter === undefined ? more : { ...more, dc: datacenter };
-  const words = `Error asking ${datacenter ?? 'the datacenter'} how it stands`;
-  return new JsonView(await attempt(words, client.json({ path: PATH, query })));
+  dc: string | undefined,
+  consistent = false,
+): Promise<api.FederationStatus> {
+  const call = client.call('GET /v1/operator/federation', { query: { consistent, dc } });
+  return attempt(`Error asking ${dc ?? 'the datacenter'} how it stands`, call);
 }
 
 /** The state to show for a datacenter whose request failed. */
@@ -55,21 +59,16 @@ const UNREADY = /No cluster leader|has yet to set up access control/;
  * Query parameters of a change to the federation. `dc` is the datacenter that executes the change;
  * the default is the agent's datacenter.
  */
-export type ChangeQuery = Readonly<Record<string, string | undefined>>;
+export type ChangeQuery = NonNullable<CallOptions<'PUT /v1/operator/federation/join'>['query']>;
 
 /** Changes the federation. @returns the new state of the datacenter that executed the change. */
-export async function change(
+export function change(
   client: CommandClient,
-  action: string,
+  action: api.FederationAction | 'compare',
   query: ChangeQuery = {},
-): Promise<JsonView> {
-  const call = { method: 'PUT', path: `${PATH}/${action}`, query: given(query) } as const;
-  return new JsonView(await attempt(`Error: ${action} was refused`, client.json(call)));
-}
-
-/** Removes undefined parameters: an undefined `dc` would override the flag `-datacenter`. */
-function given(query: ChangeQuery): ChangeQuery {
-  return Object.fromEntries(Object.entries(query).filter(([, text]) => text !== undefined));
+): Promise<api.FederationStatus> {
+  const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
+  return attempt(`Error: ${action} was refused`, call);
 }
 
 /** Matches the errors of older releases, which cannot check a change in advance. */
@@ -84,15 +83,14 @@ const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
  */
 export async function checkChange(
   client: CommandClient,
-  action: string,
+  action: api.FederationAction,
   query: ChangeQuery = {},
   isAboutRights: boolean = false,
 ): Promise<void> {
   const words = `Error: ${action} would be refused`;
   try {
-    const path = `${PATH}/check`;
-    const answer = await view(words, client, { path, query: { ...given(query), action } });
-    const refusal = answer.field('Refusal').text();
+    const call = client.call('GET /v1/operator/federation/check', { query: { ...query, action } });
+    const { Refusal: refusal } = await attempt(words, call);
     if (refusal !== '' && !isAboutRights)
       throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
   } catch (error) {
@@ -106,13 +104,16 @@ export async function checkChange(
  */
 export interface PrimaryStanding {
   readonly dc: string | undefined;
-  readonly standing: JsonView;
+  readonly standing: api.FederationStatus;
 }
 
 /** Asks the primary for its state. Only the primary can hand over its role and remove members. */
-export async function askPrimary(client: CommandClient, own: JsonView): Promise<PrimaryStanding> {
-  const [datacenter, primary] = ['Datacenter', 'Primary'].map((name) => own.field(name).text());
-  if (primary === undefined || primary === '') {
+export async function askPrimary(
+  client: CommandClient,
+  own: api.FederationStatus,
+): Promise<PrimaryStanding> {
+  const { Datacenter: datacenter, Primary: primary } = own;
+  if (primary === '') {
     throw new AgentError('INVALID_USAGE', `${datacenter} belongs to no federation`);
   }
   if (primary === datacenter) return { dc: undefined, standing: own };
@@ -120,14 +121,11 @@ export async function askPrimary(client: CommandClient, own: JsonView): Promise<
 }
 
 /** Prints the state of the datacenter after the change. */
-export function tell({ flags, say }: CommandContext, standing: JsonView): void {
-  const name = standing.field('Datacenter').text();
-  const role = standing.field('Role').text();
-  const epoch = standing.field('Epoch').text();
-  const state = standing.field('State').text();
+export function tell({ flags, say }: CommandContext, standing: api.FederationStatus): void {
+  const { Datacenter: name, Role: role, Epoch: epoch, State: state } = standing;
   say(
     flags.text('format') === 'json'
-      ? JSON.stringify({ Datacenter: name, Role: role, Epoch: Number(epoch), State: state })
+      ? JSON.stringify({ Datacenter: name, Role: role, Epoch: epoch, State: state })
       : `${name} is ${role === 'none' ? 'in no federation' : role}, epoch ${epoch}, ${state}.`,
   );
 }
@@ -136,28 +134,20 @@ export function tell({ flags, say }: CommandContext, standing: JsonView): void {
  * Reports that the datacenter is already the primary. This is not an error, since users may repeat
  * a request.
  */
-export function tellAlready(context: CommandContext, standing: JsonView): void {
+export function tellAlready(context: CommandContext, standing: api.FederationStatus): void {
   if (context.flags.text('format') !== 'json') {
-    context.say(`${standing.field('Primary').text()} is the primary already; nothing was changed.`);
+    context.say(`${standing.Primary} is the primary already; nothing was changed.`);
   }
   tell(context, standing);
-}
-
-/** The members of the federation. */
-export function membersOf(standing: JsonView): readonly string[] {
-  return standing
-    .field('Members')
-    .items()
-    .map((member) => member.text());
 }
 
 /**
  * Refuses the name of a datacenter that is no member of the federation. @param standing - the
  * primary's state.
  */
-export function requireMember(standing: JsonView, name: string): void {
-  const own = standing.field('Datacenter').text();
-  const others = membersOf(standing).filter((member) => member !== own);
+export function requireMember(standing: api.FederationStatus, name: string): void {
+  const own = standing.Datacenter;
+  const others = standing.Members.filter((member) => member !== own);
   if (others.includes(name)) return;
   const detail = `${name} is no other member of the federation; these are: ${others.join(', ') || 'none'}`;
   throw new AgentError('INVALID_USAGE', detail);

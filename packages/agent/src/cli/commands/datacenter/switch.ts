@@ -1,13 +1,12 @@
+import type * as api from '@konsul/client/api';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import type { JsonView } from '../../json-view.js';
 import { warnOfCutOff } from './cut-off.js';
 import {
   askPrimary,
   change,
   changeFlags,
   checkChange,
-  membersOf,
   namedDatacenter,
   type PrimaryStanding,
   requireMember,
@@ -32,22 +31,22 @@ export const datacenterSwitch: CliCommand = {
     const { client, positionals } = context;
     const to = namedDatacenter(positionals, 'the next primary');
     const own = await standingOf(client);
-    if (own.field('Primary').text() === to) {
+    if (own.Primary === to) {
       tellAlready(context, own);
       return 0;
     }
     const { dc, standing } = await askPrimary(client, own);
     requireMember(standing, to);
-    await checkChange(client, 'switch', { dc, name: to, epoch: standing.field('Epoch').text() });
-    const others = membersOf(standing).filter((name) => name !== to);
+    await checkChange(client, 'switch', { dc, name: to, epoch: standing.Epoch });
+    const others = standing.Members.filter((name) => name !== to);
     const plan = [
-      ...planOfSwitch(standing.field('Primary').text(), to),
+      ...planOfSwitch(standing.Primary, to),
       ...(await warnOfCutOff(client, { primary: to, others })),
     ];
     if (!(await isConfirmed(context, plan))) return 2;
     const after = await switchPrimary(context, { dc, standing }, to);
     tell(context, after);
-    return after.field('Primary').text() === to ? 0 : 1;
+    return after.Primary === to ? 0 : 1;
   },
 };
 
@@ -67,12 +66,12 @@ export async function switchPrimary(
   { client, host }: Pick<CommandContext, 'client' | 'host'>,
   { dc, standing: before }: PrimaryStanding,
   to: string,
-): Promise<JsonView> {
-  const epoch = before.field('Epoch').text();
+): Promise<api.FederationStatus> {
+  const epoch = before.Epoch;
   host.progress?.describe(`Waiting until ${to} holds all global data`);
   let standing = await change(client, 'switch', { dc, name: to, epoch });
   for (let waitedMs = 0; waitedMs < SWITCH_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
-    if (standing.field('State').text() !== 'frozen') break;
+    if (standing.State !== 'frozen') break;
     await host.pause(LOOK_INTERVAL_MS);
     standing = await standingOf(client, dc);
   }

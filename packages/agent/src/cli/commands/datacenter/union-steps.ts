@@ -1,11 +1,11 @@
+import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
 import { warnOfCutOff } from './cut-off.js';
 import { itemName } from './item-name.js';
 import { isOpen, planOfPromotion, promote } from './promote.js';
-import { change, checkChange, membersOf, standingOf } from './standing.js';
+import { change, checkChange, standingOf } from './standing.js';
 import { planOfSwitch, switchPrimary } from './switch.js';
 import { commandOf, type UnionStep } from './union-plan.js';
 
@@ -37,7 +37,7 @@ export async function checkSteps(
       // Only the first step can be checked fully, because later steps depend on the results of
       // earlier ones. For later steps, check only the caller's rights.
       const action = number === 0 ? step.type : 'found';
-      const epoch = (await standingOf(client, dc)).field('Epoch').text();
+      const epoch = (await standingOf(client, dc)).Epoch;
       const name = 'name' in step ? step.name : undefined;
       await checkChange(client, action, { dc, name, epoch }, number > 0);
     } catch (error) {
@@ -71,7 +71,7 @@ async function wordsOf(
 ): Promise<readonly string[]> {
   const { client } = context;
   const standing = await standingOf(client, placeOf(step.at));
-  const count = standing.field('OwnGlobalItems').text();
+  const count = standing.OwnGlobalItems;
   switch (step.type) {
     case 'found':
       return [
@@ -80,7 +80,7 @@ async function wordsOf(
     case 'promote':
       return await planOfPromotion(context, standing);
     case 'switch': {
-      const others = membersOf(standing).filter((name) => name !== step.name);
+      const others = standing.Members.filter((name) => name !== step.name);
       const warning = await warnOfCutOff(client, { primary: step.name, others });
       return [...planOfSwitch(step.at, step.name), ...warning];
     }
@@ -100,32 +100,31 @@ async function wordsOfJoining(
   { at, name }: Extract<UnionStep, { readonly type: 'join' }>,
   placeOf: PlaceOf,
 ): Promise<readonly string[]> {
-  const path = 'operator/federation/preview';
   const query = { dc: placeOf(at), name };
-  const forecast = await view(`Error comparing with ${name}`, client, { path, query });
-  const [added, replaced, removed] = ['Added', 'Replaced', 'Removed'].map((fate) =>
-    forecast.field(fate),
-  );
+  const call = client.call('GET /v1/operator/federation/preview', { query });
+  const {
+    Added: added,
+    Replaced: replaced,
+    Removed: removed,
+  } = await attempt(`Error comparing with ${name}`, call);
   return [
-    `${at} joins the federation of ${name} and takes over its global data (${ITEMS}). Items that come here: ${countOf(added)}.`,
+    `${at} joins the federation of ${name} and takes over its global data (${ITEMS}). Items that come here: ${added.Count}.`,
     ...namesIn(removed, `Items set aside because ${name} does not have them`),
     ...namesIn(replaced, `Items set aside for another value at ${name}`),
-    ...(countOf(replaced) + countOf(removed) === 0
+    ...(replaced.Count + removed.Count === 0
       ? [`Nothing of ${at} is changed.`]
       : ['What is set aside is not lost: "datacenter set-aside" lists it with its values.']),
   ];
 }
 
-function countOf(list: JsonView | undefined): number {
-  return list?.field('Count').number() ?? 0;
-}
-
-function namesIn(list: JsonView | undefined, fate: string): readonly string[] {
-  const count = countOf(list);
-  if (list === undefined || count === 0) return [];
-  const shown = list.field('Keys').items().slice(0, ITEMS_SHOWN_MAX);
+function namesIn(
+  { Count: count, Keys: keys }: api.FederationKeyList,
+  fate: string,
+): readonly string[] {
+  if (count === 0) return [];
+  const shown = keys.slice(0, ITEMS_SHOWN_MAX);
   const rest = count > shown.length ? `, and ${count - shown.length} more` : '';
-  return [`${fate}: ${count} (${shown.map((key) => itemName(key.text())).join(', ')}${rest}).`];
+  return [`${fate}: ${count} (${shown.map(itemName).join(', ')}${rest}).`];
 }
 
 /** Executes all steps in order. @throws AgentError that names the failed step. */
@@ -145,7 +144,7 @@ export async function carryOut(
       } else {
         await untilLevel(context, placeOf(step.name));
         const after = await switchPrimary(context, { dc, standing }, step.name);
-        requireDone(after.field('Primary').text() === step.name, step);
+        requireDone(after.Primary === step.name, step);
       }
     }
   }
@@ -165,8 +164,8 @@ async function untilLevel({ client, host }: CommandContext, dc: string | undefin
   host.progress?.describe(`Waiting until ${dc ?? 'this datacenter'} holds all global data`);
   for (let waitedMs = 0; waitedMs < LEVEL_WAIT_MS; waitedMs += LOOK_INTERVAL_MS) {
     const standing = await standingOf(client, dc);
-    const isProven = standing.field('ProofAge').text() !== '';
-    if (standing.field('State').text() === 'level' && isProven) return;
+    const isProven = standing.ProofAge !== null;
+    if (standing.State === 'level' && isProven) return;
     await host.pause(LOOK_INTERVAL_MS);
   }
 }

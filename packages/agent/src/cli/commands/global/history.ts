@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import { formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
+import { jsonText } from '../../json-output.js';
 import {
   entryArgument,
   findRevision,
@@ -33,35 +34,38 @@ export const globalHistory: CliCommand = {
     const wanted = revisionFlag(context, 'revision');
     const history = await readHistory(context, entryArgument(context));
     if (wanted !== undefined) printValue(context, findRevision(history, wanted), wanted);
-    else if (flags.text('format') === 'json') say(JSON.stringify(history.raw(), undefined, 2));
-    else say(tableOf(history.items()));
+    else if (flags.text('format') === 'json') say(jsonText(history, 2));
+    else say(tableOf(history));
     return 0;
   },
 };
 
-function tableOf(revisions: readonly JsonView[]): string {
+function tableOf(revisions: readonly api.GlobalRevision[]): string {
   const rows = revisions.map((revision, place) => [
-    revision.field('Revision').text() + (revision.field('Current').isTrue() ? ' (current)' : ''),
-    revision.field('WrittenAt').text() || '-',
+    revision.Revision + (revision.Current ? ' (current)' : ''),
+    revision.WrittenAt || '-',
     writerOf(revision),
-    revision.field('Datacenter').text() || '-',
+    revision.Datacenter || '-',
     valueLine(revision, revisions[place + 1]),
   ]);
   const isCut = rows.some((row) => row.at(-1)?.endsWith('...'));
   const notes = [
     ...(isCut ? ['Long values are cut; -revision=N prints a whole one.'] : []),
-    ...(revisions[0]?.field('Recording').isTrue() ? [] : [NOT_RECORDING]),
+    ...(revisions[0]?.Recording ? [] : [NOT_RECORDING]),
   ];
   return [formatTable([COLUMNS, ...rows]), ...notes].join('\n\n');
 }
 
-function printValue(context: CommandContext, revision: JsonView | undefined, number: number): void {
-  if (revision?.field('State').text() !== 'present') {
+function printValue(
+  context: CommandContext,
+  revision: api.GlobalRevision | undefined,
+  number: number,
+): void {
+  if (revision?.State !== 'present') {
     throw new AgentError('UNEXPECTED_RESPONSE', `The history holds no value of revision ${number}`);
   }
-  const entry = revision.field('Entry');
-  if (context.flags.text('format') === 'json')
-    context.say(JSON.stringify(revision.raw(), undefined, 2));
-  else if (entry.isPresent()) context.say(JSON.stringify(entry.raw(), undefined, 2));
-  else context.host.stdout(Buffer.from(revision.field('Value').text(), 'base64'));
+  const entry = revision.Entry;
+  if (context.flags.text('format') === 'json') context.say(jsonText(revision, 2));
+  else if (entry !== undefined) context.say(jsonText(entry, 2));
+  else context.host.stdout(Buffer.from(revision.Value ?? '', 'base64'));
 }

@@ -1,7 +1,8 @@
+import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
+import { jsonText } from '../../json-output.js';
 import { readKey, requireKey } from '../kv/pair.js';
 
 /** The forms of the argument KEY, for help texts. */
@@ -18,14 +19,15 @@ export function entryArgument({ positionals }: CommandContext): string {
   return entry;
 }
 
-/** The API's path for an action on an entry. */
-export function entryPath(action: 'history' | 'undo', entry: string): string {
-  return `global/${action}/${entry.split('/').map(encodeURIComponent).join('/')}`;
-}
-
 /** The revisions of an entry, newest first. */
-export function readHistory({ client }: CommandContext, entry: string): Promise<JsonView> {
-  return view('Error reading the history', client, { path: entryPath('history', entry) });
+export function readHistory(
+  { client }: CommandContext,
+  entry: string,
+): Promise<readonly api.GlobalRevision[]> {
+  return attempt(
+    'Error reading the history',
+    client.call('GET /v1/global/history/*entry', { params: { entry } }),
+  );
 }
 
 /** Reads a revision number from a flag. Returns undefined if the flag is not given. */
@@ -37,38 +39,41 @@ export function revisionFlag({ flags }: CommandContext, name: string): number | 
 }
 
 /** Finds the revision with this number. Returns undefined if the history does not contain it. */
-export function findRevision(history: JsonView, number: number): JsonView | undefined {
-  return history.items().find((revision) => revision.field('Revision').number() === number);
+export function findRevision(
+  history: readonly api.GlobalRevision[],
+  number: number,
+): api.GlobalRevision | undefined {
+  return history.find((revision) => revision.Revision === number);
 }
 
 /**
  * Names the writer of a revision for the output: the accessor id of the token, and the rollout if
  * the write was part of one.
  */
-export function writerOf(revision: JsonView): string {
-  if (!revision.field('WrittenAt').isPresent()) return '(not recorded)';
-  const accessor = revision.field('AccessorID').text() || '(no token)';
-  const rollout = revision.field('Rollout').text();
-  return rollout === '' ? accessor : `${accessor} by rollout ${rollout}`;
+export function writerOf(revision: api.GlobalRevision): string {
+  if (revision.WrittenAt === null) return '(not recorded)';
+  const accessor = revision.AccessorID || '(no token)';
+  const rollout = revision.Rollout;
+  return rollout === undefined ? accessor : `${accessor} by rollout ${rollout}`;
 }
 
 /**
  * Formats the value of a revision as one line. If the entry has fields, only those that differ from
  * `other` are shown. Values are quoted, so that their control characters cannot reach the terminal.
  */
-export function valueLine(revision: JsonView, other?: JsonView): string {
-  const state = revision.field('State').text();
+export function valueLine(revision: api.GlobalRevision, other?: api.GlobalRevision): string {
+  const state = revision.State;
   if (state !== 'present') return state === 'absent' ? '(does not exist)' : '(not kept)';
-  const text = revision.field('Entry').isPresent()
-    ? JSON.stringify(fieldsUnlike(revision.field('Entry'), other?.field('Entry')))
-    : JSON.stringify(Buffer.from(revision.field('Value').text(), 'base64').toString());
+  const text = revision.Entry
+    ? jsonText(fieldsUnlike(revision.Entry, other?.Entry))
+    : JSON.stringify(Buffer.from(revision.Value ?? '', 'base64').toString());
   return text.length > CHARACTERS_MAX ? `${text.slice(0, CHARACTERS_MAX)}...` : text;
 }
 
-function fieldsUnlike(entry: JsonView, other: JsonView | undefined): object {
-  const names = new Set([entry, other].flatMap((one) => Object.keys(one?.raw() ?? {})));
-  const changed = [...names].filter(
-    (name) => JSON.stringify(entry.field(name).raw()) !== JSON.stringify(other?.field(name).raw()),
-  );
-  return Object.fromEntries(changed.map((name) => [name, entry.field(name).raw() ?? null]));
+type Entry = NonNullable<api.GlobalRevision['Entry']>;
+
+function fieldsUnlike(entry: Entry, other: Entry = {}): object {
+  const names = new Set([...Object.keys(entry), ...Object.keys(other)]);
+  const changed = [...names].filter((name) => jsonText(entry[name]) !== jsonText(other[name]));
+  return Object.fromEntries(changed.map((name) => [name, entry[name] ?? null]));
 }

@@ -1,12 +1,12 @@
+import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
-import { view } from '../../attempt.js';
+import { AgentError } from '../../../errors.js';
+import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
-import type { JsonView } from '../../json-view.js';
 import {
   entryArgument,
-  entryPath,
   findRevision,
   KEY_FORMS,
   readHistory,
@@ -33,31 +33,34 @@ export const globalUndo: CliCommand = {
     const entry = entryArgument(context);
     const [to, cas] = ['to', 'cas'].map((name) => revisionFlag(context, name));
     const history = await readHistory(context, entry);
-    const [current = history] = history.items();
-    const number = current.field('Revision').number() ?? 0;
+    const [current] = history;
+    if (current === undefined)
+      throw new AgentError('UNEXPECTED_RESPONSE', `The history of ${entry} is empty`);
+    const number = current.Revision;
     const wanted = findRevision(history, to ?? number - 1);
     // Skip the confirmation if the undo cannot succeed. The request is still sent, so that the
     // agent refuses it and says why.
-    const isPossible = wanted !== undefined && wanted.field('State').text() !== 'unknown';
+    const isPossible = wanted !== undefined && wanted.State !== 'unknown';
     if (isPossible && !(await isConfirmed(context, planOf(current, wanted)))) return 2;
-    const query = { cas: String(cas ?? number), to: to?.toString() };
+    const query = { cas: cas ?? number, to };
     // Identify the entry by the key that the user was shown: a policy's name may meanwhile refer to
     // a different policy.
-    const path = entryPath('undo', current.field('Key').text());
-    const outcome = await view('Error undoing', client, { method: 'PUT', path, query });
-    say(flags.text('format') === 'json' ? JSON.stringify(outcome.raw()) : resultOf(outcome));
+    const call = client.call('PUT /v1/global/undo/*entry', {
+      params: { entry: current.Key },
+      query,
+    });
+    const outcome = await attempt('Error undoing', call);
+    say(flags.text('format') === 'json' ? JSON.stringify(outcome) : resultOf(outcome));
     return 0;
   },
 };
 
-function planOf(current: JsonView, wanted: JsonView): readonly string[] {
-  const key = current.field('Key').text();
-  const describe = (revision: JsonView, other: JsonView): string =>
-    `revision ${revision.field('Revision').text()} by ${writerOf(revision)}: ${valueLine(revision, other)}`;
+function planOf(current: api.GlobalRevision, wanted: api.GlobalRevision): readonly string[] {
+  const key = current.Key;
+  const describe = (revision: api.GlobalRevision, other: api.GlobalRevision): string =>
+    `revision ${revision.Revision} by ${writerOf(revision)}: ${valueLine(revision, other)}`;
   const revivesToken =
-    key.startsWith('acl-token/') &&
-    current.field('State').text() === 'absent' &&
-    wanted.field('State').text() === 'present';
+    key.startsWith('acl-token/') && current.State === 'absent' && wanted.State === 'present';
   return [
     `${key} changes in all datacenters`,
     `  from ${describe(current, wanted)}`,
@@ -66,11 +69,11 @@ function planOf(current: JsonView, wanted: JsonView): readonly string[] {
   ];
 }
 
-function resultOf(outcome: JsonView): string {
-  const revision = `revision ${outcome.field('Restored').text()}`;
-  const rollout = outcome.field('Rollout').text();
-  if (rollout !== '') return `Rollout ${rollout} restores ${revision} in waves.`;
-  return outcome.field('Changed').isTrue()
+function resultOf(outcome: api.GlobalUndoResult): string {
+  const revision = `revision ${outcome.Restored}`;
+  const rollout = outcome.Rollout;
+  if (rollout !== undefined) return `Rollout ${rollout} restores ${revision} in waves.`;
+  return outcome.Changed
     ? `Restored ${revision}.`
     : `The entry has the value of ${revision} already.`;
 }

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   booleanFlags,
   type FlagValues,
@@ -5,32 +6,23 @@ import {
   listFlags,
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt, refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import type { ApiCall, CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
+import type { CommandClient } from '../../http-client.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import { readEntryFile } from '../config/entry-text.js';
 
-const EXACT = 'connect/intentions/exact';
-
-/**
- * The API path and query for an intention. The arguments are either its source and destination, or
- * its id if it has one.
- */
-function placeOf(positionals: readonly string[]): Pick<ApiCall, 'path' | 'query'> {
+/** The two services of an intention, or its id, as the arguments give them. */
+function placeOf(positionals: readonly string[]): api.IntentionQuery | { readonly id: string } {
   const [first = '', destination, ...more] = positionals;
   if (first === '' || more.length > 0) {
     throw new AgentError('INVALID_USAGE', 'command requires exactly 1 or 2 arguments');
   }
-  if (destination === undefined) return { path: `connect/intentions/${encodeURIComponent(first)}` };
-  return { path: EXACT, query: { source: first, destination } };
+  return destination === undefined ? { id: first } : { source: first, destination };
 }
 
-function endsOf(positionals: readonly string[]): {
-  readonly source: string;
-  readonly destination: string;
-} {
+function endsOf(positionals: readonly string[]): api.IntentionQuery {
   const [source, destination, ...more] = positionals;
   if (source !== undefined && destination !== undefined && more.length === 0) {
     return { source, destination };
@@ -41,15 +33,12 @@ function endsOf(positionals: readonly string[]): {
   );
 }
 
-function lineOf(intention: JsonView): string {
-  const [source, destination] = ['SourceName', 'DestinationName'].map((name) =>
-    intention.field(name).text(),
-  );
-  return `${source} => ${destination} (${actionOf(intention)})`;
+function lineOf(intention: api.IntentionDefinition): string {
+  return `${intention.SourceName} => ${intention.DestinationName} (${actionOf(intention)})`;
 }
 
-function actionOf(intention: JsonView): string {
-  return intention.field('Action').text() || 'permissions';
+function actionOf(intention: api.IntentionDefinition): string {
+  return intention.Action || 'permissions';
 }
 
 function metaOf(flags: FlagValues): Readonly<Record<string, string>> {
@@ -88,8 +77,8 @@ export const intentionCreate: CliCommand = {
           `Error creating intention "${name}": there is one already; -replace changes it`,
         );
       }
-      const call = { method: 'PUT', path: EXACT, query: ends, body: JSON.stringify(body) } as const;
-      await attempt(`Error creating intention "${name}"`, client.json(call));
+      const call = client.call('PUT /v1/connect/intentions/exact', { query: ends, body });
+      await attempt(`Error creating intention "${name}"`, call);
       say(`Created: ${name}`);
     }
     return 0;
@@ -100,8 +89,8 @@ export const intentionCreate: CliCommand = {
 interface WantedIntention {
   /** The intention's name in messages. */
   readonly name: string;
-  readonly ends: ReturnType<typeof endsOf>;
-  readonly body: Readonly<Record<string, unknown>>;
+  readonly ends: api.IntentionQuery;
+  readonly body: api.IntentionDefinition;
 }
 
 async function readWanted({
@@ -134,15 +123,12 @@ async function readWanted({
 }
 
 function wantedOf(ends: WantedIntention['ends'], body: WantedIntention['body']): WantedIntention {
-  const action = actionOf(new JsonView(body));
+  const action = actionOf(body);
   return { name: `${ends.source} => ${ends.destination} (${action})`, ends, body };
 }
 
-async function exists(
-  client: CommandClient,
-  query: { readonly source: string; readonly destination: string },
-): Promise<boolean> {
-  const call = client.sendUntyped({ path: EXACT, query, accepts: [404] });
+async function exists(client: CommandClient, query: api.IntentionQuery): Promise<boolean> {
+  const call = client.request('GET /v1/connect/intentions/exact', { query, accepts: [404] });
   return (await attempt('Error looking up the intention', call)).status === 200;
 }
 
@@ -152,7 +138,11 @@ export const intentionDelete: CliCommand = {
   help: 'Deletes the intention for two services.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
-    const call = client.json({ method: 'DELETE', ...placeOf(positionals) });
+    const place = placeOf(positionals);
+    const call =
+      'id' in place
+        ? client.call('DELETE /v1/connect/intentions/:id', { params: place })
+        : client.call('DELETE /v1/connect/intentions/exact', { query: place });
     await attempt('Error deleting the intention', call);
     say('Intention deleted.');
     return 0;
@@ -165,17 +155,19 @@ export const intentionGet: CliCommand = {
   help: 'Shows the intention for two services.',
   flags: serverFlags,
   async run({ client, positionals, say }) {
-    const found = await view('Error reading the intention', client, placeOf(positionals));
+    const place = placeOf(positionals);
+    const call =
+      'id' in place
+        ? client.call('GET /v1/connect/intentions/:id', { params: place })
+        : client.call('GET /v1/connect/intentions/exact', { query: place });
+    const found = await attempt('Error reading the intention', call);
     const rows = [
-      ['Source:', found.field('SourceName').text()],
-      ['Destination:', found.field('DestinationName').text()],
+      ['Source:', found.SourceName],
+      ['Destination:', found.DestinationName],
       ['Action:', actionOf(found)],
-      ['ID:', found.field('ID').text()],
-      ['Description:', found.field('Description').text()],
-      ...found
-        .field('Meta')
-        .entries()
-        .map(([name, value]) => [`Meta[${name}]:`, value.text()]),
+      ['ID:', found.ID ?? ''],
+      ['Description:', found.Description ?? ''],
+      ...sortedEntries(found.Meta).map(([name, value]) => [`Meta[${name}]:`, value]),
     ];
     say(formatTable(rows.filter(([, text]) => text !== '')));
     return 0;
@@ -189,18 +181,18 @@ export const intentionList: CliCommand = {
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    const call = { path: 'connect/intentions' };
-    const all = (await view('Failed to retrieve the intentions list', client, call)).items();
+    const call = client.call('GET /v1/connect/intentions');
+    const all = await attempt('Failed to retrieve the intentions list', call);
     if (all.length === 0) {
       say('There are no intentions.');
       return 0;
     }
     const rows = all.map((one) => [
-      one.field('ID').text(),
-      one.field('SourceName').text(),
+      one.ID ?? '',
+      one.SourceName,
       actionOf(one),
-      one.field('DestinationName').text(),
-      one.field('Precedence').text(),
+      one.DestinationName,
+      String(one.Precedence),
     ]);
     say(formatTable([['ID', 'Source', 'Action', 'Destination', 'Precedence'], ...rows]));
     return 0;
@@ -231,11 +223,9 @@ export const intentionMatch: CliCommand = {
       );
     }
     const by = flags.isOn('source') ? 'source' : 'destination';
-    const call = client.json({ path: 'connect/intentions/match', query: { by, name } });
-    const found = new JsonView(await attempt('Error matching the intention', call));
-    for (const [, intentions] of found.entries()) {
-      for (const one of intentions.items()) say(lineOf(one));
-    }
+    const call = client.call('GET /v1/connect/intentions/match', { query: { by, name } });
+    const found = await attempt('Error matching the intention', call);
+    for (const one of Object.values(found).flat()) say(lineOf(one));
     return 0;
   },
 };
@@ -247,10 +237,8 @@ export const intentionCheck: CliCommand = {
   flags: serverFlags,
   errorCode: 2,
   async run({ client, positionals, say }) {
-    const call = { path: 'connect/intentions/check', query: endsOf(positionals) };
-    const isAllowed = (await view('Error checking the connection', client, call))
-      .field('Allowed')
-      .isTrue();
+    const call = client.call('GET /v1/connect/intentions/check', { query: endsOf(positionals) });
+    const { Allowed: isAllowed } = await attempt('Error checking the connection', call);
     say(isAllowed ? 'Allowed' : 'Denied');
     return isAllowed ? 0 : 1;
   },

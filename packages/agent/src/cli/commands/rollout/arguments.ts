@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import { parseGoDuration } from '@konsul/runtime';
 import {
   booleanFlags,
@@ -25,13 +26,17 @@ export const scheduleFlags: readonly FlagSpec[] = [
 export const formatFlag: readonly FlagSpec[] = valueFlags({ format: 'pretty, or json for tools.' });
 
 /** The fields of a request that {@link scheduleFlags} set. */
-export function scheduleOf(flags: FlagValues): Readonly<Record<string, unknown>> {
+export function scheduleOf(flags: FlagValues): api.RolloutSchedule {
   const hold = flags.text('hold')?.trim();
   if (hold !== undefined && parseGoDuration(hold) === undefined) {
     const detail = `-hold must be a duration with a unit of ms, s, m or h, such as 30s or 24h, got ${JSON.stringify(hold)}`;
     throw new AgentError('INVALID_USAGE', detail);
   }
-  return { Waves: flags.list('wave'), Hold: hold, AllowOlder: flags.isOn('allow-older') };
+  return {
+    Waves: flags.list('wave'),
+    ...(hold === undefined ? {} : ({ Hold: hold } satisfies api.RolloutSchedule)),
+    AllowOlder: flags.isOn('allow-older'),
+  };
 }
 
 /** Whether `-format` asks for JSON. Throws if it is neither `json` nor `pretty`. */
@@ -41,10 +46,10 @@ export function wantsJson(flags: FlagValues): boolean {
   throw new AgentError('INVALID_USAGE', `-format must be pretty or json, got ${format}`);
 }
 
-/** The API path of a rollout. Its id is the command's only argument. */
-export function rolloutPath(positionals: readonly string[]): string {
+/** The id of a rollout, which is the command's only argument. */
+export function rolloutId(positionals: readonly string[]): string {
   refuseMore(positionals, 1);
   const id = positionals[0]?.trim() ?? '';
-  if (id !== '') return `rollout/${encodeURIComponent(id)}`;
+  if (id !== '') return id;
   throw new AgentError('INVALID_USAGE', 'Missing the ID of the rollout; see "rollout list"');
 }

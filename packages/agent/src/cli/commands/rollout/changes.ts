@@ -1,15 +1,14 @@
 import { Buffer } from 'node:buffer';
+import type * as api from '@konsul/client/api';
 import { type FlagSpec, listFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import { attempt, unchecked } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { readData, refuseReplaced, textOf } from '../../given-data.js';
-import { readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 import { readEntryFile } from '../config/entry-text.js';
 import { isGlobalKey } from '../kv/pair.js';
 
-type Change = Readonly<Record<string, unknown>>;
+type Change = api.RolloutChangeDefinition;
 
 /** The flags that add changes other than keys and intentions. */
 export const changeFlags: readonly FlagSpec[] = listFlags({
@@ -30,10 +29,10 @@ export async function changesOf(context: CommandContext): Promise<readonly Chang
     .map((prefix) => ({ Key: prefix, Delete: true, Recurse: true }));
   for (const word of positionals) changes.push(await changeOf(word, context));
   for (const path of flags.list('config'))
-    changes.push({ ConfigEntry: await readEntryFile(path, host) });
+    changes.push({ ConfigEntry: unchecked(await readEntryFile(path, host)) });
   for (const word of flags.list('delete-config')) {
     const [kind, name] = split(word, '/');
-    changes.push({ ConfigEntry: { Kind: kind, Name: name }, Delete: true });
+    changes.push({ ConfigEntry: unchecked({ Kind: kind, Name: name }), Delete: true });
   }
   for (const word of flags.list('policy')) {
     const { fields, data } = await namedObject('policy', word, context);
@@ -81,17 +80,13 @@ async function namedObject(
   kind: 'policy' | 'role',
   word: string,
   { client, host }: CommandContext,
-): Promise<{ readonly fields: Change; readonly data: string }> {
+): Promise<{ readonly fields: Pick<api.AclPolicy | api.AclRole, 'Name'>; readonly data: string }> {
   const [name, data] = split(word, '=');
   if (name === '' || data === undefined) {
     throw new AgentError('INVALID_USAGE', `-${kind} needs NAME=..., got ${JSON.stringify(word)}`);
   }
-  const call = client.sendUntyped({
-    path: `acl/${kind}/name/${encodeURIComponent(name)}`,
-    accepts: [404],
-  });
-  const answer = await attempt(`Error reading the ${kind} ${name}`, call);
-  const fields = answer.status === 404 ? { Name: name } : new JsonView(readJson(answer)).fields();
+  const call = client.find(`GET /v1/acl/${kind}/name/*name`, { params: { name } });
+  const fields = (await attempt(`Error reading the ${kind} ${name}`, call)) ?? { Name: name };
   return { fields, data: textOf(await readData(data, host)) };
 }
 

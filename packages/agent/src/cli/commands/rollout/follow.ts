@@ -1,8 +1,8 @@
+import type * as api from '@konsul/client/api';
+import type { Answer } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
-import { type ApiAnswer, readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 import { notesOf, progressOf } from './render.js';
 
 const RETRY_INTERVAL_MS = 1000;
@@ -22,17 +22,17 @@ export async function follow(
   tell: (line: string) => void,
 ): Promise<number> {
   context.host.progress?.describe('Waiting for the next step of the rollout');
-  let index: string | undefined;
+  let index: number | undefined;
   let told = '';
   for (;;) {
     const answer = await attempt('Error following the rollout', nextList(context, index));
-    index = String(answer.headers['x-consul-index'] ?? '1');
-    const all = new JsonView(readJson(answer)).items();
-    const rollout = all.find((one) => one.field('ID').text() === id);
+    index = answer.index || 1;
+    const all = answer.json();
+    const rollout = all.find((one) => one.ID === id);
     if (rollout === undefined) {
       throw new AgentError('UNEXPECTED_RESPONSE', `There is no rollout ${id} in this datacenter`);
     }
-    const state = rollout.field('State').text();
+    const state = rollout.State;
     const line = [`Rollout ${id} is ${state} at wave ${progressOf(rollout)}`, ...notesOf(rollout)];
     if (line.join('; ') !== told) tell(line.join('; '));
     told = line.join('; ');
@@ -46,10 +46,13 @@ export async function follow(
  * retried if it fails. Unlike the answer for a single rollout, the list does not contain the
  * changed values.
  */
-async function nextList({ client, host }: CommandContext, index?: string): Promise<ApiAnswer> {
+async function nextList(
+  { client, host }: CommandContext,
+  index?: number,
+): Promise<Answer<readonly api.Rollout[]>> {
   for (let failures = 1; ; failures += 1) {
     try {
-      return await client.sendUntyped({ path: 'rollouts', query: { index } });
+      return await client.request('GET /v1/rollouts', { query: { index } });
     } catch (error) {
       if (index === undefined || failures >= FAILURES_MAX) throw error;
       await host.pause(RETRY_INTERVAL_MS);

@@ -1,8 +1,9 @@
 import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { formatFlag, rolloutPath, wantsJson } from './arguments.js';
+import { sortedEntries } from '../../sorted-entries.js';
+import { formatFlag, rolloutId, wantsJson } from './arguments.js';
 import { follow } from './follow.js';
 import { changesText, datacentersText, headText, rolloutRow } from './render.js';
 
@@ -16,9 +17,9 @@ export const rolloutList: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const isJson = wantsJson(flags);
-    const rollouts = await view('Error listing rollouts', client, { path: 'rollouts' });
-    const rows = rollouts.items().map(rolloutRow);
-    if (isJson) say(JSON.stringify(rollouts.raw(), undefined, 2));
+    const rollouts = await attempt('Error listing rollouts', client.call('GET /v1/rollouts'));
+    const rows = rollouts.map(rolloutRow);
+    if (isJson) say(JSON.stringify(rollouts, undefined, 2));
     else say(rows.length === 0 ? 'There are no rollouts.' : formatTable([COLUMNS, ...rows]));
     return 0;
   },
@@ -37,15 +38,19 @@ export const rolloutShow: CliCommand = {
   ],
   async run(context) {
     const { client, flags, positionals, say, complain } = context;
-    const path = rolloutPath(positionals);
+    const params = { id: rolloutId(positionals) };
     const isJson = wantsJson(flags);
     const tell = isJson ? complain : say;
-    const code = flags.isOn('wait') ? await follow(context, positionals[0] ?? '', tell) : 0;
+    const code = flags.isOn('wait') ? await follow(context, params.id, tell) : 0;
     const words = 'Error reading the rollout';
-    const rollout = await view(words, client, { path });
-    const datacenters = await view(words, client, { path: `${path}/datacenters` });
+    const rollout = await attempt(words, client.call('GET /v1/rollout/:id', { params }));
+    const datacenters = await attempt(
+      words,
+      client.call('GET /v1/rollout/:id/datacenters', { params }),
+    );
     if (isJson) {
-      say(JSON.stringify({ ...rollout.fields(), Datacenters: datacenters.raw() }, undefined, 2));
+      const fields = Object.fromEntries(sortedEntries({ ...rollout }));
+      say(JSON.stringify({ ...fields, Datacenters: datacenters }, undefined, 2));
     } else
       say([headText(rollout), changesText(rollout), datacentersText(datacenters)].join('\n\n'));
     return code;

@@ -1,6 +1,6 @@
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { formatFlag, scheduleFlags, scheduleOf, wantsJson } from './arguments.js';
@@ -40,21 +40,23 @@ export const rolloutStart: CliCommand = {
     if (changes.length === 0) {
       throw new AgentError('INVALID_USAGE', 'Missing a change, such as global/KEY=DATA');
     }
-    const names = { ID: flags.text('id'), Description: flags.text('description') };
-    const rollout = await view('Error starting the rollout', client, {
-      method: 'PUT',
-      path: 'rollout',
-      query: { 'dry-run': isDryRun || undefined },
-      body: JSON.stringify({ ...names, ...schedule, Changes: changes }),
+    const call = client.call('PUT /v1/rollout', {
+      query: { 'dry-run': isDryRun },
+      body: {
+        ID: flags.text('id'),
+        Description: flags.text('description'),
+        ...schedule,
+        Changes: changes,
+      },
     });
-    const id = rollout.field('ID').text();
-    const hold = `Each wave must be healthy for ${rollout.field('Hold').text()}.`;
+    const rollout = await attempt('Error starting the rollout', call);
+    const id = rollout.ID;
+    const hold = `Each wave must be healthy for ${rollout.Hold}.`;
     const end = isDryRun
       ? `Dry run: nothing was changed. ${hold}`
       : `Rollout ${id} has started. ${hold}`;
-    if (isJson) say(JSON.stringify(rollout.raw(), undefined, 2));
-    else
-      say([changesText(rollout), datacentersText(rollout.field('Datacenters')), end].join('\n\n'));
+    if (isJson) say(JSON.stringify(rollout, undefined, 2));
+    else say([changesText(rollout), datacentersText(rollout.Datacenters), end].join('\n\n'));
     return flags.isOn('wait') ? await follow(context, id, isJson ? complain : say) : 0;
   },
 };

@@ -1,26 +1,34 @@
-import { view } from '../../attempt.js';
+import type * as api from '@konsul/client/api';
+import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { rolloutPath } from './arguments.js';
+import { rolloutId } from './arguments.js';
 import { progressOf } from './render.js';
 
-const outcomes: Readonly<Record<string, string>> = {
+const outcomes: Readonly<Partial<Record<api.RolloutState, string>>> = {
   aborted: 'is aborted: all datacenters show the old values',
   halted: 'was halted before: all datacenters show the old values',
   reverted: 'is reverted: the old values are written back',
 };
 
-function steerCommand(action: string, failure: string, help: string): CliCommand {
+function steerCommand(
+  action: 'pause' | 'continue' | 'abort',
+  failure: string,
+  help: string,
+): CliCommand {
   return {
     usage: '[options] ID',
     help,
     flags: serverFlags,
     async run({ client, positionals, say }) {
-      const path = `${rolloutPath(positionals)}/${action}`;
-      const rollout = await view(failure, client, { method: 'PUT', path });
-      const state = rollout.field('State').text();
+      const params = { id: rolloutId(positionals) };
+      const rollout = await attempt(
+        failure,
+        client.call(`PUT /v1/rollout/:id/${action}`, { params }),
+      );
+      const state = rollout.State;
       const outcome = outcomes[state] ?? `is ${state} at wave ${progressOf(rollout)}`;
-      say(`Rollout ${rollout.field('ID').text()} ${outcome}.`);
+      say(`Rollout ${rollout.ID} ${outcome}.`);
       return 0;
     },
   };

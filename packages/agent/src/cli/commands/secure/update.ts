@@ -1,6 +1,6 @@
 import { inspectSecurityFile } from '../../../config/security-file.js';
 import { AgentError } from '../../../errors.js';
-import { view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 
@@ -40,17 +40,10 @@ export const secureUpdate: CliCommand = {
  * ones.
  */
 async function keyInUse(client: CommandContext['client']): Promise<string> {
-  const call = { path: 'operator/keyring', query: { 'local-only': 'true' } };
-  const pools = (await view('Error asking for the gossip key', client, call)).items();
+  const call = client.call('GET /v1/operator/keyring', { query: { 'local-only': true } });
+  const pools = await attempt('Error asking for the gossip key', call);
   const keys = new Set(
-    pools
-      .filter((pool) => !pool.field('WAN').isTrue())
-      .flatMap((pool) =>
-        pool
-          .field('PrimaryKeys')
-          .entries()
-          .map(([key]) => key),
-      ),
+    pools.filter((pool) => !pool.WAN).flatMap((pool) => Object.keys(pool.PrimaryKeys ?? {})),
   );
   const [key] = keys;
   if (key !== undefined && keys.size === 1) return key;

@@ -1,6 +1,6 @@
 import { type FlagSpec, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
-import { view } from '../../../attempt.js';
+import { attempt } from '../../../attempt.js';
 import type { CommandContext } from '../../../command.js';
 
 /** The two flags that can identify an area. */
@@ -8,11 +8,6 @@ export const areaFlags: readonly FlagSpec[] = valueFlags({
   id: 'Id of the area.',
   'peer-datacenter': 'Other datacenter of the area.',
 });
-
-/** An API path below one area. */
-export function areaPath(id: string, rest = ''): string {
-  return `operator/area/${encodeURIComponent(id)}${rest}`;
-}
 
 /**
  * The area's id, from `-id` or `-peer-datacenter`.
@@ -28,12 +23,10 @@ export async function areaId({ client, flags }: CommandContext): Promise<string>
     throw new AgentError('INVALID_USAGE', detail);
   }
   if (id !== undefined) return id;
-  const areas = await view('Error looking up area', client, { path: 'operator/area' });
-  const area = areas
-    .items()
-    .find((entry) => isSameName(entry.field('PeerDatacenter').text(), peer));
-  if (area !== undefined) return area.field('ID').text();
-  const peers = areas.items().map((entry) => entry.field('PeerDatacenter').text());
+  const areas = await attempt('Error looking up area', client.call('GET /v1/operator/area'));
+  const area = areas.find((entry) => isSameName(entry.PeerDatacenter, peer));
+  if (area !== undefined) return area.ID;
+  const peers = areas.map((entry) => entry.PeerDatacenter);
   const hint =
     peers.length === 0
       ? 'this datacenter has no areas: create one with operator area create'

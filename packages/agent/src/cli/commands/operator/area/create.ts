@@ -1,6 +1,6 @@
 import { booleanFlags, listFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { namesOf } from './names-of.js';
@@ -23,17 +23,16 @@ export const areaCreate: CliCommand = {
     refuseMore(positionals, 0);
     const peer = flags.text('peer-datacenter') ?? '';
     if (peer === '') throw new AgentError('INVALID_USAGE', 'Must specify -peer-datacenter');
-    const answer = await view('Error creating area', client, {
-      method: 'POST',
-      path: 'operator/area',
-      body: JSON.stringify({
+    const call = client.call('POST /v1/operator/area', {
+      body: {
         PeerDatacenter: peer,
         RetryJoin: flags.list('retry-join'),
         RelayTo: namesOf(flags.list('relay-to')),
         UseTLS: flags.text('use-tls') === undefined ? undefined : flags.isOn('use-tls'),
-      }),
+      },
     });
-    say(`Created area "${answer.field('ID').text()}" with peer datacenter "${peer}"!`);
+    const answer = await attempt('Error creating area', call);
+    say(`Created area "${answer.ID}" with peer datacenter "${peer}"!`);
     return 0;
   },
 };

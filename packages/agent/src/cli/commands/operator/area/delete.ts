@@ -1,7 +1,7 @@
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import { areaFlags, areaId, areaPath } from './area-id.js';
+import { areaFlags, areaId } from './area-id.js';
 
 /** `operator area delete`. Source: Consul's command of that name. */
 export const areaDelete: CliCommand = {
@@ -11,7 +11,7 @@ export const areaDelete: CliCommand = {
   async run(context) {
     refuseMore(context.positionals, 0);
     const id = await areaId(context);
-    const call = context.client.sendUntyped({ method: 'DELETE', path: areaPath(id) });
+    const call = context.client.request('DELETE /v1/operator/area/:id', { params: { id } });
     await attempt('Error deleting area', call);
     context.say(`Deleted area "${id}"!`);
     return 0;

@@ -1,9 +1,9 @@
 import { formatTable } from '@konsul/runtime/command-line';
-import { view } from '../../../attempt.js';
+import { attempt } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 import { addressesToJoin } from '../../../join-arguments.js';
-import { areaFlags, areaId, areaPath } from './area-id.js';
+import { areaFlags, areaId } from './area-id.js';
 
 /** `operator area join`. Source: Consul's command of that name. */
 export const areaJoin: CliCommand = {
@@ -13,18 +13,15 @@ export const areaJoin: CliCommand = {
   async run(context) {
     const { client, say } = context;
     const addresses = await addressesToJoin(context);
-    const answer = await view('Error joining area', client, {
-      method: 'PUT',
-      path: areaPath(await areaId(context), '/join'),
-      body: JSON.stringify(addresses),
-    });
-    const results = answer.items();
+    const params = { id: await areaId(context) };
+    const call = client.call('PUT /v1/operator/area/:id/join', { params, body: addresses });
+    const results = await attempt('Error joining area', call);
     const rows = results.map((result) => [
-      result.field('Address').text(),
-      result.field('Joined').text(),
-      result.field('Error').text() || '(none)',
+      result.Address,
+      String(result.Joined),
+      result.Error || '(none)',
     ]);
     say(formatTable([['Address', 'Joined', 'Error'], ...rows]));
-    return results.some((result) => result.field('Joined').isTrue()) ? 0 : 1;
+    return results.some((result) => result.Joined) ? 0 : 1;
   },
 };

@@ -1,8 +1,7 @@
 import { formatTable } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import type { JsonView } from '../../../json-view.js';
 
 /** `operator area list`. Source: Consul's command of that name. */
 export const areaList: CliCommand = {
@@ -11,15 +10,15 @@ export const areaList: CliCommand = {
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    const areas = (await view('Error listing areas', client, { path: 'operator/area' })).items();
+    const areas = await attempt('Error listing areas', client.call('GET /v1/operator/area'));
     // Show the column `RelayTo` only if an area has relays, so that the table is otherwise the same
     // as Consul's.
-    const hasRelays = areas.some((area) => area.field('RelayTo').items().length > 0);
+    const hasRelays = areas.some((area) => (area.RelayTo ?? []).length > 0);
     const rows = areas.map((area) => [
-      area.field('ID').text(),
-      area.field('PeerDatacenter').text(),
-      textsOf(area.field('RetryJoin')),
-      ...(hasRelays ? [textsOf(area.field('RelayTo'))] : []),
+      area.ID,
+      area.PeerDatacenter,
+      textsOf(area.RetryJoin),
+      ...(hasRelays ? [textsOf(area.RelayTo)] : []),
     ]);
     const head = ['Area', 'PeerDC', 'RetryJoin', ...(hasRelays ? ['RelayTo'] : [])];
     say(formatTable([head, ...rows]));
@@ -27,7 +26,6 @@ export const areaList: CliCommand = {
   },
 };
 
-function textsOf(list: JsonView): string {
-  const texts = list.items().map((item) => item.text());
-  return texts.join(',') || '(none)';
+function textsOf(list: readonly string[] | null | undefined): string {
+  return list?.join(',') || '(none)';
 }

@@ -1,10 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { formatGoDuration } from '@konsul/runtime';
 import { formatTable } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../../command.js';
-import type { JsonView } from '../../../json-view.js';
-import { areaFlags, areaId, areaPath } from './area-id.js';
+import { areaFlags, areaId } from './area-id.js';
 
 const HEAD = ['Area', 'Node', 'Address', 'Status', 'Build', 'Protocol', 'DC', 'RTT'];
 const WORDS = 'Error getting members of area';
@@ -18,13 +18,9 @@ export const areaMembers: CliCommand = {
     refuseMore(context.positionals, 0);
     const rows: string[][] = [];
     for (const id of await chosenAreas(context)) {
-      const members = await view(WORDS, context.client, { path: areaPath(id, '/members') });
-      rows.push(
-        ...members
-          .items()
-          .map((member) => row(id, member))
-          .sort(byName),
-      );
+      const call = context.client.call('GET /v1/operator/area/:id/members', { params: { id } });
+      const members = await attempt(WORDS, call);
+      rows.push(...members.map((member) => row(id, member)).sort(byName));
     }
     context.say(formatTable([HEAD, ...rows]));
     return 0;
@@ -35,25 +31,25 @@ async function chosenAreas(context: CommandContext): Promise<string[]> {
   const { client, flags } = context;
   const isOne = flags.text('id') !== undefined || flags.text('peer-datacenter') !== undefined;
   if (isOne) return [await areaId(context)];
-  const areas = await view('Error listing areas', client, { path: 'operator/area' });
-  return areas.items().map((area) => area.field('ID').text());
+  const areas = await attempt('Error listing areas', client.call('GET /v1/operator/area'));
+  return areas.map((area) => area.ID);
 }
 
 function byName([, left = '']: readonly string[], [, right = '']: readonly string[]): number {
   return left < right ? -1 : 1;
 }
 
-function row(id: string, member: JsonView): string[] {
-  const host = member.field('Addr').text();
-  const rttNs = member.field('RTT').number() ?? -1;
+function row(id: string, member: api.AreaMember): string[] {
+  const host = member.Addr;
+  const rttNs = member.RTT;
   return [
     id,
-    member.field('Name').text(),
-    `${host.includes(':') ? `[${host}]` : host}:${member.field('Port').text()}`,
-    member.field('Status').text(),
-    member.field('Build').text(),
-    member.field('Protocol').text(),
-    member.field('Datacenter').text(),
+    member.Name,
+    `${host.includes(':') ? `[${host}]` : host}:${member.Port}`,
+    member.Status,
+    member.Build,
+    String(member.Protocol),
+    member.Datacenter,
     rttNs < 0 ? '(unknown)' : formatGoDuration(rttNs),
   ];
 }

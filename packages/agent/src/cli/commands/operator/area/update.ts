@@ -3,7 +3,7 @@ import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import { areaFlags, areaId, areaPath } from './area-id.js';
+import { areaFlags, areaId } from './area-id.js';
 import { namesOf } from './names-of.js';
 
 /** `operator area update`. Source: Consul's command of that name. */
@@ -31,12 +31,14 @@ export const areaUpdate: CliCommand = {
       throw new AgentError('INVALID_USAGE', text);
     }
     const id = await areaId(context);
-    const body = JSON.stringify({
-      UseTLS: useTls,
-      RetryJoin: addresses.length === 0 ? undefined : addresses,
-      RelayTo: relayTo,
+    const call = client.request('PUT /v1/operator/area/:id', {
+      params: { id },
+      body: {
+        UseTLS: useTls,
+        RetryJoin: addresses.length === 0 ? undefined : addresses,
+        RelayTo: relayTo,
+      },
     });
-    const call = client.sendUntyped({ method: 'PUT', path: areaPath(id), body });
     await attempt('Error updating area', call);
     say(`Updated area "${id}"`);
     return 0;

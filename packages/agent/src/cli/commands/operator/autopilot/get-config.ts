@@ -1,9 +1,10 @@
-import { refuseMore, view } from '../../../attempt.js';
+import type * as api from '@konsul/client/api';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 
 /** The settings in the order of the output. */
-const FIELDS = [
+const FIELDS: readonly (keyof api.AutopilotSettings)[] = [
   'CleanupDeadServers',
   'LastContactThreshold',
   'MaxTrailingLogs',
@@ -22,9 +23,9 @@ export const getConfig: CliCommand = {
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
     const words = 'Error querying Autopilot configuration';
-    const settings = await view(words, client, { path: 'operator/autopilot/configuration' });
+    const settings = await attempt(words, client.call('GET /v1/operator/autopilot/configuration'));
     for (const field of FIELDS) {
-      const text = settings.field(field).text();
+      const text = String(settings[field]);
       say(`${field} = ${text === '' ? '""' : text}`);
     }
     return 0;

@@ -1,7 +1,8 @@
+import type * as api from '@konsul/client/api';
 import { parseGoDurationMs } from '@konsul/runtime';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
-import { attempt, refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 
@@ -12,7 +13,7 @@ const SETTINGS = {
   'max-trailing-logs': ['MaxTrailingLogs', readCount],
   'min-quorum': ['MinQuorum', readCount],
   'server-stabilization-time': ['ServerStabilizationTime', readDuration],
-} as const;
+} as const satisfies Record<string, readonly [keyof api.AutopilotSettings, unknown]>;
 
 function readFlag(text: string, name: string): boolean {
   if (/^(true|t|1)$/i.test(text)) return true;
@@ -56,14 +57,13 @@ export const setConfig: CliCommand = {
     if (changes.length === 0) {
       throw new AgentError('INVALID_USAGE', 'Must name a setting, for example -min-quorum=3');
     }
-    const path = 'operator/autopilot/configuration';
     const words = 'Error querying Autopilot configuration';
-    const former = await view(words, client, { path });
-    const body = JSON.stringify({ ...former.fields(), ...Object.fromEntries(changes) });
+    const former = await attempt(words, client.call('GET /v1/operator/autopilot/configuration'));
+    const body = { ...former, ...Object.fromEntries(changes) };
     // Write only if nobody has changed the settings since they were read, so that no change is
     // lost.
-    const query = { cas: former.field('ModifyIndex').text() };
-    const call = client.json({ method: 'PUT', path, query, body });
+    const query = { cas: former.ModifyIndex };
+    const call = client.call('PUT /v1/operator/autopilot/configuration', { query, body });
     if ((await attempt('Error setting Autopilot configuration', call)) !== true) {
       say('Configuration could not be atomically updated, please try again');
       return 1;

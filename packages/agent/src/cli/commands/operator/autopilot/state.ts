@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
 import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import { JsonView } from '../../../json-view.js';
+import { sortedEntries } from '../../../sorted-entries.js';
 
 /**
  * The lines that are printed for a server, with the fields of the API that contain their values.
@@ -19,7 +20,7 @@ const SHOWN = {
   'Last Contact': 'LastContact',
   'Last Term': 'LastTerm',
   'Last Index': 'LastIndex',
-} as const;
+} as const satisfies Record<string, keyof api.AutopilotServer>;
 /** The column in which values begin. Source: Consul's command. */
 const STATE_WIDTH = 30;
 const SERVER_WIDTH = 17;
@@ -35,27 +36,28 @@ export const autopilotState: CliCommand = {
     if (format !== 'pretty' && format !== 'json') {
       throw new AgentError('INVALID_USAGE', `-format must be pretty or json, not "${format}"`);
     }
-    const path = 'operator/autopilot/state';
-    const answer = await attempt('Error getting autopilot state', client.json({ path }));
+    const state = await attempt(
+      'Error getting autopilot state',
+      client.call('GET /v1/operator/autopilot/state'),
+    );
     if (format === 'json') {
-      say(JSON.stringify(answer, undefined, 2));
+      say(JSON.stringify(state, undefined, 2));
       return 0;
     }
-    const state = new JsonView(answer);
-    const line = (name: string, field: string): void =>
-      say(`${`${name}:`.padEnd(STATE_WIDTH)}${state.field(field).text()}`);
-    line('Healthy', 'Healthy');
-    line('Failure Tolerance', 'FailureTolerance');
-    line('Optimistic Failure Tolerance', 'OptimisticFailureTolerance');
-    line('Leader', 'Leader');
-    for (const warning of state.field('Warnings').items()) say(`Warning: ${warning.text()}`);
+    const line = (name: string, value: string | number | boolean = ''): void =>
+      say(`${`${name}:`.padEnd(STATE_WIDTH)}${value}`);
+    line('Healthy', state.Healthy);
+    line('Failure Tolerance', state.FailureTolerance);
+    line('Optimistic Failure Tolerance', state.OptimisticFailureTolerance);
+    line('Leader', state.Leader);
+    for (const warning of state.Warnings ?? []) say(`Warning: ${warning}`);
     say('Voters:');
-    for (const voter of state.field('Voters').items()) say(`   ${voter.text()}`);
+    for (const voter of state.Voters) say(`   ${voter}`);
     say('Servers:');
-    for (const [id, server] of state.field('Servers').entries()) {
+    for (const [id, server] of sortedEntries(state.Servers)) {
       say(`   ${id}`);
       for (const [name, field] of Object.entries(SHOWN)) {
-        say(`      ${`${name}:`.padEnd(SERVER_WIDTH)}${server.field(field).text()}`);
+        say(`      ${`${name}:`.padEnd(SERVER_WIDTH)}${server[field]}`);
       }
     }
     return 0;

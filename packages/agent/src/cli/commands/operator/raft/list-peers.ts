@@ -1,8 +1,8 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import type { JsonView } from '../../../json-view.js';
 
 const HEAD = ['Node', 'ID', 'Address', 'State', 'Voter', 'RaftProtocol'];
 /**
@@ -21,20 +21,20 @@ export const raftListPeers: CliCommand = {
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
     const words = 'Error getting peers: Failed to retrieve raft configuration';
-    const answer = await view(words, client, { path: 'operator/raft/configuration' });
-    const servers = answer.field('Servers').items();
+    const answer = await attempt(words, client.call('GET /v1/operator/raft/configuration'));
+    const servers = answer.Servers;
     // Some agents do not report the servers' indexes.
-    const hasIndex = servers.some((server) => server.field('LastIndex').isPresent());
-    const leader = servers.find((server) => server.field('Leader').isTrue());
-    const leaderIndex = leader?.field('LastIndex').number();
+    const hasIndex = servers.some((server) => server.LastIndex !== undefined);
+    const leader = servers.find((server) => server.Leader);
+    const leaderIndex = leader?.LastIndex;
     const head = hasIndex ? [...HEAD, 'Commit Index', 'Trails Leader By'] : HEAD;
     const rows = servers.map((server) => [
-      server.field('Node').text(),
-      server.field('ID').text(),
-      server.field('Address').text(),
-      server.field('Leader').isTrue() ? 'leader' : 'follower',
-      server.field('Voter').text(),
-      server.field('ProtocolVersion').text(),
+      server.Node,
+      server.ID,
+      server.Address,
+      server.Leader ? 'leader' : 'follower',
+      String(server.Voter),
+      server.ProtocolVersion,
       ...(hasIndex ? progress(server, leaderIndex) : []),
     ]);
     say(formatTable([head, ...rows]));
@@ -42,11 +42,11 @@ export const raftListPeers: CliCommand = {
   },
 };
 
-function progress(server: JsonView, leaderIndex: number | undefined): string[] {
-  const index = server.field('LastIndex').number();
+function progress(server: api.RaftServer, leaderIndex: number | undefined): string[] {
+  const index = server.LastIndex;
   return [
     index === undefined ? UNKNOWN : String(index),
-    server.field('Leader').isTrue() ? '-' : trail(index, leaderIndex),
+    server.Leader ? '-' : trail(index, leaderIndex),
   ];
 }
 

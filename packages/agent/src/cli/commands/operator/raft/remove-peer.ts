@@ -20,9 +20,8 @@ export const raftRemovePeer: CliCommand = {
           : 'Error removing peer: cannot give both an address and id';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const query = { address, id };
-    const path = 'operator/raft/peer';
-    await attempt('Error removing peer', client.sendUntyped({ method: 'DELETE', path, query }));
+    const call = client.request('DELETE /v1/operator/raft/peer', { query: { address, id } });
+    await attempt('Error removing peer', call);
     say(`Removed peer with ${id === undefined ? `address "${address}"` : `id "${id}"`}`);
     return 0;
   },

@@ -1,5 +1,5 @@
 import { valueFlags } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
 
@@ -10,11 +10,13 @@ export const raftTransferLeader: CliCommand = {
   flags: [...serverFlags, ...valueFlags({ id: 'Id of the server that is to lead.' })],
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
-    const path = 'operator/raft/transfer-leader';
     const query = { id: flags.text('id') };
     const words = 'Error transferring leadership';
-    const answer = await view(words, client, { method: 'POST', path, query });
-    if (!answer.field('Success').isTrue()) {
+    const answer = await attempt(
+      words,
+      client.call('POST /v1/operator/raft/transfer-leader', { query }),
+    );
+    if (!answer.Success) {
       complain(`${words}: the leader refused`);
       return 1;
     }
