@@ -6,7 +6,7 @@ import { FakeHost } from './testing/fake-host.js';
 const answers = {
   'GET /v1/agent/self': { Config: { Version: '1.0.0' } },
   'GET /v1/agent/host': { Memory: {} },
-  'GET /v1/agent/members?wan=1': null,
+  'GET /v1/agent/members?wan=true': null,
   'GET /v1/agent/members?segment=_all': [{ Name: 'n1' }],
   'GET /v1/agent/metrics': { Gauges: [] },
   'GET /v1/agent/monitor?loglevel=trace': { status: 200, text: '[INFO] hello\n' },

@@ -3,7 +3,7 @@ import { FakeHost } from './testing/fake-host.js';
 
 test("event sends its flags and payload, and prints the event's id", async () => {
   const host = new FakeHost({
-    'PUT /v1/event/fire/a%2Fb?dc=dc2&node=n&service=web&tag=v1': { ID: 'f00' },
+    'PUT /v1/event/fire/a/b?dc=dc2&node=n&service=web&tag=v1': { ID: 'f00' },
   });
   const flags = ['-name=a/b', '-node=n', '-service=web', '-tag=v1', '-datacenter=dc2'];
   const result = await host.run('event', ...flags, 'größe');

@@ -10,8 +10,8 @@ const hiding = answer({ 'x-consul-results-filtered-by-acls': 'true' });
 const denying = answer({ 'x-consul-default-acl-policy': 'deny' });
 
 test.each([
-  ['kv export', 'kv/?recurse='],
-  ['kv get -recurse', 'kv/?recurse='],
+  ['kv export', 'kv/?recurse=true'],
+  ['kv get -recurse', 'kv/?recurse=true'],
   ['kv get -keys', 'kv/?keys=&separator=%2F'],
   ['catalog nodes', 'catalog/nodes'],
   ['intention list', 'connect/intentions'],

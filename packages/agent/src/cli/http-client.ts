@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import {
-  type Answer,
+  Answer,
   ApiClient,
   type HttpRequest as ApiRequest,
   isApiError,
@@ -57,6 +57,18 @@ export function unexpected({ status, body }: HttpResponse): AgentError {
   return new AgentError('UNEXPECTED_RESPONSE', `Unexpected response code: ${status} (${text})`);
 }
 
+/** An answer that fails with an `AgentError`, as the calls of commands do. */
+class CommandAnswer<Body> extends Answer<Body> {
+  override json(): Body {
+    try {
+      return super.json();
+    } catch (cause) {
+      if (!isApiError(cause)) throw cause;
+      throw new AgentError('UNEXPECTED_RESPONSE', cause.detail, { cause });
+    }
+  }
+}
+
 /** Sends calls to the agent that flags or environment variables name. */
 export class CommandClient extends ApiClient {
   readonly #flags: FlagValues;
@@ -79,7 +91,7 @@ export class CommandClient extends ApiClient {
     options: UntypedOptions,
   ): Promise<Answer<Body>> {
     try {
-      return await super.send<Body>(name, options);
+      return new CommandAnswer(await super.send<Body>(name, options));
     } catch (cause) {
       if (!isApiError(cause)) throw cause;
       if (cause.status === undefined)

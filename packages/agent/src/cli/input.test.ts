@@ -74,7 +74,9 @@ describe('kv put', () => {
 
 describe('flags after other arguments', () => {
   test('are read as flags, not as addresses', async () => {
-    const host = new FakeHost({ 'PUT /v1/agent/join/10.0.0.1?wan=1': { status: 200, text: '' } });
+    const host = new FakeHost({
+      'PUT /v1/agent/join/10.0.0.1?wan=true': { status: 200, text: '' },
+    });
     const { stdout, sent } = await host.run('join', '10.0.0.1', '-http-addr=10.9.9.9:8500', '-wan');
     expect(stdout).toBe('Successfully joined cluster by contacting 1 nodes.\n');
     expect(sent.map(({ url }) => url.host)).toEqual(['10.9.9.9:8500']);

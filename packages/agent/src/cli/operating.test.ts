@@ -9,7 +9,7 @@ describe('maint', () => {
   const answers: Answers = {
     'PUT /v1/agent/maintenance?enable=true&reason=disk': empty,
     'PUT /v1/agent/maintenance?enable=false': empty,
-    'PUT /v1/agent/service/maintenance/web%2F1?enable=true': empty,
+    'PUT /v1/agent/service/maintenance/web/1?enable=true': empty,
     'PUT /v1/agent/service/maintenance/nope?enable=false': { status: 404, text: 'Unknown service' },
     'GET /v1/agent/checks': {
       'service:web': { Notes: 'not this one' },
@@ -114,8 +114,8 @@ describe('services', () => {
     const { stdout, sent } = await host.run('services', 'register', 'two.json');
     expect(stdout).toBe('Registered service: web\nRegistered service: db\n');
     expect(sent.map(({ body }) => JSON.parse(String(body)))).toEqual([
-      { name: 'web', port: 80 },
-      { id: 'db-1', name: 'db' },
+      { Name: 'web', Port: 80 },
+      { ID: 'db-1', Name: 'db' },
     ]);
     const other = new FakeHost(answers);
     other.files = { ...files };
@@ -130,13 +130,13 @@ describe('services', () => {
     const addresses = ['-tagged-address=wan=203.0.113.7:81', '-tagged-address=lan=[::1]:82'];
     const { sent } = await host.run('services', 'register', ...argv, ...addresses);
     expect(JSON.parse(String(sent[0]?.body))).toEqual({
-      name: 'web',
-      port: 80,
-      tags: ['a', 'b'],
-      meta: { k: 'v=w' },
-      taggedAddresses: {
-        wan: { address: '203.0.113.7', port: 81 },
-        lan: { address: '::1', port: 82 },
+      Name: 'web',
+      Port: 80,
+      Tags: ['a', 'b'],
+      Meta: { k: 'v=w' },
+      TaggedAddresses: {
+        wan: { Address: '203.0.113.7', Port: 81 },
+        lan: { Address: '::1', Port: 82 },
       },
     });
   });

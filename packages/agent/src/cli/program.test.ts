@@ -40,7 +40,7 @@ const memberAnswers: Answers = {
       segment: '',
     }),
   ],
-  'GET /v1/agent/members?wan=1': [],
+  'GET /v1/agent/members?wan=true': [],
 };
 
 describe('members', () => {
@@ -73,7 +73,7 @@ describe('members', () => {
       code: 2,
       stderr: 'No members match.\n',
     });
-    const client: Answers = { 'GET /v1/agent/members?wan=1': null };
+    const client: Answers = { 'GET /v1/agent/members?wan=true': null };
     expect((await run(client, 'members', '-wan')).stderr).toMatch(/^This agent has no WAN pool/);
     expect((await run(memberAnswers, 'members', 'extra')).stderr).toMatch(/^Too many arguments/);
   });
@@ -98,11 +98,11 @@ describe('members', () => {
 describe('join and leave', () => {
   const answers: Answers = {
     'PUT /v1/agent/join/10.0.0.1': { status: 200, text: '' },
-    'PUT /v1/agent/join/10.0.0.2?wan=1': { status: 500, text: '1 error occurred' },
+    'PUT /v1/agent/join/10.0.0.2?wan=true': { status: 500, text: '1 error occurred' },
     'PUT /v1/agent/join/10.0.0.3': { status: 200, text: 'others know its name elsewhere' },
     'PUT /v1/agent/leave': { status: 200, text: '' },
     'PUT /v1/agent/reload': { status: 200, text: '' },
-    'PUT /v1/agent/force-leave/x?prune=1': { status: 200, text: '' },
+    'PUT /v1/agent/force-leave/x?prune=true': { status: 200, text: '' },
     'PUT /v1/agent/force-leave/y': { status: 500, text: "agent: No node found with name 'y'" },
   };
 
@@ -155,7 +155,7 @@ describe('kv', () => {
   const answers: Answers = {
     'GET /v1/kv/a/b': [pair],
     'GET /v1/kv/large': { status: 200, text: large },
-    'GET /v1/kv/large?recurse=': { status: 200, text: large },
+    'GET /v1/kv/large?recurse=true': { status: 200, text: large },
     'GET /v1/kv/nope': { status: 404, text: '' },
     'GET /v1/kv/global/nope': { status: 404, text: '' },
     'GET /v1/kv/gone': { status: 404, text: '' },
@@ -164,8 +164,8 @@ describe('kv', () => {
     'GET /v1/kv/global/motd': [{ ...pair, Key: 'global/motd' }],
     'GET /v1/kv/secret': { status: 403, text: 'denied here' },
     'GET /v1/kv/global/secret': { status: 403, text: 'denied there' },
-    'GET /v1/kv/none/?recurse=': { status: 404, text: '' },
-    'GET /v1/kv/a/?recurse=': [pair, { ...pair, Key: 'a/c', Value: null }],
+    'GET /v1/kv/none/?recurse=true': { status: 404, text: '' },
+    'GET /v1/kv/a/?recurse=true': [pair, { ...pair, Key: 'a/c', Value: null }],
     'GET /v1/kv/?keys=&separator=%2F': ['a/', 'z'],
     'PUT /v1/kv/a/b': true,
     'PUT /v1/kv/Global/x': true,
@@ -177,7 +177,7 @@ describe('kv', () => {
     'PUT /v1/kv/a/c?flags=0': true,
     'PUT /v1/kv/big?flags=3304740253564472344': true,
     'DELETE /v1/kv/a/b': true,
-    'DELETE /v1/kv/a/?recurse=': true,
+    'DELETE /v1/kv/a/?recurse=true': true,
     'DELETE /v1/kv/c?cas=3': false,
   };
 

@@ -17,12 +17,12 @@ const present = (key: string, value: string): object => ({
   ModifyIndex: 9,
 });
 const answers = {
-  'GET /v1/kv/app/?recurse=': [
+  'GET /v1/kv/app/?recurse=true': [
     present('app/same', 'x'),
     present('app/changed', 'newer'),
     present('app/new', 'x'),
   ],
-  'GET /v1/kv/global/?recurse=': [present('global/hidden', 'x')],
+  'GET /v1/kv/global/?recurse=true': [present('global/hidden', 'x')],
   'PUT /v1/txn': { status: 409, text: '' },
   'PUT /v1/kv/app/changed?flags=0&cas=9': false,
   'PUT /v1/kv/app/gone?flags=0&cas=0': true,

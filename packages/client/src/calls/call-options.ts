@@ -32,7 +32,7 @@ type ParameterNames<Path extends string> = Path extends `${infer Bare}?${string}
       : never;
 
 /** Lets callers pass undefined for an optional field, which is then not sent. */
-type OrUndefined<Value> = unknown extends Value
+export type OrUndefined<Value> = unknown extends Value
   ? Value
   : Value extends Uint8Array | string | number | bigint | boolean | null
     ? Value

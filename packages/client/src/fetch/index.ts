@@ -12,6 +12,7 @@ export type {
   AnswerOptions,
   CallOptions,
   OptionsArgument,
+  OrUndefined,
   QueryOf,
   RequestOptions,
   UntypedOptions,

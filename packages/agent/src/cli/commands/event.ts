@@ -1,6 +1,6 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
 
@@ -21,9 +21,8 @@ export const event: CliCommand = {
     refuseMore(positionals, 1);
     const name = flags.text('name') ?? '';
     if (name === '') throw new AgentError('INVALID_USAGE', 'Missing -name: what it is called');
-    const fired = await view('Error firing event', client, {
-      method: 'PUT',
-      path: `event/fire/${encodeURIComponent(name)}`,
+    const call = client.call('PUT /v1/event/fire/*name', {
+      params: { name },
       query: {
         node: flags.text('node'),
         service: flags.text('service'),
@@ -31,7 +30,8 @@ export const event: CliCommand = {
       },
       body: positionals[0] ?? '',
     });
-    say(`Event ID: ${fired.field('ID').text()}`);
+    const fired = await attempt('Error firing event', call);
+    say(`Event ID: ${fired.ID}`);
     return 0;
   },
 };

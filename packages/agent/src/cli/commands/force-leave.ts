@@ -20,12 +20,11 @@ export const forceLeave: CliCommand = {
     if (name === undefined || positionals.length > 1) {
       throw new AgentError('INVALID_USAGE', 'A single node name must be specified to force leave.');
     }
-    const query = {
-      prune: flags.isOn('prune') ? '1' : undefined,
-      wan: flags.isOn('wan') ? '1' : undefined,
-    };
-    const path = `agent/force-leave/${encodeURIComponent(name)}`;
-    await attempt('Error force leaving', client.sendUntyped({ method: 'PUT', path, query }));
+    const call = client.call('PUT /v1/agent/force-leave/*name', {
+      params: { name },
+      query: { prune: flags.isOn('prune'), wan: flags.isOn('wan') },
+    });
+    await attempt('Error force leaving', call);
     return 0;
   },
 };

@@ -1,6 +1,7 @@
-import { refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
+import { sortedEntries } from '../sorted-entries.js';
 
 /** `info`. Source: Consul's command of that name. */
 export const info: CliCommand = {
@@ -9,11 +10,10 @@ export const info: CliCommand = {
   flags: clientFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    const self = await view('Error querying agent', client, { path: 'agent/self' });
-    const sections = self.field('Stats').entries();
-    for (const [section, values] of sections) {
+    const self = await attempt('Error querying agent', client.call('GET /v1/agent/self'));
+    for (const [section, values] of sortedEntries(self.Stats)) {
       say(`${section}:`);
-      for (const [key, value] of values.entries()) say(`\t${key} = ${value.text()}`);
+      for (const [key, value] of sortedEntries(values)) say(`\t${key} = ${value}`);
     }
     return 0;
   },

@@ -1,4 +1,3 @@
-import { Buffer } from 'node:buffer';
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { clientFlags } from '../client-flags.js';
@@ -16,10 +15,11 @@ export const join: CliCommand = {
     let joinedCount = 0;
     for (const address of addresses) {
       try {
-        const query = { wan: flags.isOn('wan') ? '1' : undefined };
-        const path = `agent/join/${encodeURIComponent(address)}`;
-        const { body } = await client.sendUntyped({ method: 'PUT', path, query });
-        if (body.length > 0) complain(`Joined '${address}', but ${Buffer.from(body).toString()}`);
+        const answer = await client.request('PUT /v1/agent/join/*address', {
+          params: { address },
+          query: { wan: flags.isOn('wan') },
+        });
+        if (answer.body.length > 0) complain(`Joined '${address}', but ${answer.text()}`);
         joinedCount += 1;
       } catch (error) {
         if (!(error instanceof AgentError)) throw error;

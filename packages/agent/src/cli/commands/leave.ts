@@ -9,7 +9,7 @@ export const leave: CliCommand = {
   flags: clientFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    await attempt('Error leaving', client.sendUntyped({ method: 'PUT', path: 'agent/leave' }));
+    await attempt('Error leaving', client.call('PUT /v1/agent/leave'));
     say('Graceful leave complete');
     return 0;
   },

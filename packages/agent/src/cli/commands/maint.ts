@@ -1,8 +1,9 @@
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { attempt, refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
+import { sortedEntries } from '../sorted-entries.js';
 
 /** Ids of the checks that put a node or service into maintenance. */
 const NODE_CHECK = '_node_maintenance';
@@ -33,14 +34,15 @@ export const maint: CliCommand = {
       if (service !== undefined) throw misuse('Service requires either -enable or -disable');
       return await list(context);
     }
-    const path =
-      service === undefined
-        ? 'agent/maintenance'
-        : `agent/service/maintenance/${encodeURIComponent(service)}`;
     const subject = service === undefined ? 'node' : 'service';
-    const query = { enable: String(isEnabled), reason };
+    const query = { enable: isEnabled ? 'true' : 'false', reason } as const;
     const words = `Error ${isEnabled ? 'enabling' : 'disabling'} ${subject} maintenance`;
-    await attempt(words, client.sendUntyped({ method: 'PUT', path, query }));
+    await attempt(
+      words,
+      service === undefined
+        ? client.call('PUT /v1/agent/maintenance', { query })
+        : client.call('PUT /v1/agent/service/maintenance/*id', { params: { id: service }, query }),
+    );
     const outcome = isEnabled ? 'enabled' : 'disabled';
     say(
       service === undefined
@@ -52,13 +54,12 @@ export const maint: CliCommand = {
 };
 
 async function list({ client, say }: CommandContext): Promise<number> {
-  const checks = await view('Error getting checks', client, { path: 'agent/checks' });
-  for (const [id, check] of checks.entries()) {
+  const checks = await attempt('Error getting checks', client.call('GET /v1/agent/checks'));
+  for (const [id, check] of sortedEntries(checks)) {
     const isNode = id === NODE_CHECK;
     if (!isNode && !id.startsWith(SERVICE_CHECK)) continue;
-    const name = check.field(isNode ? 'Node' : 'ServiceID').text();
-    say(isNode ? `Node:\n  Name:   ${name}` : `Service:\n  ID:     ${name}`);
-    say(`  Reason: ${check.field('Notes').text()}\n`);
+    say(isNode ? `Node:\n  Name:   ${check.Node}` : `Service:\n  ID:     ${check.ServiceID}`);
+    say(`  Reason: ${check.Notes}\n`);
   }
   return 0;
 }

@@ -1,9 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
-import { refuseMore, view } from '../attempt.js';
+import { attempt, refuseMore } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
-import type { JsonView } from '../json-view.js';
+import { sortedEntries } from '../sorted-entries.js';
 
 const STATUS_WORDS: readonly string[] = ['none', 'alive', 'leaving', 'left', 'failed'];
 const EXIT_NO_MATCH = 2;
@@ -34,23 +35,22 @@ export const members: CliCommand = {
     refuseMore(positionals, 0);
     const pattern = statusPattern(flags.text('status') ?? '.*');
     const isWan = flags.isOn('wan');
-    const list = await view('Error retrieving members', client, {
-      path: 'agent/members',
+    const call = client.call('GET /v1/agent/members', {
       query: {
-        wan: isWan ? '1' : undefined,
+        wan: isWan,
         segment: isWan ? undefined : (flags.text('segment') ?? '_all'),
         filter: flags.text('filter'),
       },
     });
-    const shown = list
-      .items()
+    const list = await attempt('Error retrieving members', call);
+    const shown = (list ?? [])
       .map(readMember)
       .filter((member) => pattern.test(member.status))
       .sort(compareMembers);
     if (shown.length === 0) {
       const isNarrowed = ['filter', 'segment'].some((name) => flags.text(name) !== undefined);
-      const isAllHidden = list.items().length === 0 && !isNarrowed;
-      if (isWan && !list.isPresent()) complain(NO_WAN_POOL);
+      const isAllHidden = (list ?? []).length === 0 && !isNarrowed;
+      if (isWan && list === null) complain(NO_WAN_POOL);
       else complain(isAllHidden ? ALL_HIDDEN : 'No members match.');
       return EXIT_NO_MATCH;
     }
@@ -77,18 +77,13 @@ function statusPattern(text: string): RegExp {
   }
 }
 
-function readMember(member: JsonView): Member {
-  const host = member.field('Addr').text();
-  const tags = new Map(
-    member
-      .field('Tags')
-      .entries()
-      .map(([key, value]) => [key, value.text()]),
-  );
+function readMember(member: api.AgentMember): Member {
+  const host = member.Addr;
+  const tags = new Map(sortedEntries(member.Tags));
   return {
-    name: member.field('Name').text(),
-    address: `${host.includes(':') ? `[${host}]` : host}:${member.field('Port').text()}`,
-    status: STATUS_WORDS[member.field('Status').number() ?? 0] ?? 'unknown',
+    name: member.Name,
+    address: `${host.includes(':') ? `[${host}]` : host}:${member.Port}`,
+    status: STATUS_WORDS[member.Status] ?? 'unknown',
     isServer: tags.get('role') === 'consul',
     tags,
   };

@@ -20,11 +20,10 @@ export const monitor: CliCommand = {
     const ended = new AbortController();
     const stopListening = host.onSignal(() => ended.abort());
     try {
-      const call = client.sendUntyped({
-        path: 'agent/monitor',
+      const call = client.request('GET /v1/agent/monitor', {
         query: {
           loglevel: flags.text('log-level'),
-          logjson: flags.isOn('log-json') ? 'true' : undefined,
+          logjson: flags.isOn('log-json'),
         },
         onData: host.stdout,
         signal: ended.signal,

@@ -15,11 +15,8 @@ export const reload: CliCommand = {
   ],
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
-    const query = { force: flags.isOn('force') ? (true as const) : undefined };
-    await attempt(
-      'Error reloading',
-      client.sendUntyped({ method: 'PUT', path: 'agent/reload', query }),
-    );
+    const query = { force: flags.isOn('force') };
+    await attempt('Error reloading', client.call('PUT /v1/agent/reload', { query }));
     say('Configuration reload triggered');
     return 0;
   },

@@ -1,12 +1,12 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import type { NetworkPosition } from '../../features/data/catalog/coordinates.js';
 import { estimateRttSeconds } from '../../features/data/catalog/coordinates.js';
 import { type Positions, sharedSegment } from '../../features/data/catalog/node-order.js';
-import { view } from '../attempt.js';
+import { attempt } from '../attempt.js';
 import { clientFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
-import type { JsonView } from '../json-view.js';
 
 const WORDS = 'Error getting coordinates';
 
@@ -46,10 +46,9 @@ type Pair<Item> = readonly [Item, Item];
 type Places = Pair<NetworkPosition | undefined>;
 
 async function ownName({ client }: CommandContext, isWan: boolean): Promise<string> {
-  const self = await view('Unable to look up agent info', client, { path: 'agent/self' });
-  const config = self.field('Config');
-  const name = config.field('NodeName').text();
-  return isWan ? `${name}.${config.field('Datacenter').text()}` : name;
+  const call = client.call('GET /v1/agent/self');
+  const { NodeName, Datacenter } = (await attempt('Unable to look up agent info', call)).Config;
+  return isWan ? `${NodeName}.${Datacenter}` : NodeName;
 }
 
 /**
@@ -60,12 +59,12 @@ async function positionsInLan(
   client: CommandContext['client'],
   names: Pair<string>,
 ): Promise<Places> {
-  const entries = (await view(WORDS, client, { path: 'coordinate/nodes' })).items();
+  const entries = await attempt(WORDS, client.call('GET /v1/coordinate/nodes'));
   const positionsOf = (name: string): Positions =>
     new Map(
       entries
-        .filter((entry) => isSameName(entry.field('Node').text(), name))
-        .map((entry) => [entry.field('Segment').text(), positionOf(entry)]),
+        .filter((entry) => isSameName(entry.Node, name))
+        .map((entry) => [entry.Segment, positionOf(entry)]),
     );
   const [from, to] = [positionsOf(names[0]), positionsOf(names[1])];
   const segment = sharedSegment(from, to);
@@ -83,37 +82,28 @@ async function positionsInWan({ client }: CommandContext, names: Pair<string>): 
     const detail = 'Node names must be specified as <node name>.<datacenter> with -wan';
     throw new AgentError('INVALID_USAGE', detail);
   });
-  const maps = (await view(WORDS, client, { path: 'coordinate/datacenters' })).items();
+  const maps = await attempt(WORDS, client.call('GET /v1/coordinate/datacenters'));
   const positionIn = (area: string, index: number): NetworkPosition | undefined => {
     const map = maps.find(
       (found) =>
-        found.field('AreaID').text() === area &&
-        isSameName(found.field('Datacenter').text(), places[index]?.datacenter ?? ''),
+        found.AreaID === area && isSameName(found.Datacenter, places[index]?.datacenter ?? ''),
     );
-    const entries = map?.field('Coordinates').items() ?? [];
+    const entries = map?.Coordinates ?? [];
     const node = places[index]?.node ?? '';
-    const entry = entries.find((found) => isSameName(found.field('Node').text(), node));
+    const entry = entries.find((found) => isSameName(found.Node, node));
     return entry === undefined ? undefined : positionOf(entry);
   };
-  const areas = [...new Set(maps.map((map) => map.field('AreaID').text()))];
+  const areas = [...new Set(maps.map((map) => map.AreaID))];
   const pairs = areas.map((area): Places => [positionIn(area, 0), positionIn(area, 1)]);
   const both = pairs.find(([from, to]) => from !== undefined && to !== undefined);
   // If only the first node has a coordinate, report the second one as missing.
   return both ?? [pairs.find(([from]) => from !== undefined)?.[0], undefined];
 }
 
-function positionOf(entry: JsonView): NetworkPosition {
-  const coordinate = entry.field('Coord');
-  const numberOf = (name: string): number => coordinate.field(name).number() ?? 0;
-  return {
-    vector: coordinate
-      .field('Vec')
-      .items()
-      .map((item) => item.number() ?? 0),
-    error: numberOf('Error'),
-    adjustment: numberOf('Adjustment'),
-    height: numberOf('Height'),
-  };
+function positionOf({
+  Coord: { Vec, Error: error, Adjustment, Height },
+}: api.CoordinateEntry): NetworkPosition {
+  return { vector: Vec, error, adjustment: Adjustment, height: Height };
 }
 
 function isSameName(left: string, right: string): boolean {

@@ -4,15 +4,14 @@ import { kvTable } from '../../../features/data/kv/table.js';
 import { globalKindsOf } from '../../../features/global/federation/kinds.js';
 import { withoutStaged } from '../../../features/global/federation/staged-items.js';
 import type { Image } from '../../../features/operations/snapshots/archive.js';
+import { flagsView } from '../../../kit/plain-views.js';
 import { fromByteString, toByteString } from '../../../store/byte-string.js';
 import { treeOf } from '../../../store/state.js';
 import { attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
-import { readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../kv/key-writer.js';
-import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
+import { type ApiKvPair, pairsOf } from '../kv/pair.js';
 import { restorableState } from '../snapshot/read-image.js';
 
 /**
@@ -32,12 +31,15 @@ export async function restoreKeys(
   if (saved.length === 0) {
     throw new AgentError('INVALID_USAGE', `The backup holds no key below "${prefix}"`);
   }
-  const call = { path: kvPath(prefix), query: { recurse: true }, accepts: [404] } as const;
-  const response = await attempt('Error reading the keys that are there', client.sendUntyped(call));
-  const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();
-  const present = new Map(pairs.map(readPair).map((pair) => [pair.key, pair]));
+  const call = client.request('GET /v1/kv/*key', {
+    params: { key: prefix },
+    query: { recurse: true },
+    accepts: [404],
+  });
+  const pairs = pairsOf(await attempt('Error reading the keys that are there', call));
+  const present = new Map(pairs.map((pair) => [pair.key, pair]));
   const changes = changesTo(present, saved);
-  const missing = changes.filter(({ expectedIndex }) => expectedIndex === '0').length;
+  const missing = changes.filter(({ expectedIndex }) => expectedIndex === 0).length;
   const newer = present.size - (saved.length - missing);
   const plan = [
     `Keys below "${prefix}" become what they were in ${origin.datacenter} at ${origin.madeAt}.`,
@@ -65,7 +67,7 @@ function savedKeys(image: Image, prefix: string): readonly SavedPair[] {
   return [...pairs.entries(toByteString(prefix))].map(({ value: pair }) => ({
     key: fromByteString(pair.key),
     value: Buffer.from(pair.value),
-    flags: String(pair.flags),
+    flags: flagsView(pair.flags),
   }));
 }
 
@@ -80,6 +82,6 @@ function changesTo(
   return saved.flatMap((pair) => {
     const there = present.get(pair.key);
     if (there?.flags === pair.flags && there.value.equals(pair.value)) return [];
-    return [{ ...pair, expectedIndex: there?.modifyIndex ?? '0' }];
+    return [{ ...pair, expectedIndex: there?.modifyIndex ?? 0 }];
   });
 }

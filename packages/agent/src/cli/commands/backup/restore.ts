@@ -51,7 +51,7 @@ export const backupRestore: CliCommand = {
  * check; they only refuse when the restore is attempted.
  */
 async function checkRestore(client: CommandClient): Promise<void> {
-  const call = client.sendUntyped({ path: 'snapshot/check', accepts: [404] });
+  const call = client.find('GET /v1/snapshot/check');
   await attempt('Error restoring snapshot', call).catch((error: unknown) => {
     if (!(error instanceof AgentError) || !error.detail.includes("can't find method")) throw error;
   });

@@ -1,4 +1,4 @@
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 
@@ -9,9 +9,8 @@ export const catalogDatacenters: CliCommand = {
   flags: serverFlags,
   async run({ client, positionals, say }) {
     refuseMore(positionals, 0);
-    const call = { path: 'catalog/datacenters' };
-    const list = await view('Error listing datacenters', client, call);
-    for (const datacenter of list.items()) say(datacenter.text());
+    const call = client.call('GET /v1/catalog/datacenters');
+    for (const datacenter of await attempt('Error listing datacenters', call)) say(datacenter);
     return 0;
   },
 };

@@ -1,11 +1,14 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable, listFlags, valueFlags } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import { nodeMetaQuery } from './node-meta.js';
 
 const SHORT_ID_LENGTH = 8;
+
+type ListedNode = api.Node | api.CatalogService;
 
 /** `catalog nodes`. Source: Consul's command of that name. */
 export const catalogNodes: CliCommand = {
@@ -24,16 +27,17 @@ export const catalogNodes: CliCommand = {
   async run({ client, flags, positionals, say, complain }) {
     refuseMore(positionals, 0);
     const service = flags.text('service');
-    const list = await view('Error listing nodes', client, {
-      path:
-        service === undefined ? 'catalog/nodes' : `catalog/service/${encodeURIComponent(service)}`,
-      query: {
-        near: flags.text('near'),
-        filter: flags.text('filter'),
-        'node-meta': nodeMetaQuery(flags),
-      },
-    });
-    const nodes = list.items();
+    const query = {
+      near: flags.text('near'),
+      filter: flags.text('filter'),
+      'node-meta': nodeMetaQuery(flags),
+    };
+    const nodes = await attempt<readonly ListedNode[]>(
+      'Error listing nodes',
+      service === undefined
+        ? client.call('GET /v1/catalog/nodes', { query })
+        : client.call('GET /v1/catalog/service/*name', { params: { name: service }, query }),
+    );
     if (nodes.length === 0) {
       complain('No nodes match the given query - try expanding your search.');
       return 0;
@@ -51,22 +55,16 @@ export const catalogNodes: CliCommand = {
   },
 };
 
-function row(node: JsonView, isDetailed: boolean): string[] {
-  const id = node.field('ID').text();
-  const columns = [
-    node.field('Node').text(),
-    isDetailed ? id : id.slice(0, SHORT_ID_LENGTH),
-    node.field('Address').text(),
-    node.field('Datacenter').text(),
-  ];
+function row(node: ListedNode, isDetailed: boolean): string[] {
+  const id = isDetailed ? node.ID : node.ID.slice(0, SHORT_ID_LENGTH);
+  const columns = [node.Node, id, node.Address, node.Datacenter];
   if (!isDetailed) return columns;
-  const meta = node.field('Meta').isPresent() ? node.field('Meta') : node.field('NodeMeta');
-  return [...columns, pairs(node.field('TaggedAddresses')), pairs(meta)];
+  const meta = 'ServiceID' in node ? node.NodeMeta : node.Meta;
+  return [...columns, pairs(node.TaggedAddresses), pairs(meta)];
 }
 
-function pairs(map: JsonView): string {
-  return map
-    .entries()
-    .map(([key, value]) => `${key}=${value.text()}`)
+function pairs(map: api.TextMap | null): string {
+  return sortedEntries(map)
+    .map(([key, value]) => `${key}=${value}`)
     .join(', ');
 }

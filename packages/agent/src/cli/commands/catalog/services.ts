@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable, listFlags, valueFlags } from '@konsul/runtime/command-line';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import { nodeMetaQuery } from './node-meta.js';
 
 /** `catalog services`. Source: Consul's command of that name. */
@@ -18,11 +19,15 @@ export const catalogServices: CliCommand = {
   async run({ client, flags, positionals, say }) {
     refuseMore(positionals, 0);
     const node = flags.text('node');
-    const answer = await view('Error listing services', client, {
-      path: node === undefined ? 'catalog/services' : `catalog/node/${encodeURIComponent(node)}`,
-      query: { 'node-meta': nodeMetaQuery(flags) },
-    });
-    const services = node === undefined ? allServices(answer) : servicesOfNode(answer);
+    const query = { 'node-meta': nodeMetaQuery(flags) };
+    const services = await attempt(
+      'Error listing services',
+      node === undefined
+        ? client.call('GET /v1/catalog/services', { query }).then(sortedEntries)
+        : client
+            .call('GET /v1/catalog/node/*name', { params: { name: node } })
+            .then(servicesOfNode),
+    );
     if (services.length === 0) {
       say('No services match the given query - try expanding your search.');
       return 0;
@@ -37,21 +42,12 @@ export const catalogServices: CliCommand = {
 /** The name of a service, and the tags of its instances. */
 type TaggedName = readonly [name: string, tags: readonly string[]];
 
-function allServices(answer: JsonView): readonly TaggedName[] {
-  return answer.entries().map(([name, tags]) => [name, textsOf(tags)]);
-}
-
-function servicesOfNode(answer: JsonView): readonly TaggedName[] {
+function servicesOfNode(node: api.CatalogNode | null): readonly TaggedName[] {
   const tagsByName = new Map<string, string[]>();
-  for (const [, instance] of answer.field('Services').entries()) {
-    const name = instance.field('Service').text();
+  for (const { Service: name, Tags } of Object.values(node?.Services ?? {})) {
     const tags = tagsByName.get(name) ?? [];
-    tags.push(...textsOf(instance.field('Tags')));
+    tags.push(...(Tags ?? []));
     tagsByName.set(name, tags);
   }
   return [...tagsByName].sort(([a], [b]) => (a < b ? -1 : 1));
-}
-
-function textsOf(list: JsonView): readonly string[] {
-  return list.items().map((item) => item.text());
 }

@@ -34,10 +34,10 @@ export class Capture {
   async run(): Promise<ReadonlyMap<string, string>> {
     const { client, host } = this.#context;
     const { targets, durationMs, intervalMs } = this.#options;
-    const self = (await client.json({ path: 'agent/self' })) as { Config?: { Version?: string } };
+    const self = await client.call('GET /v1/agent/self');
     const stopListening = host.onSignal(() => this.#ended.abort());
     host.progress?.describe(`Collecting data for ${durationMs / 1000}s`);
-    const index = { Version: 1, AgentVersion: self.Config?.Version ?? '' };
+    const index = { Version: 1, AgentVersion: self.Config.Version };
     const times = { Interval: `${intervalMs / 1000}s`, Duration: `${durationMs / 1000}s` };
     this.#files.set('index.json', jsonFile({ ...index, ...times, Targets: targets }));
     try {
@@ -53,9 +53,9 @@ export class Capture {
     return this.#files;
   }
 
-  async #ask({ file, path, query = {} }: CapturedAnswer): Promise<void> {
+  async #ask({ file, read }: CapturedAnswer): Promise<void> {
     await this.#orTell(file, async () => {
-      this.#files.set(file, jsonFile(await this.#context.client.json({ path, query })));
+      this.#files.set(file, jsonFile(await read(this.#context.client)));
     });
   }
 
@@ -65,7 +65,7 @@ export class Capture {
     for (let leftMs = durationMs; leftMs > 0 && !this.#ended.signal.aborted; leftMs -= intervalMs) {
       if (targets.includes('metrics')) {
         await this.#orTell('metrics.json', async () => {
-          const measured = await this.#context.client.json({ path: 'agent/metrics' });
+          const measured = await this.#context.client.call('GET /v1/agent/metrics');
           const before = this.#files.get('metrics.json') ?? '';
           this.#files.set('metrics.json', `${before}${JSON.stringify(measured)}\n`);
         });
@@ -99,7 +99,7 @@ export class Capture {
     };
     await this.#orTell('konsul.log', async () => {
       const query = { loglevel: 'trace' };
-      await this.#context.client.sendUntyped({ path: 'agent/monitor', query, onData, signal });
+      await this.#context.client.request('GET /v1/agent/monitor', { query, onData, signal });
     });
     const rest = droppedBytes === 0 ? '' : `... and ${droppedBytes} bytes more\n`;
     this.#files.set('konsul.log', Buffer.concat(chunks).toString() + rest);

@@ -1,5 +1,5 @@
+import { ApiClient, fetchTransport, isApiError } from '@konsul/client/fetch';
 import type { Clock } from '@konsul/runtime';
-import { JsonView } from '../../json-view.js';
 import { AgentChild } from './agent-child.js';
 import { type DemoPlace, type DemoPlaces, type DemoSite, httpAddressOf } from './places.js';
 import { type ProgressBoard, READY } from './progress-board.js';
@@ -16,6 +16,7 @@ const POLL_INTERVAL_MS = 100;
 const PROBE_TIMEOUT_MS = 2000;
 /** The number of the status "alive" in the API. */
 const ALIVE = 1;
+const NO_LEADER = 'waits for a leader';
 
 export interface DemoClusterOptions extends DemoSite {
   /** The directory for the agents' data and logs. */
@@ -118,21 +119,15 @@ async function stateOf(
   place: DemoPlace,
   { former, memberCount }: { readonly former: string; readonly memberCount: number },
 ): Promise<string> {
+  const client = new ApiClient(fetchTransport({ address: httpAddressOf(place) }));
+  const options = { timeoutMs: PROBE_TIMEOUT_MS };
   try {
-    const leader = await getJson(place, '/v1/status/leader');
-    if (leader.text() === '') return 'waits for a leader';
-    const members = await getJson(place, '/v1/agent/members');
-    const alive = members.items().filter((member) => member.field('Status').number() === ALIVE);
+    if ((await client.call('GET /v1/status/leader', options)) === '') return NO_LEADER;
+    const members = await client.call('GET /v1/agent/members', options);
+    const alive = (members ?? []).filter((member) => member.Status === ALIVE);
     return alive.length < memberCount ? 'waits for all members' : READY;
-  } catch {
-    return former;
+  } catch (error) {
+    // An agent that knows no leader may also answer with an error status.
+    return isApiError(error) && error.status !== undefined ? NO_LEADER : former;
   }
-}
-
-async function getJson(place: DemoPlace, path: string): Promise<JsonView> {
-  const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
-  const response = await fetch(`${httpAddressOf(place)}${path}`, { signal });
-  // Treat an error status as an empty answer, not as a failure. A server without a leader answers
-  // with such a status.
-  return new JsonView(response.ok ? await response.json() : await response.text().then(() => ''));
 }

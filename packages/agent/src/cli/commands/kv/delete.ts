@@ -3,9 +3,7 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-import { kvPath, readKey, requireKey, rolloutNote } from './pair.js';
+import { readKey, requireKey, rolloutNote, uint64Flag } from './pair.js';
 
 /** `kv delete`. Source: Consul's command of that name. */
 export const kvDelete: CliCommand = {
@@ -23,7 +21,7 @@ export const kvDelete: CliCommand = {
     const key = readKey(positionals);
     const isRecursive = flags.isOn('recurse');
     const isCas = flags.isOn('cas');
-    const index = flags.text('modify-index');
+    const index = uint64Flag(flags, 'modify-index');
     if (!isRecursive) requireKey(key);
     if (isRecursive && isCas) {
       throw new AgentError('INVALID_USAGE', 'Error! Cannot specify -cas with -recurse!');
@@ -34,10 +32,10 @@ export const kvDelete: CliCommand = {
         : 'Error! Cannot specify -modify-index without -cas!';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const query = { recurse: isRecursive ? (true as const) : undefined, cas: index };
-    const call = client.sendUntyped({ method: 'DELETE', path: kvPath(key), query });
+    const query = { recurse: isRecursive, cas: index };
+    const call = client.request('DELETE /v1/kv/*key', { params: { key }, query });
     const response = await attempt(`Error! Did not delete key ${key}`, call);
-    const isDone = new JsonView(readJson(response)).isTrue();
+    const isDone = response.json();
     const note = rolloutNote(response);
     if (note !== undefined) complain(note);
     if (isCas && !isDone) {

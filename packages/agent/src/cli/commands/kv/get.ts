@@ -3,9 +3,8 @@ import { AgentError } from '../../../errors.js';
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { type CommandClient, readJson, unexpected } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-import { type ApiKvPair, globalKey, kvPath, readKey, readPair, requireKey } from './pair.js';
+import { type CommandClient, unexpected } from '../../http-client.js';
+import { type ApiKvPair, globalKey, pairsOf, readKey, requireKey } from './pair.js';
 
 const WORDS = 'Error querying Konsul agent';
 const DETAIL_GAP_WIDTH = 6;
@@ -42,8 +41,8 @@ async function getPair(
 ): Promise<number> {
   // First look for a key of this datacenter: it wins over a global key with the same name.
   const own = await lookUp(client, key);
-  const { entry } = own.entry === undefined ? await lookUp(client, globalKey(key)) : own;
-  if (entry === undefined) {
+  const { pair } = own.pair === undefined ? await lookUp(client, globalKey(key)) : own;
+  if (pair === undefined) {
     // If both reads are refused, report the refusal for the key that the user asked for. The
     // refusal for the global key is expected if the token only covers the requested key.
     if (own.refusal !== undefined) throw own.refusal;
@@ -53,7 +52,6 @@ async function getPair(
   if (own.refusal !== undefined) {
     complain(`Warning: ${key} of this datacenter may not be read; this is the global key`);
   }
-  const pair = readPair(entry);
   if (flags.isOn('detailed')) say(detailed(pair, flags.isOn('base64')));
   else if (flags.isOn('base64')) say(pair.value.toString('base64'));
   else {
@@ -65,36 +63,34 @@ async function getPair(
 }
 
 interface Found {
-  readonly entry?: JsonView | undefined;
+  readonly pair?: ApiKvPair | undefined;
   readonly refusal?: AgentError;
 }
 
 async function lookUp(client: CommandClient, key: string): Promise<Found> {
-  const call = client.sendUntyped({ path: kvPath(key), accepts: [403, 404] });
+  const call = client.request('GET /v1/kv/*key', { params: { key }, accepts: [403, 404] });
   const response = await attempt(WORDS, call);
-  if (response.status === 404) return {};
   if (response.status === 403) {
     const { code, detail } = unexpected(response);
     return { refusal: new AgentError(code, `${WORDS}: ${detail}`) };
   }
-  return { entry: new JsonView(readJson(response)).items()[0] };
+  return { pair: pairsOf(response)[0] };
 }
 
 async function listKeys({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
-  const query = { keys: true as const, separator: flags.text('separator') ?? '/' };
-  const call = client.sendUntyped({ path: kvPath(prefix), query, accepts: [404] });
-  const response = await attempt(WORDS, call);
-  if (response.status === 404) return 0;
-  for (const key of new JsonView(readJson(response)).items()) say(key.text());
+  const query = { separator: flags.text('separator') ?? '/' };
+  const call = client.find('GET /v1/kv/*key?keys', { params: { key: prefix }, query });
+  for (const key of (await attempt(WORDS, call)) ?? []) say(key);
   return 0;
 }
 
 async function listPairs({ client, flags, say }: CommandContext, prefix: string): Promise<number> {
-  const query = { recurse: true as const };
-  const call = client.sendUntyped({ path: kvPath(prefix), query, accepts: [404] });
-  const response = await attempt(WORDS, call);
-  const pairs =
-    response.status === 404 ? [] : new JsonView(readJson(response)).items().map(readPair);
+  const call = client.request('GET /v1/kv/*key', {
+    params: { key: prefix },
+    query: { recurse: true },
+    accepts: [404],
+  });
+  const pairs = pairsOf(await attempt(WORDS, call));
   const isBase64 = flags.isOn('base64');
   if (flags.isOn('detailed')) {
     if (pairs.length > 0) say(pairs.map((pair) => detailed(pair, isBase64)).join('\n\n'));
@@ -114,5 +110,8 @@ function detailed(pair: ApiKvPair, isBase64: boolean): string {
     ['Session', pair.session === '' ? '-' : pair.session],
     ['Value', pair.value.toString(isBase64 ? 'base64' : 'utf8')],
   ];
-  return formatTable(rows, DETAIL_GAP_WIDTH);
+  return formatTable(
+    rows.map((row) => row.map(String)),
+    DETAIL_GAP_WIDTH,
+  );
 }

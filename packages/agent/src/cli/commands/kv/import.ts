@@ -6,7 +6,6 @@ import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CliHost } from '../../command.js';
 import { decodeBase64, readData, textOf } from '../../given-data.js';
-import { JsonView } from '../../json-view.js';
 import { type KeyWrite, KeyWriter } from './key-writer.js';
 import { letterCaseWarning } from './pair.js';
 
@@ -77,7 +76,7 @@ async function isFile(name: string, host: CliHost): Promise<boolean> {
 
 interface Entry {
   readonly key: string;
-  readonly flags: string;
+  readonly flags: bigint;
   readonly value: Buffer;
 }
 
@@ -110,7 +109,6 @@ function jsonObjection(text: string): string {
 }
 
 function parseEntry(value: unknown, what: string): Entry {
-  const entry = new JsonView(value);
   const key = fieldText(value, 'key');
   const data = fieldText(value, 'value');
   if (key === undefined || key === '') throw unusable(`${what} has no key`);
@@ -118,16 +116,26 @@ function parseEntry(value: unknown, what: string): Entry {
     throw unusable(`${what} has a key with half a surrogate pair, which is no character`);
   }
   if (data === undefined) throw unusable(`${what} ("${key}") has no value`);
-  const flags = entry.field('flags').text() || '0';
+  const flags = flagsText(value);
   if (!/^\d{1,20}$/.test(flags)) throw unusable(`${what} ("${key}") has flags that are no number`);
-  return { key, flags, value: decodeBase64(data, `The value of "${key}"`) };
+  return { key, flags: BigInt(flags), value: decodeBase64(data, `The value of "${key}"`) };
+}
+
+/** The flags of an exported entry, which may be a number or a text. */
+function flagsText(entry: unknown): string {
+  const flags = fieldOf(entry, 'flags');
+  return (typeof flags === 'object' ? '' : String(flags ?? '')) || '0';
 }
 
 /** Returns a field of an exported entry, or undefined if it is not a string. */
-function fieldText(value: unknown, field: string): string | undefined {
-  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return undefined;
-  const text = (value as Readonly<Record<string, unknown>>)[field];
+function fieldText(entry: unknown, field: string): string | undefined {
+  const text = fieldOf(entry, field);
   return typeof text === 'string' ? text : undefined;
+}
+
+function fieldOf(entry: unknown, field: string): unknown {
+  if (typeof entry !== 'object' || entry === null || !Object.hasOwn(entry, field)) return undefined;
+  return (entry as Readonly<Record<string, unknown>>)[field];
 }
 
 function unusable(reason: string, cause?: unknown): AgentError {

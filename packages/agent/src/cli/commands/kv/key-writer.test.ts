@@ -23,8 +23,8 @@ function writerTo(answer: Answer): { readonly writer: KeyWriter; readonly asked:
 
 const isTransaction = ({ url }: HttpRequest): boolean => url.pathname === '/v1/txn';
 const writes = [
-  { key: 'a', value: Buffer.from('x'), flags: '18446744073709551615', expectedIndex: '0' },
-  { key: 'b', value: undefined, expectedIndex: '7' },
+  { key: 'a', value: Buffer.from('x'), flags: 18446744073709551615n, expectedIndex: 0 },
+  { key: 'b', value: undefined, expectedIndex: 7 },
   { key: 'c', value: undefined },
 ];
 

@@ -1,17 +1,18 @@
 import { Buffer } from 'node:buffer';
+import type * as api from '@konsul/client/api';
+import type { OrUndefined } from '@konsul/client/fetch';
 import { AgentError } from '../../../errors.js';
-import { type CommandClient, readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-import { isGlobalKey, kvPath } from './pair.js';
+import type { CommandClient } from '../../http-client.js';
+import { isGlobalKey } from './pair.js';
 
 /** A change to one key. */
 export interface KeyWrite {
   readonly key: string;
   /** The new value, or undefined to delete the key. */
   readonly value: Buffer | undefined;
-  readonly flags?: string;
+  readonly flags?: api.Uint64;
   /** Write only if the key was last changed at this index; 0: only if the key does not exist. */
-  readonly expectedIndex?: string;
+  readonly expectedIndex?: number;
 }
 
 /** The result of a change. */
@@ -88,16 +89,11 @@ export class KeyWriter {
    */
   async #writeTogether(batch: readonly KeyWrite[]): Promise<boolean> {
     if (!this.#hasTransactions) return false;
-    const body = `[${batch.map((write) => `{"KV":${operationText(write)}}`).join(',')}]`;
+    const body = batch.map((write) => ({ KV: operationOf(write) }));
     const accepts = [...UNKNOWN, ...REFUSED];
     this.#openCount = batch.length;
     try {
-      const { status } = await this.#client.sendUntyped({
-        method: 'PUT',
-        path: 'txn',
-        body,
-        accepts,
-      });
+      const { status } = await this.#client.request('PUT /v1/txn', { body, accepts });
       this.#openCount = 0;
       if (UNKNOWN.includes(status)) this.#hasTransactions = false;
       if (status === 413) this.#operationsMax = OLD_OPERATIONS_MAX;
@@ -109,34 +105,36 @@ export class KeyWriter {
   }
 
   async #writeOne({ key, value, flags, expectedIndex }: KeyWrite): Promise<boolean> {
-    const path = kvPath(key);
-    const response =
+    const [params, cas] = [{ key }, expectedIndex];
+    const isDone =
       value === undefined
-        ? await this.#client.sendUntyped({ method: 'DELETE', path, query: { cas: expectedIndex } })
-        : await this.#client.sendUntyped({
-            method: 'PUT',
-            path,
-            query: { flags, cas: expectedIndex },
+        ? await this.#client.call('DELETE /v1/kv/*key', { params, query: { cas } })
+        : await this.#client.call('PUT /v1/kv/*key', {
+            params,
+            query: { flags, cas },
             body: value,
           });
-    const isDone = new JsonView(readJson(response)).isTrue();
     if (isDone || expectedIndex !== undefined) return isDone;
     throw new AgentError('UNEXPECTED_RESPONSE', `"${key}" was not written`);
   }
 }
 
-/** A change as JSON. Flags are inserted as text, because JavaScript's numbers would round them. */
-function operationText({ key, value, flags = '0', expectedIndex }: KeyWrite): string {
-  const [verb, conditional] = value === undefined ? ['delete', 'delete-cas'] : ['set', 'cas'];
+/** A change as an operation of a transaction. */
+export function operationOf({
+  key,
+  value,
+  flags = 0,
+  expectedIndex,
+}: KeyWrite): OrUndefined<api.KvTxnOp> {
   const isConditional = expectedIndex !== undefined;
-  const fields = {
-    Verb: isConditional ? conditional : verb,
-    Key: key,
-    ...(isConditional ? { Index: Number(expectedIndex) } : {}),
-    ...(value === undefined ? {} : { Value: value.toString('base64') }),
+  const change = { Key: key, Index: expectedIndex } satisfies OrUndefined<Partial<api.KvTxnOp>>;
+  if (value === undefined) return { Verb: isConditional ? 'delete-cas' : 'delete', ...change };
+  return {
+    Verb: isConditional ? 'cas' : 'set',
+    ...change,
+    Value: value.toString('base64'),
+    Flags: flags,
   };
-  const text = JSON.stringify(fields);
-  return value === undefined ? text : `${text.slice(0, -1)},"Flags":${flags}}`;
 }
 
 function isNeverSent(error: unknown): boolean {

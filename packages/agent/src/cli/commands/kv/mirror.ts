@@ -118,11 +118,10 @@ async function refuseItself(
       fromPrefix.startsWith(toPrefix) || toPrefix.startsWith(fromPrefix),
   );
   if (!isOverlapping) return;
-  const path = 'status/leader';
   const query = { dc: source.datacenter };
   const leaders = await Promise.all([
-    client.json({ path }),
-    source.client.json({ path, query }),
+    client.call('GET /v1/status/leader'),
+    source.client.call('GET /v1/status/leader', { query }),
   ]).catch(() => []);
   if (leaders[0] === undefined || leaders[0] === '' || leaders[0] !== leaders[1]) return;
   throw new AgentError('INVALID_USAGE', `${source.name} is the datacenter that is written to`);

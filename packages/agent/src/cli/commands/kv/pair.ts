@@ -1,33 +1,47 @@
 import { Buffer } from 'node:buffer';
+import type * as api from '@konsul/client/api';
+import type { Answer } from '@konsul/client/fetch';
+import type { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
-import type { ApiAnswer } from '../../http-client.js';
-import type { JsonView } from '../../json-view.js';
 
-/** One entry of the store. */
+/** A key with its decoded value. */
 export interface ApiKvPair {
   readonly key: string;
   readonly value: Buffer;
-  /** The flags, a 64-bit number as text, because JavaScript's numbers would round it. */
-  readonly flags: string;
-  readonly createIndex: string;
-  readonly modifyIndex: string;
-  readonly lockIndex: string;
+  readonly flags: api.Uint64;
+  readonly createIndex: number;
+  readonly modifyIndex: number;
+  readonly lockIndex: number;
   /** The session that holds the lock; empty: the key is not locked. */
   readonly session: string;
 }
 
-/** Reads an entry of an API answer. */
-export function readPair(entry: JsonView): ApiKvPair {
+/** The keys in the answer to a read that accepts the status 404. */
+export function pairsOf(answer: Answer<readonly api.KvPair[]>): readonly ApiKvPair[] {
+  const pairs = answer.status === 404 ? [] : answer.json();
+  // The source of a mirror may be any program, which is recognised later by its missing index.
+  return Array.isArray(pairs) ? pairs.map(decoded) : [];
+}
+
+function decoded(pair: api.KvPair): ApiKvPair {
   return {
-    key: entry.field('Key').text(),
-    value: Buffer.from(entry.field('Value').text(), 'base64'),
-    flags: entry.field('Flags').text(),
-    createIndex: entry.field('CreateIndex').text(),
-    modifyIndex: entry.field('ModifyIndex').text(),
-    lockIndex: entry.field('LockIndex').text(),
-    session: entry.field('Session').text(),
+    key: pair.Key,
+    value: Buffer.from(pair.Value ?? '', 'base64'),
+    flags: pair.Flags,
+    createIndex: pair.CreateIndex,
+    modifyIndex: pair.ModifyIndex,
+    lockIndex: pair.LockIndex,
+    session: pair.Session ?? '',
   };
+}
+
+/** Reads a flag whose value has 64 bits. @throws AgentError `INVALID_USAGE` */
+export function uint64Flag(flags: FlagValues, name: string): bigint | undefined {
+  const text = flags.text(name);
+  if (text === undefined) return undefined;
+  if (/^\d{1,20}$/.test(text)) return BigInt(text);
+  throw new AgentError('INVALID_USAGE', `-${name} must be a whole number, got ${text}`);
 }
 
 /** A key's path in the API. Slashes stay, and all other special characters are encoded. */
@@ -53,10 +67,10 @@ export function requireKey(key: string): void {
  * Returns a note for the user if a write was turned into a rollout, or undefined if the write took
  * effect at once.
  */
-export function rolloutNote({ headers }: ApiAnswer): string | undefined {
-  const id = headers['x-konsul-rollout'];
+export function rolloutNote(answer: Answer<boolean>): string | undefined {
+  const id = answer.header('X-Konsul-Rollout');
   if (id === undefined) return undefined;
-  return `The change goes out in waves; see "konsul rollout show ${String(id)}".`;
+  return `The change goes out in waves; see "konsul rollout show ${id}".`;
 }
 
 const GLOBAL_PREFIX = 'global/';

@@ -4,9 +4,14 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { decodeBase64, readData, refuseReplaced, textOf } from '../../given-data.js';
-import { readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-import { globalKey, kvPath, letterCaseWarning, readKey, requireKey, rolloutNote } from './pair.js';
+import {
+  globalKey,
+  letterCaseWarning,
+  readKey,
+  requireKey,
+  rolloutNote,
+  uint64Flag,
+} from './pair.js';
 
 /** `kv put`. Source: Consul's command of that name. */
 export const kvPut: CliCommand = {
@@ -34,40 +39,34 @@ export const kvPut: CliCommand = {
     const given = readKey(positionals, 2);
     requireKey(given);
     const key = flags.isOn('global') ? globalKey(given) : given;
-    checkFlags(flags);
+    const [keyFlags, index = 0] = [uint64Flag(flags, 'flags'), uint64Flag(flags, 'modify-index')];
+    requireSession(flags);
     refuseReplaced('KEY', key);
     refuseReplaced('DATA', positionals[1] ?? '');
     const data = await readData(positionals[1] ?? '', host);
     const body = flags.isOn('base64') ? decodeBase64(textOf(data), 'The data') : data;
     const session = flags.text('session');
-    const call = client.sendUntyped({
-      method: 'PUT',
-      path: kvPath(key),
+    const call = client.request('PUT /v1/kv/*key', {
+      params: { key },
       query: {
-        flags: flags.text('flags'),
-        cas: flags.isOn('cas') ? (flags.text('modify-index') ?? '0') : undefined,
+        flags: keyFlags,
+        cas: flags.isOn('cas') ? index : undefined,
         acquire: flags.isOn('acquire') ? session : undefined,
         release: flags.isOn('release') ? session : undefined,
       },
       body,
     });
     const response = await attempt('Error! Failed writing data', call);
-    if (response.headers['x-konsul-global-write'] === 'pending') {
+    if (response.header('X-Konsul-Global-Write') === 'pending') {
       context.complain('It is written; this datacenter does not hold it yet.');
     }
     const note = rolloutNote(response) ?? letterCaseWarning([key]);
     if (note !== undefined) context.complain(note);
-    return report(context, key, new JsonView(readJson(response)).isTrue());
+    return report(context, key, response.json());
   },
 };
 
-function checkFlags(flags: FlagValues): void {
-  for (const name of ['flags', 'modify-index']) {
-    const text = flags.text(name);
-    if (text !== undefined && !/^\d{1,20}$/.test(text)) {
-      throw new AgentError('INVALID_USAGE', `-${name} must be a whole number, got ${text}`);
-    }
-  }
+function requireSession(flags: FlagValues): void {
   for (const name of ['acquire', 'release']) {
     if (flags.isOn(name) && flags.text('session') === undefined) {
       const detail = `Error! Missing -session (required with -${name})`;

@@ -1,6 +1,5 @@
-import { readJson } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
-import { type ApiKvPair, kvPath, readPair } from '../kv/pair.js';
+import type { QueryOf } from '@konsul/client/fetch';
+import { type ApiKvPair, pairsOf } from '../kv/pair.js';
 import { type LockWorld, WRITE_TIMEOUT_MS } from './lock-session.js';
 
 const WAIT_MS = 30_000;
@@ -14,7 +13,7 @@ const WAIT_TIMEOUT_MS: number = WAIT_MS + WAIT_MS / 16 + WRITE_TIMEOUT_MS;
 export interface KeysSeen {
   readonly pairs: readonly ApiKvPair[];
   /** The index to pass to the next blocking query. */
-  readonly index: string;
+  readonly index: number;
 }
 
 /**
@@ -34,48 +33,41 @@ export class LockKeys {
    */
   async read(
     key: string,
-    { isTree = false, index }: { readonly isTree?: boolean; readonly index?: string } = {},
+    {
+      isTree = false,
+      index,
+    }: { readonly isTree?: boolean; readonly index?: number | undefined } = {},
   ): Promise<KeysSeen> {
     const { client, signal } = this.#world;
-    const response = await client.sendUntyped({
-      path: kvPath(key),
+    const response = await client.request('GET /v1/kv/*key', {
+      params: { key },
       query: {
         consistent: true,
-        recurse: isTree ? true : undefined,
+        recurse: isTree,
         ...(index === undefined ? {} : { index, wait: `${WAIT_MS}ms` }),
       },
       accepts: [404],
       timeoutMs: index === undefined ? WRITE_TIMEOUT_MS : WAIT_TIMEOUT_MS,
       signal,
     });
-    const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();
-    return { pairs: pairs.map(readPair), index: String(response.headers['x-consul-index'] ?? '') };
+    return { pairs: pairsOf(response), index: response.index };
   }
 
   /** Writes a key under the conditions in `query`. @returns whether the conditions were met. */
-  async write(
+  write(
     key: string,
-    query: Readonly<Record<string, string>>,
+    query: QueryOf<'PUT /v1/kv/*key'>,
     body: Uint8Array | string = '',
   ): Promise<boolean> {
-    const response = await this.#world.client.sendUntyped({
-      method: 'PUT',
-      path: kvPath(key),
-      query,
-      body,
-      timeoutMs: WRITE_TIMEOUT_MS,
-    });
-    return new JsonView(readJson(response)).isTrue();
+    const options = { params: { key }, query, body, timeoutMs: WRITE_TIMEOUT_MS };
+    return this.#world.client.call('PUT /v1/kv/*key', options);
   }
 
-  async delete(key: string, modifyIndex: string): Promise<boolean> {
-    const query = { cas: modifyIndex };
-    const response = await this.#world.client.sendUntyped({
-      method: 'DELETE',
-      path: kvPath(key),
-      query,
+  delete(key: string, modifyIndex: number): Promise<boolean> {
+    return this.#world.client.call('DELETE /v1/kv/*key', {
+      params: { key },
+      query: { cas: modifyIndex },
       timeoutMs: WRITE_TIMEOUT_MS,
     });
-    return new JsonView(readJson(response)).isTrue();
   }
 }

@@ -1,7 +1,6 @@
 import { isAgentError } from '../../../errors.js';
 import type { CliHost } from '../../command.js';
-import type { ApiCall, CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
+import type { CommandClient } from '../../http-client.js';
 
 const TTL_MS = 15_000;
 /** If the renewal of the session got no answer, it is tried again after this time. */
@@ -37,21 +36,22 @@ export class LockSession {
     world: LockWorld,
     { name, isDeletingKeys }: { readonly name: string; readonly isDeletingKeys: boolean },
   ): Promise<LockSession> {
-    const Behavior = isDeletingKeys ? 'delete' : 'release';
-    const body = JSON.stringify({ Name: name, TTL: `${TTL_MS / 1000}s`, Behavior });
-    const call: ApiCall = {
-      method: 'PUT',
-      path: 'session/create',
-      body,
+    const { ID: id } = await world.client.call('PUT /v1/session/create', {
+      body: {
+        Name: name,
+        TTL: `${TTL_MS / 1000}s`,
+        Behavior: isDeletingKeys ? 'delete' : 'release',
+      },
       timeoutMs: WRITE_TIMEOUT_MS,
-    };
-    const answer = new JsonView(await world.client.json(call));
-    return new LockSession(answer.field('ID').text(), world);
+    });
+    return new LockSession(id, world);
   }
 
   async destroy(): Promise<void> {
-    const path = `session/destroy/${this.id}`;
-    await this.#world.client.sendUntyped({ method: 'PUT', path, timeoutMs: CALL_TIMEOUT_MS });
+    await this.#world.client.request('PUT /v1/session/destroy/*id', {
+      params: { id: this.id },
+      timeoutMs: CALL_TIMEOUT_MS,
+    });
   }
 
   async #renew(): Promise<void> {
@@ -63,9 +63,8 @@ export class LockSession {
       if (signal.aborted) return;
       const askedAtMs = host.nowMs();
       try {
-        await client.sendUntyped({
-          method: 'PUT',
-          path: `session/renew/${this.id}`,
+        await client.request('PUT /v1/session/renew/*id', {
+          params: { id: this.id },
           timeoutMs: CALL_TIMEOUT_MS,
           signal,
         });

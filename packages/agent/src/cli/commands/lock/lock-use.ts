@@ -15,12 +15,12 @@ export const SHARED_FLAGS = 0xe0f69a2baa414de0n;
  */
 export function refuseOtherUse({ key, flags }: ApiKvPair, limit: number): void {
   const isShared = limit > 1;
-  if (flags === String(isShared ? SHARED_FLAGS : SINGLE_FLAGS)) return;
+  if (flags === (isShared ? SHARED_FLAGS : SINGLE_FLAGS)) return;
   const name = JSON.stringify(key);
   const reason =
-    flags === String(SINGLE_FLAGS)
+    flags === SINGLE_FLAGS
       ? `${name} is a lock for one, and -n=${limit} asks for one that several share; leave out -n`
-      : flags === String(SHARED_FLAGS)
+      : flags === SHARED_FLAGS
         ? `${name} is a lock that several share, and this asks for one alone; give the -n of the others`
         : `${name} was written by something else`;
   const text = `Existing key does not match lock use: ${reason}, or take another prefix`;

@@ -23,12 +23,12 @@ export interface MutexOptions {
 /** Creates a lock that only one command can hold. */
 export function createMutex(options: MutexOptions): Lock {
   const { key, keys, session, world } = options;
-  const flags = String(SINGLE_FLAGS);
+  const flags = SINGLE_FLAGS;
   return {
     async acquire() {
-      let index: string | undefined;
+      let index: number | undefined;
       while (!world.signal.aborted) {
-        const seen = await keys.read(key, index === undefined ? {} : { index });
+        const seen = await keys.read(key, { index });
         const pair = seen.pairs[0];
         if (pair !== undefined) refuseOtherUse(pair, 1);
         const isFree = pair === undefined || pair.session === '' || pair.session === session.id;

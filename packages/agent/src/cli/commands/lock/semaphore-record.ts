@@ -1,11 +1,17 @@
 import { AgentError } from '../../../errors.js';
-import { JsonView } from '../../json-view.js';
+import { sortedEntries } from '../../sorted-entries.js';
 import type { ApiKvPair } from '../kv/pair.js';
 
 /** The sessions that hold a semaphore, and how many may do so. */
 export interface SemaphoreRecord {
   readonly limit: number;
   readonly holders: readonly string[];
+}
+
+/** The JSON of a record. Source: Consul's clients. */
+interface StoredRecord {
+  readonly Limit: number;
+  readonly Holders: Readonly<Record<string, boolean>> | null;
 }
 
 /**
@@ -15,13 +21,13 @@ export interface SemaphoreRecord {
  */
 export function readRecord(pair: ApiKvPair | undefined, limit: number): SemaphoreRecord {
   if (pair === undefined || pair.value.length === 0) return { limit, holders: [] };
-  const record = new JsonView(JSON.parse(pair.value.toString()));
-  const stored = record.field('Limit').number() ?? 0;
+  const record: Partial<StoredRecord> | null = JSON.parse(pair.value.toString());
+  const stored = record?.Limit ?? 0;
   if (stored !== limit) {
     const text = `semaphore limit conflict (lock: ${stored}, local: ${limit}); give -n=${stored} as its holders do`;
     throw new AgentError('UNEXPECTED_RESPONSE', text);
   }
-  return { limit, holders: Object.keys(record.field('Holders').fields()) };
+  return { limit, holders: sortedEntries(record?.Holders).map(([session]) => session) };
 }
 
 /** Writes the record in the format of Consul's clients. */
@@ -29,7 +35,7 @@ export function writeRecord({ limit, holders }: SemaphoreRecord): string {
   return JSON.stringify({
     Limit: limit,
     Holders: Object.fromEntries(holders.map((holder) => [holder, true])),
-  });
+  } satisfies StoredRecord);
 }
 
 /**

@@ -13,7 +13,7 @@ import { watchKeys } from './watch-keys.js';
 export function createSemaphore(options: MutexOptions, limit: number): Lock {
   const { key, keys, session, world } = options;
   const prefix = key.slice(0, key.lastIndexOf('/') + 1);
-  const flags = String(SHARED_FLAGS);
+  const flags = SHARED_FLAGS;
   const ownKey = prefix + session.id;
   const sharedOf = (pairs: readonly ApiKvPair[]): ApiKvPair | undefined => {
     const shared = pairs.find((pair) => pair.key === key);
@@ -25,18 +25,15 @@ export function createSemaphore(options: MutexOptions, limit: number): Lock {
       if (!(await keys.write(ownKey, { acquire: session.id, flags }))) {
         throw new AgentError('UNEXPECTED_RESPONSE', 'failed to make contender entry');
       }
-      let index: string | undefined;
+      let index: number | undefined;
       while (!world.signal.aborted) {
-        const seen = await keys.read(prefix, {
-          isTree: true,
-          ...(index === undefined ? {} : { index }),
-        });
+        const seen = await keys.read(prefix, { isTree: true, index });
         const shared = sharedOf(seen.pairs);
         const living = new Set(seen.pairs.map((pair) => pair.session));
         const wanted = withPlace(readRecord(shared, limit), session.id, living);
         index = wanted === undefined ? seen.index : undefined;
         if (wanted === undefined) continue;
-        const cas = shared?.modifyIndex ?? '0';
+        const cas = shared?.modifyIndex ?? 0;
         if (await keys.write(key, { cas, flags }, writeRecord(wanted))) return;
       }
     },

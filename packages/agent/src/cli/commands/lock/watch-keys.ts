@@ -17,11 +17,11 @@ export async function watchKeys(
   { key, isTree }: { readonly key: string; readonly isTree: boolean },
   holds: (pairs: readonly ApiKvPair[]) => boolean,
 ): Promise<void> {
-  let index: string | undefined;
+  let index: number | undefined;
   let failureCount = 0;
   while (!world.signal.aborted) {
     try {
-      const seen = await keys.read(key, { isTree, ...(index === undefined ? {} : { index }) });
+      const seen = await keys.read(key, { isTree, index });
       if (!holds(seen.pairs)) return;
       index = seen.index;
       failureCount = 0;

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import {
   booleanFlags,
   type FlagValues,
@@ -5,10 +6,10 @@ import {
   valueFlags,
 } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore, view } from '../../attempt.js';
+import { attempt, refuseMore } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import type { JsonView } from '../../json-view.js';
+import type { CommandClient } from '../../http-client.js';
 
 const COLUMNS = ['Datacenter', 'Node', 'ID', 'Address', 'Status'];
 
@@ -35,16 +36,16 @@ export const serviceGet: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'Name a service');
     }
     refuseSeveralPlaces(flags);
-    const answer = await view('Error reading the service', client, {
-      path: `health/service/${encodeURIComponent(name)}`,
+    const call = client.call('GET /v1/health/service/*name', {
+      params: { name },
       query: {
-        ...(flags.isOn('all-datacenters') ? { dc: '*' } : {}),
+        dc: flags.isOn('all-datacenters') ? '*' : undefined,
         failover: flags.text('failover'),
-        passing: flags.isOn('passing') ? true : undefined,
+        passing: flags.isOn('passing'),
       },
     });
-    const instances = answer.items();
-    if (flags.text('format') === 'json') say(JSON.stringify(answer.raw(), undefined, 2));
+    const instances = await attempt('Error reading the service', call);
+    if (flags.text('format') === 'json') say(JSON.stringify(instances, undefined, 2));
     else if (instances.length === 0) say(`No instance of ${JSON.stringify(name)} was found.`);
     else say(formatTable([COLUMNS, ...instances.map(rowOf)]));
     const unknown = await unknownDatacenters(client, flags.text('failover'));
@@ -55,7 +56,7 @@ export const serviceGet: CliCommand = {
 
 /** The names in a list that are no datacenter to which the servers know a route or a link. */
 async function unknownDatacenters(
-  client: Parameters<typeof view>[1],
+  client: CommandClient,
   list: string | undefined,
 ): Promise<readonly string[]> {
   const names = (list ?? '')
@@ -63,10 +64,8 @@ async function unknownDatacenters(
     .map((name) => name.trim().toLowerCase())
     .filter((name) => name !== '');
   if (names.length === 0) return [];
-  const listed = await view('Error listing the datacenters', client, {
-    path: 'catalog/datacenters',
-  });
-  const known = listed.items().map((datacenter) => datacenter.text());
+  const call = client.call('GET /v1/catalog/datacenters');
+  const known = await attempt('Error listing the datacenters', call);
   return names.filter((name) => !known.includes(name));
 }
 
@@ -80,20 +79,25 @@ function refuseSeveralPlaces(flags: FlagValues): void {
   throw new AgentError('INVALID_USAGE', `Use only one of ${given.join(', ')}`);
 }
 
-function rowOf(instance: JsonView): readonly string[] {
-  const [node, service] = [instance.field('Node'), instance.field('Service')];
-  const address = service.field('Address').text() || node.field('Address').text();
-  const port = service.field('Port').text();
+function rowOf({
+  Node: node,
+  Service: service,
+  Checks: checks,
+}: api.ServiceEntry): readonly string[] {
+  const address = service.Address || node.Address;
+  const host = address.includes(':') ? `[${address}]` : address;
   return [
-    node.field('Datacenter').text(),
-    node.field('Node').text(),
-    service.field('ID').text(),
-    port === '0' ? address : `${address.includes(':') ? `[${address}]` : address}:${port}`,
-    worstStatus(instance.field('Checks').items()),
+    node.Datacenter,
+    node.Node,
+    service.ID,
+    service.Port === 0 ? address : `${host}:${service.Port}`,
+    worstStatus(checks),
   ];
 }
 
-function worstStatus(checks: readonly JsonView[]): string {
-  const statuses = checks.map((check) => check.field('Status').text());
-  return ['critical', 'warning'].find((status) => statuses.includes(status)) ?? 'passing';
+function worstStatus(checks: readonly api.HealthCheck[]): api.CheckStatus {
+  const statuses = checks.map((check) => check.Status);
+  return (
+    (['critical', 'warning'] as const).find((status) => statuses.includes(status)) ?? 'passing'
+  );
 }

@@ -24,9 +24,9 @@ export const servicesDeregister: CliCommand = {
         ? (await servicesOfFiles(positionals, host)).map((service) => service.id ?? service.name)
         : [id];
     for (const service of ids) {
-      const path = `agent/service/deregister/${encodeURIComponent(service)}`;
+      const call = client.call('PUT /v1/agent/service/deregister/*id', { params: { id: service } });
       const words = `Error deregistering service ${JSON.stringify(service)}`;
-      await attempt(words, client.sendUntyped({ method: 'PUT', path }));
+      await attempt(words, call);
       say(`Deregistered service: ${service}`);
     }
     return 0;

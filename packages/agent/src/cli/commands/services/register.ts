@@ -50,14 +50,28 @@ export const servicesRegister: CliCommand = {
     }
     const services = isNamed ? [describedBy(context)] : await servicesOfFiles(positionals, host);
     for (const service of services) {
-      const body = JSON.stringify(registrationOf(service));
-      const call = client.sendUntyped({ method: 'PUT', path: 'agent/service/register', body });
+      await refuseOtherDatacenter(context, service);
+      const body = registrationOf(service);
+      const call = client.call('PUT /v1/agent/service/register', { body });
       await attempt(`Error registering service ${JSON.stringify(service.name)}`, call);
       say(`Registered service: ${service.name}`);
     }
     return 0;
   },
 };
+
+/** A file may name the datacenter of its service. The API has no field for it. */
+async function refuseOtherDatacenter(
+  { client }: CommandContext,
+  { name, datacenter }: ConfiguredService,
+): Promise<void> {
+  if (datacenter === undefined) return;
+  const words = `Error comparing the datacenter of service ${JSON.stringify(name)} with the agent's`;
+  const own = (await attempt(words, client.call('GET /v1/agent/self'))).Config.Datacenter;
+  if (datacenter.toLowerCase() === own) return;
+  const detail = `Service ${JSON.stringify(name)} belongs to the datacenter of the agent, "${own}", not to "${datacenter}"`;
+  throw new AgentError('INVALID_CONFIG', detail);
+}
 
 function describedBy({ flags }: CommandContext): ConfiguredService {
   const texts = { id: 'id', address: 'address', kind: 'kind' };

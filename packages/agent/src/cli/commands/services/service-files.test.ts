@@ -19,6 +19,8 @@ it('the API accepts every field that a service file may have', async () => {
       tagged_addresses { wan { address = "203.0.113.7" port = 81 } }
       weights { passing = 3 warning = 2 }
       enable_tag_override = true
+      locality { region = "r" zone = "z" }
+      failover { datacenter = "dc2" targets = 3 }
       check {
         id = "c"
         name = "answers"
@@ -51,6 +53,8 @@ it('the API accepts every field that a service file may have', async () => {
       taggedAddresses: { wan: { address: '203.0.113.7', port: 81 } },
       weights: { passing: 3, warning: 2 },
       enableTagOverride: true,
+      locality: { region: 'r', zone: 'z' },
+      failover: [{ datacenter: 'dc2', instanceCount: 3 }],
     },
   });
   expect(body.checks).toEqual([
@@ -68,4 +72,16 @@ it('the API accepts every field that a service file may have', async () => {
     }),
     expect.objectContaining({ ttlMs: 30_000 }),
   ]);
+});
+
+it.each([
+  ['DC1', 0, ''],
+  ['dc2', 1, 'Service "web" belongs to the datacenter of the agent, "dc1", not to "dc2"\n'],
+])('a service file may name only the datacenter of the agent: %s', async (name, code, stderr) => {
+  const host = new FakeHost({
+    'GET /v1/agent/self': { Config: { Datacenter: 'dc1' } },
+    'PUT /v1/agent/service/register': { status: 200, text: '' },
+  });
+  host.files['web.hcl'] = `service { name = "web" datacenter = "${name}" }`;
+  expect(await host.run('services', 'register', 'web.hcl')).toMatchObject({ code, stderr });
 });

@@ -1,7 +1,13 @@
+import type * as api from '@konsul/client/api';
+import type { OrUndefined } from '@konsul/client/fetch';
+import { checkFields } from '../../../config/check-fields.js';
 import type { CheckRegistration, ConfiguredService } from '../../../config/definitions.js';
 import { parseConfigText, readConfigText } from '../../../config/document.js';
 import { readFragment } from '../../../config/fragment.js';
+import { plainPart } from '../../../config/plain-fields.js';
+import { serviceFields } from '../../../config/service-fields.js';
 import { AgentError } from '../../../errors.js';
+import { filledView, type PlainIn } from '../../../kit/plain-views.js';
 import type { CliHost } from '../../command.js';
 
 /** The services that configuration files define. @throws AgentError `INVALID_CONFIG` for an invalid file. */
@@ -23,37 +29,67 @@ export async function servicesOfFiles(
 
 /** Converts a service into the format of the API. */
 export function registrationOf(
-  service: Partial<ConfiguredService>,
-): Readonly<Record<string, unknown>> {
-  const { checks, ports, connect, ...definition } = service;
-  const { isNative, sidecar } = connect ?? {};
+  service: ConfiguredService,
+): OrUndefined<api.AgentServiceRegistration> {
+  const { connect } = service;
   return {
-    ...definition,
-    ...(checks === undefined ? {} : { checks: checks.map(checkOf) }),
-    ...(ports === undefined
-      ? {}
-      : { ports: ports.map(({ isDefault, ...port }) => ({ ...port, default: isDefault })) }),
-    ...(connect === undefined
-      ? {}
-      : {
-          connect: {
-            native: isNative,
-            ...(sidecar === undefined ? {} : { sidecarService: registrationOf(sidecar) }),
-          },
-        }),
+    ...definitionOf(service),
+    Name: service.name,
+    Connect: connect && {
+      Native: connect.isNative,
+      SidecarService: connect.sidecar && definitionOf(connect.sidecar),
+    },
   };
 }
 
-/**
- * Converts a check into the format of the API, where some fields have other names, and durations
- * have a unit.
- */
-function checkOf(check: CheckRegistration): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(
-    Object.entries(check).map(([name, value]) => {
-      if (name === 'outputBytesMax') return ['outputMaxSize', value];
-      if (name === 'id') return ['checkId', value];
-      return name.endsWith('Ms') ? [name.slice(0, -'Ms'.length), `${value}ms`] : [name, value];
-    }),
-  );
+function definitionOf(service: Partial<ConfiguredService>): OrUndefined<api.ServiceDefinition> {
+  const { taggedAddresses, weights, locality } = service;
+  const plain = filledView(serviceFields, plainPart(serviceFields, service));
+  return {
+    ...(plain satisfies PlainIn<api.ServiceDefinition, typeof serviceFields>),
+    ID: service.id,
+    Name: service.name,
+    Kind: service.kind,
+    Tags: service.tags,
+    Meta: service.meta,
+    Address: service.address,
+    Port: service.port,
+    Ports: service.ports?.map(({ name, port, isDefault }) => ({
+      Name: name,
+      Port: port,
+      Default: isDefault,
+    })),
+    TaggedAddresses:
+      taggedAddresses &&
+      Object.fromEntries(
+        Object.entries(taggedAddresses).map(([name, { address, port = 0 }]) => [
+          name,
+          { Address: address, Port: port },
+        ]),
+      ),
+    Weights: weights && { Passing: weights.passing ?? 1, Warning: weights.warning ?? 1 },
+    Locality: locality && { Region: locality.region ?? '', Zone: locality.zone ?? '' },
+    Failover: service.failover?.map(({ datacenter, instanceCount }) => ({
+      Datacenter: datacenter,
+      Targets: instanceCount,
+    })),
+    Proxy: service.proxy,
+    Checks: service.checks?.map(checkOf),
+    Token: service.token,
+  };
+}
+
+function checkOf(check: CheckRegistration): OrUndefined<api.AgentServiceCheck> {
+  const plain = filledView(checkFields, plainPart(checkFields, check));
+  return {
+    ...(plain satisfies PlainIn<api.AgentCheckRegistration, typeof checkFields>),
+    CheckID: check.id,
+    Status: check.status,
+    Token: check.token,
+    HTTP: check.http,
+    Header: check.header,
+    H2PingUseTLS: check.h2pingUseTls,
+    Args: check.args,
+    OutputMaxSize: check.outputBytesMax,
+  };
 }

@@ -1,4 +1,4 @@
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import { booleanFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { registrationProblem } from '../../../features/data/catalog/catalog-registration.js';
@@ -12,7 +12,7 @@ import {
 import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
-import { kvPath } from '../kv/pair.js';
+import { operationOf } from '../kv/key-writer.js';
 import { readConsulImage } from './read-image.js';
 import { promisedAccess, type WrittenAccess, writeAccess } from './write-access.js';
 import { type WrittenQueries, writeQueries } from './write-queries.js';
@@ -140,21 +140,16 @@ async function writeKeys({ client }: CommandContext, keys: readonly TakenKey[]):
     const [first] = batch;
     if (first === undefined) continue;
     if (isLarge(first)) {
-      const query = { flags: first.flags };
-      await client.sendUntyped({
-        method: 'PUT',
-        path: kvPath(first.key),
-        query,
-        body: first.value,
+      const { key, flags, value: body } = first;
+      await client.call('PUT /v1/kv/*key', {
+        params: { key },
+        query: { flags: BigInt(flags) },
+        body,
       });
       continue;
     }
-    const operations = batch.map(({ key, flags, value }) => {
-      const pair = JSON.stringify({ Verb: 'set', Key: key, Value: value.toString('base64') });
-      // Insert flags as text: they have 64 bits, and JavaScript's numbers would round them.
-      return `{"KV":${pair.slice(0, -1)},"Flags":${flags}}}`;
-    });
-    await client.sendUntyped({ method: 'PUT', path: 'txn', body: `[${operations.join(',')}]` });
+    const body = batch.map((key) => ({ KV: operationOf({ ...key, flags: BigInt(key.flags) }) }));
+    await client.request('PUT /v1/txn', { body });
   }
 }
 
@@ -200,8 +195,8 @@ async function writeNodes(
   const Datacenter = flags.text('datacenter') ?? '';
   for (const { registrations } of nodes) {
     for (const registration of registrations) {
-      const body = JSON.stringify({ ...registration, Datacenter });
-      await client.sendUntyped({ method: 'PUT', path: 'catalog/register', body });
+      const body = Buffer.from(JSON.stringify({ ...registration, Datacenter }));
+      await client.call('PUT /v1/catalog/register', { body });
     }
   }
 }

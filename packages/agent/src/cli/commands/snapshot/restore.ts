@@ -4,7 +4,6 @@ import { attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 import { readImage } from './read-image.js';
 
 /** `snapshot restore`. Source: Consul's command of that name. */
@@ -28,8 +27,8 @@ export const snapshotRestore: CliCommand = {
     if (own.toLowerCase() !== datacenter && own !== '') {
       complain(`Warning: ${path} is of datacenter "${datacenter}", and this one is "${own}".`);
     }
-    const call = { method: 'PUT', path: 'snapshot', body: bytes } as const;
-    await attempt('Error restoring snapshot', client.sendUntyped(call));
+    const call = client.call('PUT /v1/snapshot', { body: bytes });
+    await attempt('Error restoring snapshot', call);
     say('Restored snapshot');
     return 0;
   },
@@ -41,8 +40,7 @@ export const snapshotRestore: CliCommand = {
  */
 async function datacenterOf(client: CommandClient): Promise<string> {
   try {
-    const self = new JsonView(await client.json({ path: 'agent/self' }));
-    return self.field('Config').field('Datacenter').text();
+    return (await client.call('GET /v1/agent/self')).Config.Datacenter;
   } catch (error) {
     if (isAgentError(error)) return '';
     throw error;

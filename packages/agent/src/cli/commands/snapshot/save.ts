@@ -2,7 +2,7 @@ import { join, parse } from 'node:path';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { type ArchiveError, openImage } from '../../../features/operations/snapshots/archive.js';
-import { attempt, view } from '../../attempt.js';
+import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
@@ -25,10 +25,7 @@ export const snapshotSave: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'Missing FILE argument, or more than one');
     }
     const additions = readAdditions(flags.text('append-filename'));
-    const { body } = await attempt(
-      'Error saving snapshot',
-      client.sendUntyped({ path: 'snapshot' }),
-    );
+    const { body } = await attempt('Error saving snapshot', client.request('GET /v1/snapshot'));
     const { origin, state } = await openImage(body).catch((error: ArchiveError) => {
       throw new AgentError('UNEXPECTED_RESPONSE', `The snapshot is damaged: ${error.message}`);
     });
@@ -104,17 +101,15 @@ interface SavedServer {
  */
 async function serverOf(client: CommandClient, datacenter: string): Promise<SavedServer> {
   const words = 'Error asking what to add to the name of the file';
-  const self = await view(words, client, { path: 'agent/self' });
-  const config = self.field('Config');
-  if (config.field('Datacenter').text() === datacenter) {
+  const { Config: config, Stats: stats } = await attempt(words, client.call('GET /v1/agent/self'));
+  if (config.Datacenter === datacenter) {
     return {
-      node: config.field('NodeName').text(),
-      version: config.field('KonsulVersion').text() || config.field('Version').text(),
-      isLeader: self.field('Stats').field('consul').field('leader').text() === 'true',
+      node: config.NodeName,
+      version: config.KonsulVersion || config.Version,
+      isLeader: stats['consul']?.['leader'] === 'true',
     };
   }
-  const there = await view(words, client, { path: 'operator/autopilot/state' });
-  const leader = there.field('Servers').field(there.field('Leader').text());
-  const [node, version] = [leader.field('Name').text(), leader.field('Version').text()];
-  return { node, version, isLeader: true };
+  const there = await attempt(words, client.call('GET /v1/operator/autopilot/state'));
+  const leader = there.Servers[there.Leader];
+  return { node: leader?.Name ?? '', version: leader?.Version ?? '', isLeader: true };
 }

@@ -1,16 +1,16 @@
 import { Buffer } from 'node:buffer';
+import type { AclPolicy, AclToken, RouteName } from '@konsul/client/api';
 import type {
   AccessBody,
   TakenAccess,
 } from '../../../features/operations/snapshots/consul/access.js';
 import type { CommandClient } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 
 interface Kind {
   readonly key: keyof TakenAccess;
   readonly plural: string;
   readonly word: string;
-  readonly path: string;
+  readonly route: Extract<RouteName, `PUT /v1/acl/import/${string}`>;
 }
 
 /**
@@ -18,21 +18,21 @@ interface Kind {
  * refers to.
  */
 const KINDS: readonly Kind[] = [
-  { key: 'policies', plural: 'policies', word: 'policy', path: 'acl/import/policy' },
-  { key: 'roles', plural: 'roles', word: 'role', path: 'acl/import/role' },
+  { key: 'policies', plural: 'policies', word: 'policy', route: 'PUT /v1/acl/import/policy' },
+  { key: 'roles', plural: 'roles', word: 'role', route: 'PUT /v1/acl/import/role' },
   {
     key: 'authMethods',
     plural: 'auth methods',
     word: 'auth method',
-    path: 'acl/import/auth-method',
+    route: 'PUT /v1/acl/import/auth-method',
   },
   {
     key: 'bindingRules',
     plural: 'binding rules',
     word: 'binding rule',
-    path: 'acl/import/binding-rule',
+    route: 'PUT /v1/acl/import/binding-rule',
   },
-  { key: 'tokens', plural: 'tokens', word: 'token', path: 'acl/import/token' },
+  { key: 'tokens', plural: 'tokens', word: 'token', route: 'PUT /v1/acl/import/token' },
 ];
 
 /** The result of importing access control. */
@@ -102,13 +102,13 @@ type Result =
 
 async function writeOne(
   client: CommandClient,
-  { word, path }: Kind,
+  { word, route }: Kind,
   body: AccessBody,
 ): Promise<Result> {
   const accepts = [400, 401, 403, 404, 413];
-  const sent = { method: 'PUT', path, body: JSON.stringify(body), accepts } as const;
-  const { status, body: answer } = await client.sendUntyped(sent);
-  const text = Buffer.from(answer).toString('utf8').trim();
+  const answer = await client.request(route, { body: Buffer.from(JSON.stringify(body)), accepts });
+  const { status } = answer;
+  const text = answer.text().trim();
   if (status === 404) {
     return { type: 'refusal', reason: 'the agent does not know how', isOff: false };
   }
@@ -117,7 +117,7 @@ async function writeOne(
   const wanted = nameOf(body);
   const name = JSON.stringify(wanted);
   if (status !== 200) return { type: 'problem', text: `Left out ${word} ${name}: ${text}` };
-  const given = nameOf(new JsonView(JSON.parse(text)).fields());
+  const given = nameOf(answer.json());
   if (given === '' || given.toLowerCase() === wanted.toLowerCase()) return { type: 'written' };
   const other = JSON.stringify(given);
   if (word !== 'token') {
@@ -132,7 +132,9 @@ function add(counts: Map<string, number>, what: string, count: number): void {
   counts.set(what, (counts.get(what) ?? 0) + count);
 }
 
+type NameField = keyof Pick<AclToken & AclPolicy, 'AccessorID' | 'Name' | 'ID'>;
+
 /** The name of an object in messages. For tokens it is the accessor id, which is no secret. */
-function nameOf(body: AccessBody): string {
-  return new JsonView(body['AccessorID'] ?? body['Name'] ?? body['ID']).text();
+function nameOf({ AccessorID, Name, ID }: Partial<Record<NameField, unknown>>): string {
+  return String(AccessorID ?? Name ?? ID ?? '');
 }

@@ -1,7 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { TakenQuery } from '../../../features/operations/snapshots/consul/takeover.js';
 import { type CommandClient, unexpected } from '../../http-client.js';
-import { JsonView } from '../../json-view.js';
 
 /** The result of importing prepared queries. */
 export interface WrittenQueries {
@@ -24,13 +23,12 @@ export async function writeQueries(
   queries: readonly TakenQuery[],
 ): Promise<WrittenQueries> {
   if (queries.length === 0) return { count: 0, untriedCount: 0, problems: [] };
-  const answer = await client.sendUntyped({ path: 'query', accepts: [404] });
-  if (answer.status === 404) return { count: 0, untriedCount: queries.length, problems: [] };
-  const known = new JsonView(JSON.parse(Buffer.from(answer.body).toString('utf8'))).items();
+  const known = await client.find('GET /v1/query');
+  if (known === undefined) return { count: 0, untriedCount: queries.length, problems: [] };
   const problems: string[] = [];
   for (const { name, body } of queries) {
-    const former = known.find((query) => query.field('Name').text() === name);
-    const reason = await writeOne(client, former?.field('ID').text() ?? '', body);
+    const former = known.find((query) => query.Name === name);
+    const reason = await writeOne(client, former?.ID, body);
     if (reason === undefined) continue;
     problems.push(`Left out prepared query ${JSON.stringify(name)}: ${reason}`);
   }
@@ -38,20 +36,22 @@ export async function writeQueries(
 }
 
 /**
- * Writes one query: creates it if `id` is empty, and otherwise replaces the query with that id.
+ * Writes one query: creates it if there is no `id`, and otherwise replaces the query with that id.
  * @returns undefined on success, or the reason if the query can never be imported. Other errors are
  * thrown, so that the import can be retried.
  */
 async function writeOne(
   client: CommandClient,
-  id: string,
+  id: string | undefined,
   body: TakenQuery['body'],
 ): Promise<string | undefined> {
-  const call = { path: id === '' ? 'query' : `query/${id}`, body: JSON.stringify(body) };
-  const method = id === '' ? 'POST' : 'PUT';
-  const answer = await client.sendUntyped({ method, ...call, accepts: [400, 500] });
+  const options = { body: Buffer.from(JSON.stringify(body)), accepts: [400, 500] };
+  const answer =
+    id === undefined
+      ? await client.request('POST /v1/query', options)
+      : await client.request('PUT /v1/query/:id', { ...options, params: { id } });
   if (answer.status === 200) return undefined;
-  const text = Buffer.from(answer.body).toString('utf8').trim();
+  const text = answer.text().trim();
   if (answer.status === 400) return text;
   const at = text.indexOf(INVALID);
   if (at < 0) throw unexpected(answer);

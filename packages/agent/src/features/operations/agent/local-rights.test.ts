@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { json } from '../../../kit/http/api-response.js';
+import { wholeValue } from '../../../kit/http/api-response.js';
 import type { RouteContext } from '../../route-context.js';
 import { listOwn } from './local-rights.js';
 
@@ -22,5 +22,6 @@ test('a long list shows the state of one moment', async () => {
       filter: { isActive: false, matches: () => true, list: (views) => views },
     },
   );
-  expect(answer).toEqual(json(Object.fromEntries(ids.map((id) => [id, id]))));
+  const listed = answer.type === 'json' ? wholeValue(answer) : answer;
+  expect(listed).toEqual(Object.fromEntries(ids.map((id) => [id, id])));
 });

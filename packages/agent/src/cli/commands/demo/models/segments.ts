@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { DemoModel } from '../demo-model.js';
 import { httpAddressOf } from '../places.js';
 import { dig, hasCount, portsOf, send } from '../requests.js';
@@ -23,7 +24,7 @@ const LOCAL_QUERY = JSON.stringify({
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the agent fills these placeholders.
     NodeMeta: { 'consul-network-segment': '${agent.segment}' },
   },
-});
+} satisfies api.PreparedQueryRequest);
 
 /** A demo of network segments: one datacenter whose client agents cannot all reach each other. */
 export const segments: DemoModel = {

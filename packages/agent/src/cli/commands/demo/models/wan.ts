@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { DemoModel } from '../demo-model.js';
 import { httpAddressOf } from '../places.js';
 import { dig, namesPort, portsOf, send } from '../requests.js';
@@ -9,7 +10,7 @@ const [newYork, sanFrancisco, amsterdam] = nodes as [DemoNode, DemoNode, DemoNod
 const QUERY = JSON.stringify({
   Name: 'redis',
   Service: { Service: 'redis', Failover: { Datacenters: ['san-francisco', 'amsterdam'] } },
-});
+} satisfies api.PreparedQueryRequest);
 
 /** A demo of the WAN pool: datacenters whose servers all reach each other. */
 export const wan: DemoModel = {

@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
+import type * as api from '@konsul/client/api';
+import type { OrUndefined } from '@konsul/client/fetch';
 import type { DemoStep } from '../demo-step.js';
 import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
@@ -25,11 +27,20 @@ export const meshStep: DemoStep<DemoStage> = {
     const Port = await listen(database.unref(), far);
     const [dbProxyPort, appProxyPort, port] = await freePorts([far, near, near]);
     const dbProxy = { Port: dbProxyPort, Proxy: { LocalServiceAddress: far } };
-    const db = { Name: 'db', Address: far, Port, Connect: { SidecarService: dbProxy } };
+    const db: OrUndefined<api.AgentServiceRegistration> = {
+      Name: 'db',
+      Address: far,
+      Port,
+      Connect: { SidecarService: dbProxy },
+    };
     const local = { LocalBindAddress: near, LocalBindPort: port };
     const Upstreams = [{ DestinationName: 'db', Datacenter: 'dc2', ...local }];
     const appProxy = { Port: appProxyPort, Proxy: { Upstreams } };
-    const app = { Name: 'app', Address: near, Connect: { SidecarService: appProxy } };
+    const app: OrUndefined<api.AgentServiceRegistration> = {
+      Name: 'app',
+      Address: near,
+      Connect: { SidecarService: appProxy },
+    };
     await send(stage, 'dc2', { path: REGISTER, body: JSON.stringify(db) });
     await send(stage, 'dc1', { path: REGISTER, body: JSON.stringify(app) });
 

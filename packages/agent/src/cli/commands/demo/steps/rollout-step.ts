@@ -1,10 +1,14 @@
+import type * as api from '@konsul/client/api';
 import type { DemoStep } from '../demo-step.js';
 import { send } from '../requests.js';
 import type { DemoStage } from '../stage.js';
 import { clientOf, type DemoDatacenter, demoNodes } from '../tour-topology.js';
 
 const KEY = 'global/shop/currency';
-const SHOP = JSON.stringify({ Name: 'shop', Check: { TTL: '1h', Status: 'passing' } });
+const SHOP = JSON.stringify({
+  Name: 'shop',
+  Check: { TTL: '1h', Status: 'passing' },
+} satisfies api.AgentServiceRegistration);
 
 /** Shows how a value that crashes a service is rolled back before it gets past the first wave. */
 export const rolloutStep: DemoStep<DemoStage> = {

@@ -1,5 +1,5 @@
+import type * as api from '@konsul/client/api';
 import type { DecodedPacket } from 'dns-packet';
-import { JsonView } from '../../../json-view.js';
 import type { DemoStep, StepOutcome } from '../demo-step.js';
 import { addressesOf, dig, hasCount, namesPort, portsOf, send } from '../requests.js';
 import { abridge } from '../screen.js';
@@ -7,7 +7,7 @@ import type { DemoStage } from '../stage.js';
 import { clientOf, serversOf } from '../tour-topology.js';
 
 const SHOWN_LENGTH_MAX = 400;
-const WEB = JSON.stringify({ Name: 'web', Port: 8080 });
+const WEB = JSON.stringify({ Name: 'web', Port: 8080 } satisfies api.AgentServiceRegistration);
 /**
  * The port of the service in dc1. It differs from that in dc2, so that the two can be
  * distinguished.
@@ -17,11 +17,11 @@ const NEAR_WEB = JSON.stringify({
   Name: 'web',
   Port: NEAR_PORT,
   Check: { TTL: '1h', Status: 'passing' },
-});
+} satisfies api.AgentServiceRegistration);
 const QUERY = JSON.stringify({
   Name: 'web',
   Service: { Service: 'web', Failover: { NearestN: 1 } },
-});
+} satisfies api.PreparedQueryRequest);
 
 /** Finds a service of dc2 from dc1, by HTTP and by DNS. */
 export const serviceSteps: readonly DemoStep<DemoStage>[] = [
@@ -76,7 +76,7 @@ export const serviceSteps: readonly DemoStep<DemoStage>[] = [
  * Asks from dc1 for the service `web` of dc2 until it is registered, and shows the answer.
  * @returns its instances, or none if the time ran out.
  */
-async function discover(stage: DemoStage): Promise<readonly JsonView[]> {
+async function discover(stage: DemoStage): Promise<readonly api.ServiceEntry[]> {
   const node = clientOf('dc1');
   const path = '/v1/health/service/web?dc=dc2';
   let text = '';
@@ -84,7 +84,7 @@ async function discover(stage: DemoStage): Promise<readonly JsonView[]> {
     const answer = await stage.http(node, path);
     text = answer.text;
     if (answer.status !== 200) return undefined;
-    const items = new JsonView(JSON.parse(text)).items();
+    const items: api.ResponseOf<'GET /v1/health/service/*name'> = JSON.parse(text);
     return items.length === 0 ? undefined : items;
   });
   stage.show(
@@ -96,14 +96,11 @@ async function discover(stage: DemoStage): Promise<readonly JsonView[]> {
 }
 
 function judgeWeb(
-  instances: readonly JsonView[],
+  instances: readonly api.ServiceEntry[],
   packet: DecodedPacket,
   address: string,
 ): StepOutcome {
-  const byHttp = instances.map(
-    (instance) =>
-      `${instance.field('Node').field('Address').text()}:${instance.field('Service').field('Port').text()}`,
-  );
+  const byHttp = instances.map(({ Node, Service }) => `${Node.Address}:${Service.Port}`);
   const ports = portsOf(packet);
   const byDns = addressesOf(packet.additionals).map((host, index) => `${host}:${ports[index]}`);
   const wanted = `${address}:8080`;

@@ -13,7 +13,7 @@ const treeOf = (entries: Readonly<Record<string, string>>): KeyTree =>
   new Map(
     Object.entries(entries).map(([key, text]) => [
       key,
-      { value: Buffer.from(text), flags: '0', modifyIndex: '1' },
+      { value: Buffer.from(text), flags: 0, modifyIndex: 1 },
     ]),
   );
 const marksOf = (tree: KeyTree): Map<string, string> =>

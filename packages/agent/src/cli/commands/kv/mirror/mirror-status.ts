@@ -1,9 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { CommandClient } from '../../../http-client.js';
-import { readJson } from '../../../http-client.js';
-import { JsonView } from '../../../json-view.js';
 import { type KeyWrite, KeyWriter } from '../key-writer.js';
-import { kvPath, readPair } from '../pair.js';
+import { pairsOf } from '../pair.js';
 import type { MirrorMemory } from './mirror-plan.js';
 
 /** Prefix of the keys in which mirrors store their own data. They are never copied. */
@@ -32,19 +30,17 @@ export class StatusKeeper {
   }
 
   async load(): Promise<MirrorStatus> {
-    const call = {
-      path: kvPath(`${this.#path}/`),
+    const answer = await this.#client.request('GET /v1/kv/*key', {
+      params: { key: `${this.#path}/` },
       query: { recurse: true },
       accepts: [404],
-    } as const;
-    const response = await this.#client.sendUntyped(call);
+    });
     const written = new Map<string, string>();
     let index = 0;
-    const pairs = response.status === 404 ? [] : new JsonView(readJson(response)).items();
-    for (const { key, value } of pairs.map(readPair)) {
-      const content = new JsonView(JSON.parse(value.toString()));
-      if (key.endsWith('/status')) index = content.field('Index').number() ?? 0;
-      else for (const [name, mark] of content.entries()) written.set(name, mark.text());
+    for (const { key, value } of pairsOf(answer)) {
+      const content: Readonly<Record<string, unknown>> = JSON.parse(value.toString()) ?? {};
+      if (key.endsWith('/status')) index = Number(content['Index']) || 0;
+      else for (const [name, mark] of Object.entries(content)) written.set(name, String(mark));
     }
     return { index, written };
   }

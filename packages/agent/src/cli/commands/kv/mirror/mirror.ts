@@ -1,8 +1,8 @@
-import type { ApiCall, CommandClient } from '../../../http-client.js';
-import { readJson } from '../../../http-client.js';
-import { JsonView } from '../../../json-view.js';
+import type * as api from '@konsul/client/api';
+import type { Answer, CallOptions } from '@konsul/client/fetch';
+import type { CommandClient } from '../../../http-client.js';
 import { KeyWriter } from '../key-writer.js';
-import { kvPath, readPair } from '../pair.js';
+import { pairsOf } from '../pair.js';
 import {
   doubtOf,
   doubtOfDeletions,
@@ -70,10 +70,10 @@ export class Mirror {
   async round(): Promise<MirrorRound> {
     const { target, toPrefix, status, sourceName } = this.#options;
     this.#status ??= await status.load();
-    let answer = await this.#ask({ index: String(this.#index), wait: `${WAIT_SECONDS}s` });
+    let answer = await this.#ask({ index: this.#index, wait: `${WAIT_SECONDS}s` });
     const doubt = this.#doubtOf(answer);
     if (doubt !== undefined) return this.#doubted(doubt);
-    const held = await readTree(target, toPrefix, {});
+    const held = treeOf(await list(target, toPrefix, {}), toPrefix);
     let plan = planMirror(answer.tree, held, this.#status.written);
     if (plan.deletes.length > 0) {
       // Confirm deletions by a consistent read: a single server may be behind, or have lost data.
@@ -100,15 +100,14 @@ export class Mirror {
     return { doubt, putCount: 0, deleteCount: 0, kept: [] };
   }
 
-  async #ask(query: NonNullable<ApiCall['query']>): Promise<SourceAnswer> {
+  async #ask(query: ListQuery): Promise<SourceAnswer> {
     const { source, datacenter, fromPrefix } = this.#options;
-    const response = await source.sendUntyped(listing(fromPrefix, { ...query, dc: datacenter }));
-    const header = (name: string): string => String(response.headers[name] ?? '');
-    const index = Number(header('x-consul-index'));
+    const response = await list(source, fromPrefix, { ...query, dc: datacenter });
+    const { index } = response;
     return {
       index: Number.isSafeInteger(index) && index > 0 ? index : 0,
-      isLeaderKnown: header('x-consul-knownleader').toLowerCase() !== 'false',
-      hidden: response.hidden,
+      isLeaderKnown: response.header('X-Consul-KnownLeader')?.toLowerCase() !== 'false',
+      hidden: await source.hiddenPartsOf(response),
       tree: treeOf(response, fromPrefix),
     };
   }
@@ -137,7 +136,7 @@ export class Mirror {
       deletes.map((key) => ({
         key: toPrefix + key,
         value: undefined,
-        expectedIndex: held.get(key)?.modifyIndex ?? '0',
+        expectedIndex: held.get(key)?.modifyIndex ?? 0,
       })),
     );
     for (const key of deletes) if (!missed.includes(toPrefix + key)) written.delete(key);
@@ -145,31 +144,21 @@ export class Mirror {
   }
 }
 
-async function readTree(
-  client: CommandClient,
-  prefix: string,
-  query: NonNullable<ApiCall['query']>,
-): Promise<KeyTree> {
-  return treeOf(await client.sendUntyped(listing(prefix, query)), prefix);
-}
+type ListQuery = CallOptions<'GET /v1/kv/*key'>['query'];
+type ListAnswer = Answer<readonly api.KvPair[]>;
 
-function listing(prefix: string, query: NonNullable<ApiCall['query']>): ApiCall {
-  return {
-    path: kvPath(prefix),
+function list(client: CommandClient, prefix: string, query: ListQuery): Promise<ListAnswer> {
+  return client.request('GET /v1/kv/*key', {
+    params: { key: prefix },
     query: { ...query, recurse: true },
     accepts: [404],
     timeoutMs: ANSWER_TIMEOUT_MS,
-  };
+  });
 }
 
-function treeOf(
-  response: Awaited<ReturnType<CommandClient['sendUntyped']>>,
-  prefix: string,
-): KeyTree {
-  const entries = response.status === 404 ? [] : new JsonView(readJson(response)).items();
+function treeOf(answer: ListAnswer, prefix: string): KeyTree {
   return new Map(
-    entries
-      .map(readPair)
+    pairsOf(answer)
       .filter(({ key }) => key.startsWith(prefix) && !key.startsWith(STATUS_ROOT))
       .map((pair) => [pair.key.slice(prefix.length), pair]),
   );

@@ -1,14 +1,16 @@
+import type * as api from '@konsul/client/api';
 import { booleanFlags, formatTable } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../../errors.js';
-import { refuseMore, view } from '../../../attempt.js';
+import { attempt, refuseMore } from '../../../attempt.js';
 import { serverFlags } from '../../../client-flags.js';
 import type { CliCommand } from '../../../command.js';
-import type { JsonView } from '../../../json-view.js';
+import { sortedEntries } from '../../../sorted-entries.js';
 
 /** Spaces between columns. Source: Consul's command. */
 const GAP_WIDTH = 6;
 
-type Usage = readonly (readonly [datacenter: string, usage: JsonView])[];
+type Usage = readonly (readonly [datacenter: string, usage: api.ServiceUsage])[];
+type Count = 'Nodes' | 'Services' | 'BillableServiceInstances';
 
 /** `operator usage instances`. Source: Consul's command of that name. */
 export const usageInstances: CliCommand = {
@@ -29,17 +31,12 @@ export const usageInstances: CliCommand = {
       throw new AgentError('INVALID_USAGE', 'Cannot specify both -billable and -connect flags');
     }
     const isGlobal = flags.isOn('all-datacenters');
-    const query = { global: isGlobal ? ('true' as const) : undefined };
-    const call = { path: 'operator/usage', query };
-    const usage = (await view('Error fetching usage information', client, call))
-      .field('Usage')
-      .entries();
+    const call = client.call('GET /v1/operator/usage', { query: { global: isGlobal } });
+    const usage = sortedEntries((await attempt('Error fetching usage information', call)).Usage);
     if (!isConnect) {
       say(`Billable Service Instances Total: ${sum(usage, 'BillableServiceInstances')}`);
       for (const [datacenter, counts] of usage) {
-        say(
-          `${datacenter} Billable Service Instances: ${numberOf(counts, 'BillableServiceInstances')}`,
-        );
+        say(`${datacenter} Billable Service Instances: ${counts.BillableServiceInstances}`);
       }
       say(`\nBillable Services\n${services(usage, isGlobal)}\n`);
       say(`\nNodes\n${nodes(usage)}\n\n`);
@@ -50,10 +47,10 @@ export const usageInstances: CliCommand = {
 };
 
 function services(usage: Usage, isGlobal: boolean): string {
-  const fields = ['Services', 'BillableServiceInstances'];
+  const fields = ['Services', 'BillableServiceInstances'] as const;
   const rows = usage.map(([datacenter, counts]) => [
     ...(isGlobal ? [datacenter] : []),
-    ...fields.map((field) => String(numberOf(counts, field))),
+    ...fields.map((field) => String(counts[field])),
   ]);
   const head = [...(isGlobal ? ['Datacenter'] : []), 'Services', 'Service instances'];
   const total = ['Total', ...fields.map((field) => String(sum(usage, field)))];
@@ -61,16 +58,17 @@ function services(usage: Usage, isGlobal: boolean): string {
 }
 
 function nodes(usage: Usage): string {
-  const rows = usage.map(([datacenter, counts]) => [datacenter, String(numberOf(counts, 'Nodes'))]);
+  const rows = usage.map(([datacenter, counts]) => [datacenter, String(counts.Nodes)]);
   return table([['Datacenter', 'Count'], ...rows, [''], ['Total', String(sum(usage, 'Nodes'))]]);
 }
 
 function meshServices(usage: Usage, isGlobal: boolean): string {
   const rows = usage.flatMap(([datacenter, counts]) =>
-    counts
-      .field('ConnectServiceInstances')
-      .entries()
-      .map(([kind, count]) => [...(isGlobal ? [datacenter] : []), kind, count.text()]),
+    sortedEntries(counts.ConnectServiceInstances).map(([kind, count]) => [
+      ...(isGlobal ? [datacenter] : []),
+      kind,
+      String(count),
+    ]),
   );
   const total = rows.reduce((before, row) => before + Number(row.at(-1)), 0);
   const head = [...(isGlobal ? ['Datacenter'] : []), 'Type', 'Service instances'];
@@ -81,10 +79,6 @@ function table(rows: readonly (readonly string[])[]): string {
   return formatTable(rows, GAP_WIDTH);
 }
 
-function numberOf(counts: JsonView, field: string): number {
-  return counts.field(field).number() ?? 0;
-}
-
-function sum(usage: Usage, field: string): number {
-  return usage.reduce((total, [, counts]) => total + numberOf(counts, field), 0);
+function sum(usage: Usage, field: Count): number {
+  return usage.reduce((total, [, counts]) => total + counts[field], 0);
 }
