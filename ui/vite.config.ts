@@ -3,6 +3,8 @@ import { defineConfig } from 'vite';
 export default defineConfig({
   // Use relative URLs, because the pages may be served at any path: see `ui_config.content_path`.
   base: './',
+  // Bundle `@konsul/client` from its sources, so that the pages need no built package.
+  resolve: { tsconfigPaths: true },
   build: {
     target: 'es2022',
     // The content security policy forbids inline files and scripts.

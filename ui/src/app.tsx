@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { LogIn } from './access/log-in';
-import { askJson, storedToken, storeToken } from './data/api';
+import { client, storedToken, storeToken } from './data/api';
 import { useOnce } from './data/once';
 import { chosenDatacenter, linkTo, type Place, usePlace } from './data/place';
 import { Empty, Facts } from './parts/page';
@@ -92,15 +92,14 @@ function Menu({ current }: { readonly current: string }): JSX.Element {
   );
 }
 
-function askOwnDatacenter(path: string, options: { signal: AbortSignal }): Promise<string[]> {
-  return askJson(path, { ...options, datacenter: '' });
-}
-
 /**
  * The selector for the datacenter that all views show. The agent lists its own datacenter first.
  */
 function Datacenters({ view }: { readonly view: string }): JSX.Element | null {
-  const { value = [] } = useOnce('catalog/datacenters', view, askOwnDatacenter);
+  const { value = [] } = useOnce(
+    (signal) => client.call('GET /v1/catalog/datacenters', { query: { dc: '' }, signal }),
+    view,
+  );
   const chosen = chosenDatacenter() || value[0];
   const names = [...new Set(chosen === undefined ? value : [...value, chosen])];
   if (names.length < 2) return null;

@@ -1,7 +1,7 @@
+import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import type { Instance } from './catalog/instances';
 import { reasonsOf, workingText } from './catalog/service';
-import { type CountedService, troubledFirst } from './catalog/services';
+import { troubledFirst } from './catalog/services';
 import { sentenceOf } from './cluster/changes';
 import { globalSentence } from './cluster/global-data';
 import { extentOf } from './cluster/troubles';
@@ -55,7 +55,7 @@ test('the number of working instances is told in words', () => {
 });
 
 test('instances that fail alike share a reason', () => {
-  const failing = (node: string, changes: Partial<Instance> = {}): Instance => ({
+  const failing = (node: string, changes: Partial<api.UiInstance> = {}): api.UiInstance => ({
     Service: 'web',
     Node: node,
     ID: 'web',
@@ -75,7 +75,7 @@ test('instances that fail alike share a reason', () => {
 });
 
 test('services in trouble come first', () => {
-  const service = (name: string, critical: number): CountedService => ({
+  const service = (name: string, critical: number): api.UiService => ({
     Name: name,
     InstanceCount: 3,
     InstancesPassing: 3 - critical,

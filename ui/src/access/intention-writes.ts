@@ -1,33 +1,17 @@
-import { ApiError, askJson } from '../data/api';
+import type * as api from '@konsul/client/api';
+import { client } from '../data/api';
 
 /** The two services that identify an intention. */
-export interface Ends {
-  readonly SourceName: string;
-  readonly DestinationName: string;
-}
-
-/** An intention as the API shows it. */
-export interface Intention extends Ends {
-  /** Absent if the intention has per-request HTTP permissions instead of one action. */
-  readonly Action?: string;
-  readonly Description?: string;
-  readonly Meta?: Readonly<Record<string, string>>;
-  readonly ModifyIndex: number;
-}
+export type Ends = Pick<api.Intention, 'SourceName' | 'DestinationName'>;
 
 /** The query parameters that name an intention. */
-export function queryOf({ SourceName, DestinationName }: Ends): string {
-  return `source=${encodeURIComponent(SourceName)}&destination=${encodeURIComponent(DestinationName)}`;
+export function queryOf({ SourceName, DestinationName }: Ends): api.IntentionQuery {
+  return { source: SourceName, destination: DestinationName };
 }
 
-/** Reads the intention between two services; undefined if there is none. */
-export async function readIntention(ends: Ends): Promise<Intention | undefined> {
-  try {
-    return await askJson<Intention>(`connect/intentions/exact?${queryOf(ends)}`);
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
-    throw error;
-  }
+/** A text that identifies an intention. */
+export function keyOf(ends: Ends): string {
+  return JSON.stringify(queryOf(ends));
 }
 
 /**
@@ -38,15 +22,17 @@ export async function readIntention(ends: Ends): Promise<Intention | undefined> 
  */
 export async function changeIntention(
   ends: Ends,
-  known: Intention | undefined,
+  known: api.Intention | undefined,
   change: 'allow' | 'deny' | 'delete',
 ): Promise<void> {
   const { Description, Meta, ModifyIndex = 0 } = known ?? {};
-  const body = JSON.stringify({ Action: change, Description, Meta });
-  const isDone = await askJson<boolean>(
-    `connect/intentions/exact?${queryOf(ends)}&cas=${ModifyIndex}`,
-    change === 'delete' ? { method: 'DELETE' } : { method: 'PUT', body },
-  );
+  const query = { ...queryOf(ends), cas: ModifyIndex };
+  const isDone = await (change === 'delete'
+    ? client.call('DELETE /v1/connect/intentions/exact', { query })
+    : client.call('PUT /v1/connect/intentions/exact', {
+        query,
+        body: { Action: change, Description, Meta },
+      }));
   if (isDone) return;
   throw new Error(
     `Nothing was changed: somebody else has just changed the intentions of ${ends.DestinationName}.`,

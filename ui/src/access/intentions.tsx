@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { askJson } from '../data/api';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { matching } from '../data/words';
@@ -8,14 +9,14 @@ import { Confirmed, Field, Problem, Search } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
-import { changeIntention, type Intention, queryOf, readIntention } from './intention-writes';
+import { changeIntention, keyOf, queryOf } from './intention-writes';
 
 /** The result of checking a connection. */
 interface Checked {
-  readonly query: string;
+  readonly key: string;
   readonly Allowed: boolean;
   /** The intention between exactly these two services at the time of the check. */
-  readonly present: Intention | undefined;
+  readonly present: api.Intention | undefined;
 }
 
 /**
@@ -23,11 +24,11 @@ interface Checked {
  * `name` is the initial search text.
  */
 export function Intentions({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<readonly Intention[]>('connect/intentions?stale');
+  const live = useLive('GET /v1/connect/intentions', { query: { stale: true } });
   const [sought, setSought] = useState(name);
   const action = useAction();
   const all = live.value ?? [];
-  const remove = (one: Intention): JSX.Element => (
+  const remove = (one: api.Intention): JSX.Element => (
     <Confirmed
       label="Delete"
       onConfirm={() => action.run(() => changeIntention(one, one, 'delete'))}
@@ -56,7 +57,7 @@ export function Intentions({ name }: { readonly name: string }): JSX.Element {
               sought,
               (one) => `${one.SourceName} ${one.DestinationName} ${one.Action}`,
             )}
-            keyOf={queryOf}
+            keyOf={keyOf}
             columns={[
               { title: 'From', cell: ({ SourceName }) => SourceName },
               { title: 'To', cell: ({ DestinationName }) => DestinationName },
@@ -89,9 +90,9 @@ function Decision(): JSX.Element {
   const query = queryOf(ends);
   const check = async (): Promise<void> => {
     // Read the intention first. If it changes between the two requests, a later write is refused.
-    const present = await readIntention(ends);
-    const { Allowed } = await askJson<{ Allowed: boolean }>(`connect/intentions/check?${query}`);
-    setAnswer({ query, Allowed, present });
+    const present = await client.find('GET /v1/connect/intentions/exact', { query });
+    const { Allowed } = await client.call('GET /v1/connect/intentions/check', { query });
+    setAnswer({ key: keyOf(ends), Allowed, present });
   };
   const present = answer?.present;
   const loss =
@@ -118,7 +119,7 @@ function Decision(): JSX.Element {
           Check
         </button>
       </form>
-      {answer?.query === query && (
+      {answer?.key === keyOf(ends) && (
         <div class="actions">
           <span role="status">
             {ends.SourceName} {answer.Allowed ? 'may' : 'may not'} connect to {ends.DestinationName}

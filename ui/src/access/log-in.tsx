@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask, isAclOff, isDenied } from '../data/api';
+import { client, isAclOff, isDenied } from '../data/api';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { Problem } from '../parts/controls';
@@ -13,7 +13,8 @@ export function LogIn({ onToken }: { readonly onToken: (secret: string) => void 
     const token = secret.trim().replace(/^(["'])(.*)\1$/, '$2');
     if (!/^[!-~]+$/.test(token)) throw new Error('A token has no spaces or special characters.');
     // A stale read lets an operator log in while there is no leader.
-    await ask('acl/token/self?stale', { token, datacenter: '' }).catch((error: Error) => {
+    const query = { stale: true, dc: '' };
+    await client.call('GET /v1/acl/token/self', { query, token }).catch((error: Error) => {
       if (isAclOff(error)) throw new Error('Access control is off, so you need no token.');
       throw isDenied(error) ? new Error('This token is unknown or has expired.') : error;
     });

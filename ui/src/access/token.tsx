@@ -1,21 +1,20 @@
 import type { JSX } from 'preact';
-import { ask } from '../data/api';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
 import { momentOf } from '../data/words';
 import { Confirmed, Problem } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
-import { type AclToken, grantsOf } from './token-answer';
-
-interface ExpandedToken extends AclToken {
-  readonly ExpandedPolicies: readonly { ID: string; Name: string; Rules: string }[] | null;
-}
+import { grantsOf } from './token-answer';
 
 /** One token, by its accessor: the rules that apply to it, and a way to revoke it. */
 export function Token({ name }: { readonly name: string }): JSX.Element {
-  const path = `acl/token/${encodeURIComponent(name)}`;
-  const live = useLive<ExpandedToken>(`${path}?expanded&stale`);
+  const params = { accessor: name };
+  const live = useLive('GET /v1/acl/token/*accessor?expanded=true', {
+    params,
+    query: { stale: true },
+  });
   const action = useAction();
   const token = live.value;
   const head = (
@@ -30,7 +29,7 @@ export function Token({ name }: { readonly name: string }): JSX.Element {
     );
   }
   const revoke = async (): Promise<void> => {
-    await ask(path, { method: 'DELETE' });
+    await client.call('DELETE /v1/acl/token/*accessor', { params });
     location.hash = linkTo('tokens');
   };
   return (

@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { askJson, isAclOff } from '../data/api';
+import { client, isAclOff } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction, useOnce } from '../data/once';
 import { linkTo } from '../data/place';
@@ -8,9 +9,9 @@ import { countOf, matching, momentOf } from '../data/words';
 import { Choice, Field, Problem, Search } from '../parts/controls';
 import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
-import { type AclToken, grantsOf } from './token-answer';
+import { grantsOf } from './token-answer';
 
-const columns: readonly Column<AclToken>[] = [
+const columns: readonly Column<api.AclToken>[] = [
   {
     title: 'Token',
     cell: ({ AccessorID, Description }) => (
@@ -29,7 +30,7 @@ const columns: readonly Column<AclToken>[] = [
 
 /** All tokens, and a form for a new one. */
 export function Tokens(): JSX.Element {
-  const live = useLive<readonly AclToken[]>('acl/tokens?stale');
+  const live = useLive('GET /v1/acl/tokens', { query: { stale: true } });
   const [sought, setSought] = useState('');
   const [isCreating, setCreating] = useState(false);
   if (isAclOff(live.error)) {
@@ -77,19 +78,23 @@ export function Tokens(): JSX.Element {
 const LIFETIMES = { never: undefined, 'in an hour': '1h', 'in a day': '24h' };
 
 function NewToken({ onClose }: { readonly onClose: () => void }): JSX.Element {
-  const { value: policies = [] } = useOnce<readonly { Name: string }[]>('acl/policies');
+  const { value: policies = [] } = useOnce((signal) =>
+    client.call('GET /v1/acl/policies', { signal }),
+  );
   const [description, setDescription] = useState('');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [lifetime, setLifetime] = useState<keyof typeof LIFETIMES>('never');
   const [secret, setSecret] = useState('');
   const action = useAction();
   const create = async (): Promise<void> => {
-    const body = JSON.stringify({
-      Description: description.trim(),
-      Policies: chosen.map((Name) => ({ Name })),
-      ExpirationTTL: LIFETIMES[lifetime],
+    const token = await client.call('PUT /v1/acl/token', {
+      body: {
+        Description: description.trim(),
+        Policies: chosen.map((Name): Partial<api.AclLink> => ({ Name })),
+        ExpirationTTL: LIFETIMES[lifetime],
+      },
     });
-    setSecret((await askJson<{ SecretID: string }>('acl/token', { method: 'PUT', body })).SecretID);
+    setSecret(token.SecretID);
   };
   if (secret !== '') {
     return (

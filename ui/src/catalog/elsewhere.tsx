@@ -1,5 +1,6 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { askJson } from '../data/api';
+import { client } from '../data/api';
 import { useOnce } from '../data/once';
 
 /**
@@ -12,13 +13,21 @@ export interface Detours {
   readonly working: readonly string[];
 }
 
-async function readDetours(path: string, { signal }: { signal: AbortSignal }): Promise<Detours> {
-  const datacentersAt = async (query: string): Promise<readonly string[]> => {
-    const options = { signal, datacenter: '' };
-    const found = await askJson<{ Node: { Datacenter: string } }[]>(`${path}&${query}`, options);
+async function readDetours(name: string, signal: AbortSignal): Promise<Detours> {
+  const datacentersAt = async (
+    where: api.CommonQuery & api.FailoverQuery,
+  ): Promise<readonly string[]> => {
+    const found = await client.call('GET /v1/health/service/*name', {
+      params: { name },
+      query: { passing: true, stale: true, ...where },
+      signal,
+    });
     return [...new Set(found.map(({ Node }) => Node.Datacenter))];
   };
-  const [failover, working] = await Promise.all([datacentersAt('failover'), datacentersAt('dc=*')]);
+  const [failover, working] = await Promise.all([
+    datacentersAt({ dc: '', failover: '' }),
+    datacentersAt({ dc: '*' }),
+  ]);
   return { failover, working };
 }
 
@@ -32,7 +41,6 @@ export function detourText(name: string, { failover, working }: Detours): string
 
 /** Tells where callers go while a service has no working instance in the agent's datacenter. */
 export function Elsewhere({ name }: { readonly name: string }): JSX.Element | null {
-  const path = `health/service/${encodeURIComponent(name)}?passing&stale`;
-  const { value } = useOnce(path, 0, readDetours);
+  const { value } = useOnce((signal) => readDetours(name, signal), name);
   return value === undefined ? null : <p>{detourText(name, value)}</p>;
 }

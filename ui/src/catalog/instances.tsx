@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { linkTo } from '../data/place';
@@ -6,20 +7,8 @@ import { Search } from '../parts/controls';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Rows } from '../parts/rows';
 
-export interface Instance {
-  readonly Service: string;
-  readonly Node: string;
-  readonly ID: string;
-  readonly Address: string;
-  readonly Port: number;
-  readonly Status: string;
-  readonly CheckName: string;
-  readonly Output: string;
-  readonly IsOfNode: boolean;
-}
-
 interface InstancesProps {
-  readonly instances: readonly Instance[];
+  readonly instances: readonly api.UiInstance[];
   /** The first column. */
   readonly by: 'Node' | 'Service';
   /** True if all instances are on one node and that node is down, whatever their checks say. */
@@ -63,7 +52,7 @@ export function Instances({ instances, by, isNodeDown }: InstancesProps): JSX.El
   );
 }
 
-function Health({ instance }: { readonly instance: Instance }): JSX.Element {
+function Health({ instance }: { readonly instance: api.UiInstance }): JSX.Element {
   const { Service, Node, Status, CheckName, IsOfNode } = instance;
   if (Status === 'passing') return <Mark tone="good">works</Mark>;
   return (
@@ -76,7 +65,7 @@ function Health({ instance }: { readonly instance: Instance }): JSX.Element {
   );
 }
 
-function addressOf({ Address, Port }: Instance): string {
+function addressOf({ Address, Port }: api.UiInstance): string {
   if (Port === 0) return Address;
   return Address.includes(':') ? `[${Address}]:${Port}` : `${Address}:${Port}`;
 }

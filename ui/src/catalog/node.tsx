@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { LatestChanges, useHistory } from '../cluster/changes';
-import { ask } from '../data/api';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { chosenDatacenter } from '../data/place';
@@ -9,26 +9,14 @@ import { Confirmed, Problem } from '../parts/controls';
 import { Explain } from '../parts/explain';
 import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { type Instance, Instances } from './instances';
-
-interface Check {
-  readonly CheckID: string;
-  readonly Name: string;
-  readonly Status: string;
-  readonly Output: string;
-}
-
-interface NodeDetail {
-  readonly Address: string;
-  readonly Checks: readonly Check[];
-  readonly Instances: readonly Instance[];
-}
+import { Instances } from './instances';
 
 /** One node: why it fails, its own checks, and the instances on it. */
 export function Node({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<NodeDetail | null>(
-    `internal/ui/short-node/${encodeURIComponent(name)}?stale`,
-  );
+  const live = useLive('GET /v1/internal/ui/short-node/*node', {
+    params: { node: name },
+    query: { stale: true },
+  });
   const node = live.value ?? undefined;
   const checks = [...(node?.Checks ?? [])].sort(worstFirst);
   const failing = checks.filter(({ Status }) => Status !== 'passing');
@@ -84,13 +72,11 @@ export function Node({ name }: { readonly name: string }): JSX.Element {
 /** Removes a dead node, which would otherwise stay in all lists for three days. */
 function Removal({ name }: { readonly name: string }): JSX.Element {
   const action = useAction();
-  const path = `agent/force-leave/${encodeURIComponent(name)}?prune`;
+  const remove = (): Promise<unknown> =>
+    client.request('PUT /v1/agent/force-leave/*name', { params: { name }, query: { prune: true } });
   return (
     <div class="actions">
-      <Confirmed
-        label="Remove this node"
-        onConfirm={() => action.run(() => ask(path, { method: 'PUT' }))}
-      >
+      <Confirmed label="Remove this node" onConfirm={() => action.run(remove)}>
         Remove {name} with its services, checks and sessions? Do this only if the machine is gone
         for good. If its agent starts again, it joins as a new member.
       </Confirmed>

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
@@ -8,15 +9,7 @@ import { Mark, toneOf, worstFirst } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 
-interface ShortNode {
-  readonly Node: string;
-  readonly Address: string;
-  readonly Status: string;
-  readonly CheckName: string;
-  readonly InstanceCount: number;
-}
-
-const columns: readonly Column<ShortNode>[] = [
+const columns: readonly Column<api.UiNode>[] = [
   { title: 'Node', cell: ({ Node }) => <a href={linkTo('nodes', Node)}>{Node}</a> },
   {
     title: 'Health',
@@ -32,7 +25,7 @@ const columns: readonly Column<ShortNode>[] = [
 
 /** All nodes, those in trouble first. */
 export function Nodes(): JSX.Element {
-  const live = useLive<readonly ShortNode[]>('internal/ui/short-nodes?stale');
+  const live = useLive('GET /v1/internal/ui/short-nodes', { query: { stale: true } });
   const [sought, setSought] = useState('');
   const all = live.value ?? [];
   const criticalCount = all.filter(({ Status }) => Status === 'critical').length;

@@ -1,5 +1,6 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { type Change, LatestChanges, Suspect, useHistory } from '../cluster/changes';
+import { LatestChanges, Suspect, useHistory } from '../cluster/changes';
 import { useLive } from '../data/follow';
 import { chosenDatacenter, linkTo } from '../data/place';
 import { countOf } from '../data/words';
@@ -7,13 +8,14 @@ import { Explain } from '../parts/explain';
 import { Mark, toneOf } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Elsewhere } from './elsewhere';
-import { type Instance, Instances } from './instances';
+import { Instances } from './instances';
 
 /** One service: how many instances work, why and since when the others fail, and where callers go. */
 export function Service({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<readonly Instance[]>(
-    `internal/ui/instances/${encodeURIComponent(name)}?stale`,
-  );
+  const live = useLive('GET /v1/internal/ui/instances/*service', {
+    params: { service: name },
+    query: { stale: true },
+  });
   const all = live.value ?? [];
   const working = all.filter(({ Status }) => Status !== 'critical').length;
   const reasons = reasonsOf(all);
@@ -24,7 +26,7 @@ export function Service({ name }: { readonly name: string }): JSX.Element {
     .filter((change) => change === history.find(({ Node }) => Node === change.Node))
     .filter(({ After }) => After === 'critical')
     .at(-1);
-  const withoutShownOutput = (change: Change): Change =>
+  const withoutShownOutput = (change: api.UiChange): api.UiChange =>
     reasons.some(({ first }) => first.Output.startsWith(change.Detail))
       ? { ...change, Detail: '' }
       : change;
@@ -100,7 +102,7 @@ export function workingText(working: number, count: number): string {
 
 /** Instances that fail in the same way. */
 interface Reason {
-  readonly first: Instance;
+  readonly first: api.UiInstance;
   count: number;
   /** Some of their nodes. */
   readonly nodes: string[];
@@ -114,7 +116,7 @@ const NODE_COUNT_MAX = 5;
  * The most frequent kinds of failure among the instances, at most `REASON_COUNT_MAX`, the most
  * frequent first.
  */
-export function reasonsOf(instances: readonly Instance[]): readonly Readonly<Reason>[] {
+export function reasonsOf(instances: readonly api.UiInstance[]): readonly Readonly<Reason>[] {
   const reasons = new Map<string, Reason>();
   for (const instance of instances) {
     if (instance.Status === 'passing') continue;

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
@@ -8,17 +9,9 @@ import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 
-export interface CountedService {
-  readonly Name: string;
-  readonly InstanceCount: number;
-  readonly InstancesPassing: number;
-  readonly InstancesWarning: number;
-  readonly InstancesCritical: number;
-}
-
 /** All services, the failing ones first. */
 export function Services(): JSX.Element {
-  const live = useLive<readonly CountedService[]>('internal/ui/services?stale');
+  const live = useLive('GET /v1/internal/ui/services', { query: { stale: true } });
   const [sought, setSought] = useState('');
   const all = live.value ?? [];
   const found = matching(all, sought, ({ Name }) => Name).sort(troubledFirst);
@@ -53,7 +46,7 @@ export function Services(): JSX.Element {
   );
 }
 
-function Health({ service }: { readonly service: CountedService }): JSX.Element {
+function Health({ service }: { readonly service: api.UiService }): JSX.Element {
   const { Name, InstanceCount, InstancesPassing, InstancesWarning } = service;
   const usable = InstancesPassing + InstancesWarning;
   const isWell = InstancesPassing === InstanceCount;
@@ -71,7 +64,7 @@ function Health({ service }: { readonly service: CountedService }): JSX.Element 
  * Sorts the services with most critical instances first, then those with most warnings, then by
  * name.
  */
-export function troubledFirst(left: CountedService, right: CountedService): number {
+export function troubledFirst(left: api.UiService, right: api.UiService): number {
   return (
     right.InstancesCritical - left.InstancesCritical ||
     right.InstancesWarning - left.InstancesWarning ||
@@ -79,7 +72,7 @@ export function troubledFirst(left: CountedService, right: CountedService): numb
   );
 }
 
-function summaryOf(services: readonly CountedService[]): string {
+function summaryOf(services: readonly api.UiService[]): string {
   const all = countOf(services.length, 'service');
   const poor = services.filter(({ InstancesCritical }) => InstancesCritical > 0);
   const down = poor.filter(

@@ -1,5 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useOnce } from '../data/once';
 import { linkTo } from '../data/place';
@@ -7,19 +9,6 @@ import { matching, momentOf, shortTimeOf } from '../data/words';
 import { Search } from '../parts/controls';
 import { Mark, type Tone } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-
-export interface Change {
-  readonly Time: string;
-  readonly Kind: string;
-  readonly Subject: string;
-  readonly Node: string;
-  readonly Service: string;
-  readonly Before: string;
-  readonly After: string;
-  readonly Detail: string;
-  /** In the history of a service: a change of global data just before this failure. */
-  readonly JustBefore?: Change | null;
-}
 
 const TONES: Readonly<Record<string, Tone>> = {
   critical: 'bad',
@@ -44,7 +33,7 @@ const KINDS: Readonly<Record<string, readonly string[]>> = {
 
 /** The page of the latest changes, the newest first. `name` is the initial search text. */
 export function Changes({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<readonly Change[]>('internal/ui/changes');
+  const live = useLive('GET /v1/internal/ui/changes', {});
   const [sought, setSought] = useState(name);
   const [group, setGroup] = useState('All');
   const all = live.value ?? [];
@@ -92,10 +81,14 @@ const HISTORY_COUNT_MAX = 6;
 export function useHistory(
   of: 'service' | 'node',
   name: string,
-  version: unknown,
-): readonly Change[] {
-  const path = `internal/ui/changes?of-${of}=${encodeURIComponent(name)}`;
-  return useOnce<readonly Change[]>(path, version).value ?? [];
+  version: number,
+): readonly api.UiChange[] {
+  const read = (signal: AbortSignal): Promise<readonly api.UiChange[]> =>
+    client.call('GET /v1/internal/ui/changes', {
+      query: of === 'node' ? { 'of-node': name } : { 'of-service': name },
+      signal,
+    });
+  return useOnce(read, `${of} ${name} ${version}`).value ?? [];
 }
 
 /** Names a change of global data that came just before a failure. */
@@ -103,7 +96,7 @@ export function Suspect({
   change,
   failedAt,
 }: {
-  readonly change: Change;
+  readonly change: api.UiChange;
   readonly failedAt: string;
 }): JSX.Element {
   return (
@@ -126,7 +119,7 @@ export function LatestChanges({
   changes,
   about = '',
 }: {
-  readonly changes: readonly Change[];
+  readonly changes: readonly api.UiChange[];
   readonly about?: string;
 }): JSX.Element | null {
   if (changes.length === 0) return null;
@@ -140,7 +133,7 @@ export function LatestChanges({
   );
 }
 
-function ChangeList({ changes }: { readonly changes: readonly Change[] }): JSX.Element {
+function ChangeList({ changes }: { readonly changes: readonly api.UiChange[] }): JSX.Element {
   return (
     <ol class="changes">
       {changes.map((change, at) => (
@@ -159,7 +152,7 @@ function ChangeList({ changes }: { readonly changes: readonly Change[] }): JSX.E
 }
 
 /** The page of the thing that changed. */
-function pageOf({ Kind, Subject, Node, Service }: Change): string {
+function pageOf({ Kind, Subject, Node, Service }: api.UiChange): string {
   switch (Kind) {
     case 'leader':
       return linkTo('servers');
@@ -181,7 +174,7 @@ function pageOf({ Kind, Subject, Node, Service }: Change): string {
 }
 
 /** A change in words. */
-export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: Change): string {
+export function sentenceOf({ Kind, Subject, Node, Service, Before, After }: api.UiChange): string {
   switch (Kind) {
     case 'leader':
       return After === 'lost' ? 'The datacenter lost its leader' : `${Subject} became the leader`;

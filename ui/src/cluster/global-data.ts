@@ -1,21 +1,13 @@
-/** The state of the data that all datacenters share. */
-export interface GlobalData {
-  /** The name of the primary datacenter; empty if this datacenter belongs to no federation. */
-  readonly Primary: string;
-  readonly State: string;
-  readonly Reason: string;
-  readonly LagSeconds: number | null;
-}
-
+import type * as api from '@konsul/client/api';
 /** Whether global data is current, or the datacenter has none. */
-export function isGlobalDataWell({ Primary, State }: GlobalData): boolean {
+export function isGlobalDataWell({ Primary, State }: api.UiGlobalData): boolean {
   return Primary === '' || State === 'open' || State === 'level';
 }
 
 /** The state of global data in words. */
 export function globalSentence(
   own: string,
-  { Primary, State, LagSeconds }: Omit<GlobalData, 'Reason'>,
+  { Primary, State, LagSeconds }: Omit<api.UiGlobalData, 'Reason'>,
 ): string {
   if (State === 'leaderless') return 'Nobody leads here, so the state of global data is unknown.';
   if (Primary === own) {

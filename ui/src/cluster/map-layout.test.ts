@@ -1,7 +1,8 @@
+import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import { BOX, layOut, type Reached, roundTripOf } from './map-layout';
+import { BOX, layOut, roundTripOf } from './map-layout';
 
-function reached(name: string, route: readonly string[]): Reached {
+function reached(name: string, route: readonly string[]): api.UiReachedDatacenter {
   const RTT = route.length === 0 ? -1 : 25_000_000;
   return { Datacenter: name, Route: route, RTT, AgeMs: 100, Failures: [] };
 }

@@ -1,26 +1,5 @@
+import type * as api from '@konsul/client/api';
 import { shortTimeOf } from '../data/words';
-
-/** Another datacenter and the route to it, as the API describes them. */
-export interface Reached {
-  readonly Datacenter: string;
-  /**
-   * The datacenters that calls pass through, ending with the destination. Empty if there is no
-   * route.
-   */
-  readonly Route: readonly string[];
-  /** The round-trip time in nanoseconds; -1 if there is no route. */
-  readonly RTT: number;
-  /** The time since the last answer on the route; null if there never was an answer. */
-  readonly AgeMs: number | null;
-  readonly Failures: readonly Failure[];
-}
-
-export interface Failure {
-  readonly Type: string;
-  readonly Server: string;
-  readonly Since: string | null;
-  readonly Reason: string;
-}
 
 export interface Place {
   readonly name: string;
@@ -51,9 +30,9 @@ const STEP_Y = 92;
  * Places our own datacenter at the left, and every other one a column further right for each hop of
  * its route. Unreachable datacenters have no route, and are placed in the column next to ours.
  */
-export function layOut(own: string, reached: readonly Reached[]): MapLayout {
+export function layOut(own: string, reached: readonly api.UiReachedDatacenter[]): MapLayout {
   // The first column is that of our own datacenter.
-  const columns: Reached[][] = [[]];
+  const columns: api.UiReachedDatacenter[][] = [[]];
   for (const one of [...reached].sort((a, b) => (a.Datacenter < b.Datacenter ? -1 : 1))) {
     const column = Math.max(1, one.Route.length);
     while (columns.length <= column) columns.push([]);
@@ -89,6 +68,6 @@ export function layOut(own: string, reached: readonly Reached[]): MapLayout {
  * The network round-trip time of a call to the datacenter as text, or `broken` if there is no
  * route.
  */
-export function roundTripOf({ RTT }: Pick<Reached, 'RTT'>): string {
+export function roundTripOf({ RTT }: Pick<api.UiReachedDatacenter, 'RTT'>): string {
   return RTT < 0 ? 'broken' : shortTimeOf(RTT / 1e6);
 }

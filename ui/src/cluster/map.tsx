@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
@@ -5,17 +6,10 @@ import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Explain } from '../parts/explain';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
-import { type GlobalData, globalSentence, isGlobalDataWell } from './global-data';
-import { BOX, type Link, layOut, type Place, type Reached, roundTripOf } from './map-layout';
-import type { Part } from './now-answer';
+import { globalSentence, isGlobalDataWell } from './global-data';
+import { BOX, type Link, layOut, type Place, roundTripOf } from './map-layout';
 
 const LABEL_WIDTH = 64;
-
-interface MapAnswer {
-  readonly GlobalData: Part<GlobalData>;
-  readonly Datacenter: string;
-  readonly Reached: readonly Reached[];
-}
 
 /**
  * The datacenters of the federation: how calls get there, and why some do not.
@@ -23,7 +17,7 @@ interface MapAnswer {
  * `name` is the datacenter whose failure is explained. Default: the first one that is not reached.
  */
 export function FederationMap({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<MapAnswer>('internal/ui/map', 2);
+  const live = useLive('GET /v1/internal/ui/map', {}, 2);
   const { Datacenter = '', Reached: reached = [] } = live.value ?? {};
   const others = [...reached].sort(lostFirst);
   const reachedCount = others.filter(({ Route }) => Route.length > 0).length;
@@ -63,7 +57,7 @@ function Global({
   data,
 }: {
   readonly own: string;
-  readonly data: GlobalData | undefined;
+  readonly data: api.UiGlobalData | undefined;
 }): JSX.Element | null {
   if (data === undefined || data.Primary === '') return null;
   const isWell = isGlobalDataWell(data);
@@ -75,8 +69,8 @@ function Global({
   );
 }
 
-function lostFirst(left: Reached, right: Reached): number {
-  const rank = ({ Route }: Reached): number => (Route.length === 0 ? 0 : 1);
+function lostFirst(left: api.UiReachedDatacenter, right: api.UiReachedDatacenter): number {
+  const rank = ({ Route }: api.UiReachedDatacenter): number => (Route.length === 0 ? 0 : 1);
   return rank(left) - rank(right) || (left.Datacenter < right.Datacenter ? -1 : 1);
 }
 
@@ -85,7 +79,7 @@ function WayTo({
   datacenter,
   isExplained,
 }: {
-  readonly datacenter: Reached;
+  readonly datacenter: api.UiReachedDatacenter;
   readonly isExplained: boolean;
 }): JSX.Element {
   const { Datacenter, Route, Failures, AgeMs } = datacenter;
@@ -125,7 +119,7 @@ function Picture({
   others,
 }: {
   readonly own: string;
-  readonly others: readonly Reached[];
+  readonly others: readonly api.UiReachedDatacenter[];
 }): JSX.Element {
   const { width, height, places, links } = layOut(own, others);
   return (

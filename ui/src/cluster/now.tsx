@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
@@ -6,14 +7,13 @@ import { Explain } from '../parts/explain';
 import { Mark, type Tone } from '../parts/mark';
 import { Denied, Empty, Freshness, Head } from '../parts/page';
 import { LatestChanges, Suspect } from './changes';
-import type { NowAnswer } from './now-answer';
 import { type Trouble, troublesOf } from './troubles';
 import { judge, type Verdict } from './verdict';
 
 /** The first page: whether the cluster works, what to do, and why things are critical. */
 export function Now(): JSX.Element {
   // Use a short wait for the blocking query, so that a frozen agent is noticed soon.
-  const live = useLive<NowAnswer>('internal/ui/now', 5);
+  const live = useLive('GET /v1/internal/ui/now', {}, 5);
   const { value } = live;
   if (value === undefined) return <Head title="Now" live={live} />;
   const troubles = troublesOf(value, live.asOfMs);
@@ -72,7 +72,7 @@ function Headline({ verdict }: { readonly verdict: Verdict }): JSX.Element {
 }
 
 /** How many servers, agents and datacenters answer. */
-function Figures({ now }: { readonly now: NowAnswer }): JSX.Element {
+function Figures({ now }: { readonly now: api.UiNow }): JSX.Element {
   const servers = now.Raft.Value?.Servers ?? [];
   const { Alive = 0, FailedCount = 0 } = now.Members?.Value ?? {};
   const others = now.Reached.Value ?? [];

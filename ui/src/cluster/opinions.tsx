@@ -1,29 +1,13 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { linkTo } from '../data/place';
 import { shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 
-interface Seen {
-  readonly Name: string;
-  readonly Gossip: string;
-  readonly CallMs: number | null;
-  /** The address and the reason, if the call failed. */
-  readonly Failure: string;
-}
-
-/** One server's view of the others. */
-export interface Opinion {
-  readonly Observer: string;
-  /** Why the observing server could not be asked; empty if it answered. */
-  readonly Error: string;
-  readonly Leader: string;
-  readonly Others: readonly Seen[];
-}
-
 /**
  * Returns a sentence for each pair of running servers in which at least one cannot call the other.
  */
-export function disagreementsOf(opinions: readonly Opinion[]): readonly string[] {
+export function disagreementsOf(opinions: readonly api.UiOpinion[]): readonly string[] {
   const fails = (from: string, to: string): boolean =>
     opinions.some(
       ({ Observer, Others }) =>
@@ -47,7 +31,7 @@ export function disagreementsOf(opinions: readonly Opinion[]): readonly string[]
 }
 
 /** The errors of the calls that failed, one on each line. */
-export function failuresOf(opinions: readonly Opinion[]): string {
+export function failuresOf(opinions: readonly api.UiOpinion[]): string {
   return opinions
     .flatMap(({ Observer, Others }) =>
       Others.filter(({ CallMs }) => CallMs === null).map(
@@ -58,7 +42,11 @@ export function failuresOf(opinions: readonly Opinion[]): string {
 }
 
 /** A table with a row for each server, which tells how it sees each of the others. */
-export function Opinions({ opinions }: { readonly opinions: readonly Opinion[] }): JSX.Element {
+export function Opinions({
+  opinions,
+}: {
+  readonly opinions: readonly api.UiOpinion[];
+}): JSX.Element {
   const sorted = [...opinions].sort((left, right) => (left.Observer < right.Observer ? -1 : 1));
   const names = sorted.map(({ Observer }) => Observer);
   const cuts = disagreementsOf(sorted);
@@ -102,7 +90,7 @@ function Row({
   opinion,
   names,
 }: {
-  readonly opinion: Opinion;
+  readonly opinion: api.UiOpinion;
   readonly names: readonly string[];
 }): JSX.Element {
   const { Observer, Error: error, Leader, Others } = opinion;
@@ -129,7 +117,7 @@ function Row({
   );
 }
 
-function Cell({ seen }: { readonly seen: Seen | undefined }): JSX.Element {
+function Cell({ seen }: { readonly seen: api.UiSeenServer | undefined }): JSX.Element {
   if (seen === undefined) return <Mark tone="warning">unknown</Mark>;
   const { Name, Gossip, CallMs } = seen;
   if (CallMs === null) {

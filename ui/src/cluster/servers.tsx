@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
@@ -5,18 +6,13 @@ import { countOf, momentOf, shortTimeOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
-import type { NowAnswer, RaftServer } from './now-answer';
-import { type Opinion, Opinions } from './opinions';
+import { Opinions } from './opinions';
 import { judge } from './verdict';
-
-interface ServersAnswer extends Pick<NowAnswer, 'Leader' | 'Raft'> {
-  readonly Opinions: readonly Opinion[];
-}
 
 /** The servers of the datacenter: the leader, how far the others are behind, and how they see each other. */
 export function Servers(): JSX.Element {
   // Use a short wait, because changes of log positions and call times do not wake a blocking query.
-  const live = useLive<ServersAnswer>('internal/ui/servers', 2);
+  const live = useLive('GET /v1/internal/ui/servers', {}, 2);
   const { value } = live;
   const servers = value?.Raft.Value?.Servers ?? [];
   const hasLeader = servers.some(({ Leader }) => Leader);
@@ -74,7 +70,7 @@ function State({
   server,
   hasLeader,
 }: {
-  readonly server: RaftServer;
+  readonly server: api.UiServer;
   readonly hasLeader: boolean;
 }): JSX.Element {
   const { Name, Leader, Status, Healthy, Voter } = server;
@@ -90,11 +86,11 @@ function State({
   return <Mark tone="good">{Voter ? 'follows' : 'copies, no vote'}</Mark>;
 }
 
-function logOf({ LastIndex }: RaftServer, newest: number): string {
+function logOf({ LastIndex }: api.UiServer, newest: number): string {
   if (LastIndex === 0) return 'unknown';
   return LastIndex === newest ? 'complete' : `lacks ${countOf(newest - LastIndex, 'write')}`;
 }
 
-function byName(left: RaftServer, right: RaftServer): number {
+function byName(left: api.UiServer, right: api.UiServer): number {
   return left.Name < right.Name ? -1 : 1;
 }

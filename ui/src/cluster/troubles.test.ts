@@ -1,13 +1,13 @@
+import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import type { Cause, NowAnswer, Part } from './now-answer';
-import { disagreementsOf, type Opinion } from './opinions';
+import { disagreementsOf } from './opinions';
 import { troublesOf } from './troubles';
 
-const part = <T>(Value: T): Part<T> => ({ Value, Error: '', Denied: false });
+const part = <T>(Value: T): api.UiPart & { Value: T } => ({ Value, Error: '', Denied: false });
 const NOW_MS = Date.parse('2026-01-10T00:00:00Z');
 
-function titlesOf(changes: Partial<NowAnswer>): readonly string[] {
-  const well: NowAnswer = {
+function titlesOf(changes: Partial<api.UiNow>): readonly string[] {
+  const well: api.UiNow = {
     ...{
       Datacenter: 'dc1',
       Node: 'a',
@@ -28,7 +28,7 @@ function titlesOf(changes: Partial<NowAnswer>): readonly string[] {
   return troublesOf({ ...well, ...changes }, NOW_MS).map(({ tone, title }) => `${tone}: ${title}`);
 }
 
-function causeOn(node: string, CheckID: string): Cause {
+function causeOn(node: string, CheckID: string): api.UiCause {
   const empty = { Service: '', CheckName: '', Output: '', Since: null, JustBefore: null };
   return { ...empty, Status: 'critical', CheckID, Nodes: [node], Services: [], InstanceCount: 0 };
 }
@@ -59,7 +59,7 @@ test('failures come before warnings, and maintenance is no failure', () => {
   ]);
 });
 
-function opinion(Observer: string, calls: Readonly<Record<string, number | null>>): Opinion {
+function opinion(Observer: string, calls: Readonly<Record<string, number | null>>): api.UiOpinion {
   const Others = Object.entries(calls).map(([Name, CallMs]) => ({
     Name,
     CallMs,

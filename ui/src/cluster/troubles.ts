@@ -1,10 +1,8 @@
+import type * as api from '@konsul/client/api';
 import { linkTo } from '../data/place';
 import { countOf, momentOf, spanOf } from '../data/words';
-import { meaningOf, type Rollout, stateOf, titleOf } from '../rollouts/rollout-answer';
-import type { Change } from './changes';
+import { meaningOf, stateOf, titleOf } from '../rollouts/rollout-answer';
 import { globalSentence, isGlobalDataWell } from './global-data';
-import type { Reached } from './map-layout';
-import type { Cause, Certificate, NowAnswer } from './now-answer';
 import { disagreementsOf, failuresOf } from './opinions';
 
 /** Something that needs the attention of an operator. */
@@ -17,7 +15,7 @@ export interface Trouble {
   readonly output?: string;
   readonly since?: string | null;
   /** A change that may have caused it. */
-  readonly suspect?: Change | null;
+  readonly suspect?: api.UiChange | null;
 }
 
 /** The check by which servers report that an agent does not answer gossip. */
@@ -25,7 +23,7 @@ const GOSSIP_CHECK = 'serfHealth';
 const MAINTENANCE_CHECK = /^_(node|service)_maintenance/;
 
 /** Everything that is wrong, the worst first. */
-export function troublesOf(now: NowAnswer, nowMs: number): readonly Trouble[] {
+export function troublesOf(now: api.UiNow, nowMs: number): readonly Trouble[] {
   const all = [
     ...(now.Reached.Value ?? []).flatMap((other) => ofLink(now.Datacenter, other)),
     ...ofFailedAgents(now),
@@ -42,7 +40,10 @@ export function troublesOf(now: NowAnswer, nowMs: number): readonly Trouble[] {
   return [...all.filter(({ tone }) => tone === 'bad'), ...all.filter(({ tone }) => tone !== 'bad')];
 }
 
-function ofLink(own: string, { Datacenter, Route, Failures }: Reached): readonly Trouble[] {
+function ofLink(
+  own: string,
+  { Datacenter, Route, Failures }: api.UiReachedDatacenter,
+): readonly Trouble[] {
   if (Route.length > 0) return [];
   const [failure] = Failures;
   return [
@@ -61,7 +62,7 @@ function ofLink(own: string, { Datacenter, Route, Failures }: Reached): readonly
  * Troubles for failed agents whose `serfHealth` check does not report the failure. Only a leader
  * writes that check, so it is not updated while there is no leader.
  */
-function ofFailedAgents({ Members, Causes }: NowAnswer): readonly Trouble[] {
+function ofFailedAgents({ Members, Causes }: api.UiNow): readonly Trouble[] {
   const reported = (Causes.Value ?? []).filter(({ CheckID }) => CheckID === GOSSIP_CHECK);
   return (Members?.Value?.Failed ?? [])
     .filter(({ Name }) => !reported.some(({ Nodes }) => Nodes.includes(Name)))
@@ -73,7 +74,7 @@ function ofFailedAgents({ Members, Causes }: NowAnswer): readonly Trouble[] {
     }));
 }
 
-function ofCertificate({ Name, Expires, Nodes }: Certificate, nowMs: number): Trouble {
+function ofCertificate({ Name, Expires, Nodes }: api.UiCertificate, nowMs: number): Trouble {
   const leftMs = Date.parse(Expires) - nowMs;
   const when = leftMs > 0 ? `expires in ${spanOf(leftMs)}` : `expired ${spanOf(-leftMs)} ago`;
   const cure = Name.startsWith('tls.')
@@ -87,7 +88,7 @@ function ofCertificate({ Name, Expires, Nodes }: Certificate, nowMs: number): Tr
   };
 }
 
-function ofCause(cause: Cause, downServices: readonly string[]): Trouble {
+function ofCause(cause: api.UiCause, downServices: readonly string[]): Trouble {
   const { Status, Service, CheckID, Output, Nodes, Since } = cause;
   const isMaintenance = MAINTENANCE_CHECK.test(CheckID);
   const subject = Service === '' ? `Node ${Nodes.join(', ')}` : `Service ${Service}`;
@@ -108,7 +109,7 @@ function ofCause(cause: Cause, downServices: readonly string[]): Trouble {
 }
 
 /** Describes in words how a failed check affects callers. */
-export function extentOf(cause: Cause): string {
+export function extentOf(cause: api.UiCause): string {
   const { Status, Service, CheckID, CheckName, Nodes, Services, InstanceCount } = cause;
   const instances = countOf(InstanceCount, 'instance');
   if (Service !== '') return `${CheckName}: ${instances} on ${Nodes.join(', ')}.`;
@@ -117,7 +118,7 @@ export function extentOf(cause: Cause): string {
   return `${what} Callers are not sent to its ${instances} of ${Services.join(', ')}.`;
 }
 
-function ofRollout(rollout: Rollout): Trouble {
+function ofRollout(rollout: api.Rollout): Trouble {
   return {
     tone: 'warning',
     title: `Rollout “${titleOf(rollout)}” is ${stateOf(rollout)}`,
@@ -129,7 +130,7 @@ function ofRollout(rollout: Rollout): Trouble {
 }
 
 /** Servers that answer gossip but do not follow the leader, and problems of the whole Raft group. */
-function ofServers({ Raft, Leader, Opinions }: NowAnswer): readonly Trouble[] {
+function ofServers({ Raft, Leader, Opinions }: api.UiNow): readonly Trouble[] {
   const { Servers = [], Warnings = [] } = Raft.Value ?? {};
   const common = { tone: 'warning', href: linkTo('servers') } as const;
   const trailing = Servers.filter(({ Status, Healthy }) => Status === 'alive' && !Healthy);
@@ -153,7 +154,7 @@ function ofServers({ Raft, Leader, Opinions }: NowAnswer): readonly Trouble[] {
   ];
 }
 
-function ofGlobalData({ Datacenter, GlobalData: { Value: data } }: NowAnswer): readonly Trouble[] {
+function ofGlobalData({ Datacenter, GlobalData: { Value: data } }: api.UiNow): readonly Trouble[] {
   if (data === null || data.State === 'leaderless' || isGlobalDataWell(data)) return [];
   const text = globalSentence(Datacenter, data);
   const title = 'Global data is not current';

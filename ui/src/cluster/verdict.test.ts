@@ -1,10 +1,10 @@
+import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
-import type { RaftServer } from './now-answer';
 import { judge } from './verdict';
 
 const nothing = { Error: '', Denied: false };
 
-function server(name: string, changes: Partial<RaftServer> = {}): RaftServer {
+function server(name: string, changes: Partial<api.UiServer> = {}): api.UiServer {
   return {
     Name: name,
     Address: `${name}:8300`,
@@ -22,7 +22,7 @@ function server(name: string, changes: Partial<RaftServer> = {}): RaftServer {
 
 const dead = { Status: 'failed', Healthy: false } as const;
 
-function verdictOf(leader: string | null, ...servers: RaftServer[]): ReturnType<typeof judge> {
+function verdictOf(leader: string | null, ...servers: api.UiServer[]): ReturnType<typeof judge> {
   const raft = leader === null ? null : { Warnings: [], Servers: servers };
   return judge({ Leader: { ...nothing, Value: leader }, Raft: { ...nothing, Value: raft } });
 }

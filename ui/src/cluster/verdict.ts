@@ -1,5 +1,5 @@
+import type * as api from '@konsul/client/api';
 import { countOf } from '../data/words';
-import type { NowAnswer, RaftServer } from './now-answer';
 
 /** The state of the cluster in two sentences, and what an operator should do. */
 export interface Verdict {
@@ -21,7 +21,7 @@ const RECOVER: Step = {
 };
 
 /** Judges whether the datacenter can be written to, and how many more servers may fail. */
-export function judge({ Leader, Raft }: Pick<NowAnswer, 'Leader' | 'Raft'>): Verdict {
+export function judge({ Leader, Raft }: Pick<api.UiNow, 'Leader' | 'Raft'>): Verdict {
   if (Leader.Value === null) {
     return {
       tone: 'bad',
@@ -45,7 +45,7 @@ export function judge({ Leader, Raft }: Pick<NowAnswer, 'Leader' | 'Raft'>): Ver
   return hasLeader ? judgeLed(voters) : judgeLeaderless(voters);
 }
 
-function judgeLeaderless(voters: readonly RaftServer[]): Verdict {
+function judgeLeaderless(voters: readonly api.UiServer[]): Verdict {
   const lost = voters.filter(({ Status }) => Status !== 'alive');
   const upCount = voters.length - lost.length;
   const needed = majorityOf(voters);
@@ -68,7 +68,7 @@ function judgeLeaderless(voters: readonly RaftServer[]): Verdict {
   };
 }
 
-function judgeLed(voters: readonly RaftServer[]): Verdict {
+function judgeLed(voters: readonly api.UiServer[]): Verdict {
   const unwell = voters.filter(({ Healthy }) => !Healthy);
   const spare = voters.length - unwell.length - majorityOf(voters);
   if (voters.length === 1) {
@@ -97,7 +97,7 @@ function judgeLed(voters: readonly RaftServer[]): Verdict {
   };
 }
 
-function stepsFor(unwell: readonly RaftServer[]): readonly Step[] {
+function stepsFor(unwell: readonly api.UiServer[]): readonly Step[] {
   const lost = unwell.filter(({ Status }) => Status !== 'alive');
   const trailing = unwell.filter(({ Status }) => Status === 'alive');
   const steps = [];
@@ -108,11 +108,11 @@ function stepsFor(unwell: readonly RaftServer[]): readonly Step[] {
   return steps;
 }
 
-function majorityOf(voters: readonly RaftServer[]): number {
+function majorityOf(voters: readonly api.UiServer[]): number {
   return Math.floor(voters.length / 2) + 1;
 }
 
-function namesOf(servers: readonly RaftServer[]): string {
+function namesOf(servers: readonly api.UiServer[]): string {
   return servers
     .map(({ Name, Address }) => Name || Address)
     .sort()

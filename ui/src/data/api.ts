@@ -1,18 +1,17 @@
+import type { CommonQuery, ResponseOf, RouteName } from '@konsul/client/api';
+import {
+  type Answer,
+  ApiClient,
+  type BlockingParameters,
+  type CallOptions,
+  fetchTransport,
+  isApiError,
+  type UntypedOptions,
+} from '@konsul/client/fetch';
 import { chosenDatacenter } from './place';
 
 const TOKEN_KEY = 'konsul-token';
-
-/** An answer with an error status. */
-export class ApiError extends Error {
-  readonly status: number;
-  readonly headers: Headers;
-
-  constructor({ status, headers }: Response, message: string) {
-    super(message);
-    this.status = status;
-    this.headers = headers;
-  }
-}
+const REASON_LENGTH_MAX = 500;
 
 /** The token of this tab. Other tabs and later visits do not have it. */
 export function storedToken(): string {
@@ -24,60 +23,60 @@ export function storeToken(token: string): void {
   else sessionStorage.setItem(TOKEN_KEY, token);
 }
 
-/** The options of a request. */
-export interface AskOptions {
-  readonly method?: 'GET' | 'PUT' | 'POST' | 'DELETE';
-  readonly body?: string;
-  readonly signal?: AbortSignal;
-  /** Default: the token of this tab. */
-  readonly token?: string;
-  /** The datacenter to ask; empty for the agent's own. Default: the one in the page's URL. */
-  readonly datacenter?: string;
+class PageClient extends ApiClient {
+  /**
+   * Makes one read for a view. A 404 is no error here, so that a blocking query can wait until the
+   * object exists.
+   */
+  read<Name extends RouteName>(
+    name: Name,
+    options: CallOptions<Name>,
+    blocking: BlockingParameters,
+    signal: AbortSignal,
+  ): Promise<Answer<ResponseOf<Name>>> {
+    const { query, ...rest }: UntypedOptions = options;
+    return this.send(name, { ...rest, query: { ...query, ...blocking }, signal, accepts: [404] });
+  }
+
+  protected override send<Body>(name: string, options: UntypedOptions): Promise<Answer<Body>> {
+    const { dc = chosenDatacenter() }: CommonQuery = options.query ?? {};
+    // Send the rest of a path as one segment, with its slashes encoded. Browsers would otherwise
+    // remove `.` and `..` from a key, and so name another one.
+    const route = Object.values(options.params ?? {}).includes('') ? name : name.replace('*', ':');
+    return super.send(route, { ...options, query: { ...options.query, dc: dc || undefined } });
+  }
 }
 
-/** Asks the agent that served this page. @throws ApiError for an error status */
-export async function ask(path: string, options: AskOptions = {}): Promise<Response> {
-  const { method = 'GET', body, signal, token = storedToken() } = options;
-  const answer = await fetch(urlOf(path, options.datacenter ?? chosenDatacenter()), {
-    method,
-    // Browsers would otherwise write responses to their disk, the secrets of tokens included.
-    cache: 'no-store',
-    headers: token === '' ? {} : { 'X-Consul-Token': token },
-    ...(body === undefined ? {} : { body }),
-    ...(signal === undefined ? {} : { signal }),
-  });
-  if (answer.ok) return answer;
-  throw new ApiError(answer, (await answer.text()).trim().slice(0, 500));
+/**
+ * Calls the agent that served this page, with the token of this tab. `dc` defaults to the
+ * datacenter in the page's URL; an empty one stands for the agent's own.
+ */
+export const client = new PageClient((request) =>
+  fetchTransport({ address: agentAddress(), token: storedToken })(request),
+);
+
+/** The agent names the API's root `/v1/` in the page's `<meta name=api>`. */
+function agentAddress(): string {
+  const root = document.querySelector<HTMLMetaElement>('meta[name=api]')?.content ?? '';
+  return new URL(root.includes('%') ? '/' : `${root}..`, document.baseURI).href;
 }
 
-/** Like {@link ask}, and reads the answer as JSON. */
-export async function askJson<T>(path: string, options: AskOptions = {}): Promise<T> {
-  return (await (await ask(path, options)).json()) as T;
-}
-
-/** Whether a request was refused because the token lacks a right. */
+/** Whether a request was refused because of its token. */
 export function isDenied(error: unknown): boolean {
-  return error instanceof ApiError && error.status === 403;
+  return isApiError(error) && error.status === 403;
 }
 
 /** Whether a request about tokens was refused because access control is off. */
 export function isAclOff(error: unknown): boolean {
-  return error instanceof ApiError && error.status === 401;
+  return isApiError(error) && error.status === 401;
 }
 
-/** The reason of a failed request, in words. Browsers only say `Failed to fetch` if nothing answers. */
+/** The reason of a failed request, in words. */
 export function reasonOf(error: Error): string {
-  if (error.name === 'TimeoutError') return 'The agent does not answer.';
-  return error instanceof TypeError ? 'The agent cannot be reached.' : error.message;
-}
-
-/**
- * @param path - relative to the API's root `/v1/`. The agent names that root in the page's `<meta
- * name=api>`.
- */
-function urlOf(path: string, datacenter: string): string {
-  const root = document.querySelector<HTMLMetaElement>('meta[name=api]')?.content ?? '';
-  const url = new URL(`${root.includes('%') ? '/v1/' : root}${path}`, document.baseURI);
-  if (datacenter !== '') url.searchParams.set('dc', datacenter);
-  return url.href;
+  if (!isApiError(error)) return error.message;
+  if (error.code !== 'UNREACHABLE') return error.detail.slice(0, REASON_LENGTH_MAX);
+  // `fetch` rejects with a TypeError if the connection fails, and tells no more than that.
+  return error.cause instanceof TypeError
+    ? 'The agent cannot be reached.'
+    : 'The agent does not answer.';
 }

@@ -1,13 +1,65 @@
-import { expect, test } from 'vitest';
+import type * as api from '@konsul/client/api';
+import { Answer } from '@konsul/client/fetch';
+import { afterEach, expect, test, vi } from 'vitest';
 import { rowsInSight } from '../parts/rows';
-import { caveatOf, positionAfter } from './follow';
+import { reasonOf } from './api';
+import { caveatOf, follow, type Live } from './follow';
 
-const headers = (values: Readonly<Record<string, string>>): Headers => new Headers(values);
+function headers(values: Readonly<Record<string, string>>): Answer<unknown> {
+  return new Answer({
+    status: 200,
+    headers: Object.fromEntries(new Headers(values)),
+    body: new Uint8Array(),
+  });
+}
 
-test('the next request waits for a newer answer, and begins anew after a restore', () => {
-  expect(positionAfter('', headers({ 'X-Consul-Index': '7' }))).toBe('index=7&');
-  expect(positionAfter('index=9&', headers({ 'X-Consul-Index': '7' }))).toBe('');
-  expect(positionAfter('', headers({ 'X-Consul-Contenthash': 'ab' }))).toBe('hash=ab&');
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.useRealTimers();
+});
+
+test('a view waits for a missing object, follows it across a restore, and keeps it during a failure', async () => {
+  const answer = (status: number, index: number, text: string) => () =>
+    new Response(text, { status, headers: { 'X-Consul-Index': String(index) } });
+  const answers = [
+    answer(404, 7, 'there is no rollout'),
+    answer(200, 9, '{"ID":"r"}'),
+    answer(200, 3, '{"ID":"restored"}'),
+    () => Promise.reject(new TypeError('Failed to fetch')),
+    answer(403, 3, 'Permission denied'),
+  ];
+  const urls: string[] = [];
+  vi.useFakeTimers();
+  vi.stubGlobal('fetch', async (url: string) => answers[urls.push(url) - 1]?.());
+  vi.stubGlobal('sessionStorage', { getItem: () => null });
+  vi.stubGlobal('location', { search: '?dc=dc2' });
+  vi.stubGlobal('document', {
+    baseURI: 'http://proxy/konsul/ui/',
+    querySelector: () => ({ content: '../v1/' }),
+  });
+  const end = new AbortController();
+  const shown: Live<api.Rollout>[] = [];
+  const following = follow({
+    name: 'GET /v1/rollout/:id',
+    options: { params: { id: 'r' } },
+    waitSeconds: 5,
+    signal: end.signal,
+    show: (change) =>
+      shown.push(change(shown.at(-1) ?? { value: undefined, error: undefined, asOfMs: 0 })),
+  });
+  // A denied read is not repeated within this time.
+  await vi.advanceTimersByTimeAsync(25_000);
+  end.abort();
+  await following;
+  const queries = ['', 'index=7&wait=5s&', 'index=9&wait=5s&', 'index=3&wait=5s&', ''];
+  expect(urls).toEqual(queries.map((query) => `http://proxy/konsul/v1/rollout/r?${query}dc=dc2`));
+  expect(shown.map(({ value, error }) => [value?.ID, error && reasonOf(error)])).toEqual([
+    [undefined, undefined],
+    ['r', undefined],
+    ['restored', undefined],
+    ['restored', 'The agent cannot be reached.'],
+    ['restored', 'Permission denied'],
+  ]);
 });
 
 test('of ten thousand rows only those in sight are drawn', () => {

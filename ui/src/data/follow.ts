@@ -1,5 +1,13 @@
+import type { ResponseOf } from '@konsul/client/api';
+import {
+  type Answer,
+  blockingQuery,
+  type CallOptions,
+  type JsonRouteName,
+  type Timers,
+} from '@konsul/client/fetch';
 import { useEffect, useState } from 'preact/hooks';
-import { ApiError, type AskOptions, ask, isDenied, storedToken } from './api';
+import { client, isDenied, storedToken } from './api';
 
 /** The shortest time between the starts of two requests, however much happens in the cluster. */
 const PACE_MS = 1000;
@@ -9,11 +17,16 @@ const RETRY_MS = 2000;
  * change.
  */
 const DENIED_RETRY_MS = 30_000;
-/**
- * The agent counts as frozen if its answer has not come this long after the blocking query's wait
- * has ended.
- */
-const LATE_MS = 12_000;
+
+const clock: Timers = {
+  nowMs: () => performance.now(),
+  schedule(atMs, callback) {
+    const timer = setTimeout(callback, atMs - performance.now());
+    return () => clearTimeout(timer);
+  },
+};
+
+const rng = { uint32: (): number => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0 };
 
 /** Why an answer may be stale or incomplete. */
 export type Caveat = 'leaderless' | 'anonymous' | 'filtered';
@@ -32,101 +45,93 @@ export interface Live<T> {
 /**
  * Keeps the answer to a read up to date with blocking queries, one at a time.
  *
- * When the path changes, the old answer stays until the new one is there.
+ * When the options change, the old answer stays until the new one is there.
  *
  * @param waitSeconds - the longest wait of a query. Use a short one for values whose changes do not
  * wake a blocking query.
  */
-export function useLive<T>(path: string, waitSeconds = 50): Live<T> {
-  const [live, setLive] = useState<Live<T>>({ value: undefined, error: undefined, asOfMs: 0 });
+export function useLive<Name extends JsonRouteName>(
+  name: Name,
+  options: CallOptions<Name>,
+  waitSeconds = 50,
+): Live<ResponseOf<Name>> {
+  const [live, setLive] = useState<Live<ResponseOf<Name>>>({
+    value: undefined,
+    error: undefined,
+    asOfMs: 0,
+  });
   useEffect(() => {
     const end = new AbortController();
-    void follow<T>({ path, waitSeconds, signal: end.signal, show: setLive });
+    void whileVisible(end.signal, (signal) =>
+      follow({ name, options, waitSeconds, signal, show: setLive }),
+    );
     return () => end.abort();
-  }, [path, waitSeconds]);
+  }, [name, JSON.stringify(options), waitSeconds]);
   return live;
 }
 
-interface Following<T> {
-  readonly path: string;
+interface Following<Name extends JsonRouteName> {
+  readonly name: Name;
+  readonly options: CallOptions<Name>;
   readonly waitSeconds: number;
   readonly signal: AbortSignal;
-  readonly show: (change: (before: Live<T>) => Live<T>) => void;
+  readonly show: (change: (before: Live<ResponseOf<Name>>) => Live<ResponseOf<Name>>) => void;
 }
 
-async function follow<T>({ path, waitSeconds, signal, show }: Following<T>): Promise<void> {
-  let position = '';
-  while (!signal.aborted) {
-    await visible(signal);
-    const beganAtMs = performance.now();
-    // Abort the request when the tab is hidden, to free its connection: a browser allows only six
-    // connections to one agent, for all tabs together.
-    const hidden = new AbortController();
-    const onHide = (): void => {
-      if (document.hidden) hidden.abort();
-    };
-    document.addEventListener('visibilitychange', onHide);
-    try {
-      const late = AbortSignal.timeout(waitSeconds * 1000 + LATE_MS);
-      const joint = path.includes('?') ? '&' : '?';
-      const answer = await askOrMiss(`${path}${joint}${position}wait=${waitSeconds}s`, {
-        signal: AbortSignal.any([signal, hidden.signal, late]),
-      });
-      position = positionAfter(position, answer.headers);
-      const value = (await answer.json()) as T | undefined;
-      const caveat = caveatOf(answer.headers, storedToken() !== '');
+/** Shows the outcome of every read, until the signal is aborted. */
+export async function follow<Name extends JsonRouteName>({
+  name,
+  options,
+  waitSeconds,
+  signal,
+  show,
+}: Following<Name>): Promise<void> {
+  const attempts = blockingQuery(
+    async (blocking, reading) => {
+      const answer = await client.read(name, options, blocking, reading);
+      const value = answer.status === 404 ? undefined : answer.json();
+      return { position: answer.position, value, caveat: caveatOf(answer, storedToken() !== '') };
+    },
+    { signal, clock, rng, waitMs: waitSeconds * 1000, intervalMs: PACE_MS, retryMsMax: RETRY_MS },
+  );
+  for await (const attempt of attempts) {
+    if (attempt.type === 'answer') {
+      const { value, caveat } = attempt.answer;
       show(() => ({ value, error: undefined, asOfMs: Date.now(), caveat }));
-      await pause(PACE_MS - (performance.now() - beganAtMs), signal);
-    } catch (error) {
-      if (signal.aborted) return;
-      if (hidden.signal.aborted) continue;
-      position = '';
-      show((before) => ({ ...before, error: error as Error }));
-      await pause(isDenied(error) ? DENIED_RETRY_MS : RETRY_MS, signal);
-    } finally {
-      document.removeEventListener('visibilitychange', onHide);
+    } else {
+      show((before) => ({ ...before, error: attempt.error as Error }));
+      if (isDenied(attempt.error)) await pause(DENIED_RETRY_MS, signal);
     }
   }
 }
 
 /**
- * Like `ask`, but a 404 gives the value undefined instead of an error. Its headers are kept, so
- * that a blocking query can wait until the object exists.
+ * Runs `work` whenever the tab is visible, and aborts it when the tab is hidden. That frees its
+ * connection: a browser allows only six connections to one agent, for all tabs together.
  */
-async function askOrMiss(
-  path: string,
-  options: AskOptions,
-): Promise<Pick<Response, 'headers' | 'json'>> {
-  try {
-    return await ask(path, options);
-  } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    return { headers: error.headers, json: async () => undefined };
+async function whileVisible(
+  signal: AbortSignal,
+  work: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  while (!signal.aborted) {
+    await visible(signal);
+    const hidden = new AbortController();
+    const onHide = (): void => {
+      if (document.hidden) hidden.abort();
+    };
+    document.addEventListener('visibilitychange', onHide);
+    await work(AbortSignal.any([signal, hidden.signal]));
+    document.removeEventListener('visibilitychange', onHide);
   }
 }
 
 /** Reads from the headers of an answer whether it may be old or incomplete. */
-export function caveatOf(headers: Pick<Headers, 'get'>, hasToken: boolean): Caveat | undefined {
-  if (headers.get('X-Consul-Knownleader') === 'false') return 'leaderless';
+export function caveatOf(answer: Answer<unknown>, hasToken: boolean): Caveat | undefined {
+  if (answer.header('X-Consul-Knownleader') === 'false') return 'leaderless';
   // The agent does not tell callers without a token that results were filtered, so infer it from
   // the default policy.
-  if (!hasToken && headers.get('X-Consul-Default-Acl-Policy') === 'deny') return 'anonymous';
-  return headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true' ? 'filtered' : undefined;
-}
-
-/**
- * Returns the query parameter (`hash=` or `index=`) that makes the next request block until the
- * answer differs from this one. Returns an empty text, so that the next request is answered at
- * once, if the answer has neither header or its index is lower than in `before`.
- */
-export function positionAfter(before: string, headers: Pick<Headers, 'get'>): string {
-  const hash = headers.get('X-Consul-Contenthash');
-  if (hash !== null) return `hash=${hash}&`;
-  const index = headers.get('X-Consul-Index');
-  if (index === null) return '';
-  // After a snapshot restore the index is lower than before: start again without an index.
-  const known = Number(/^index=(\d+)&$/.exec(before)?.[1] ?? 0);
-  return Number(index) < known ? '' : `index=${index}&`;
+  if (!hasToken && answer.header('X-Consul-Default-Acl-Policy') === 'deny') return 'anonymous';
+  return answer.header('X-Consul-Results-Filtered-By-ACLs') === 'true' ? 'filtered' : undefined;
 }
 
 function visible(signal: AbortSignal): Promise<void> {
@@ -149,7 +154,7 @@ function pause(ms: number, signal: AbortSignal): Promise<void> {
       signal.removeEventListener('abort', finish);
       resolve();
     };
-    const timer = setTimeout(finish, Math.max(0, ms));
+    const timer = setTimeout(finish, ms);
     signal.addEventListener('abort', finish);
   });
 }

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { askJson, reasonOf } from './api';
+import { reasonOf } from './api';
 
 /** The result of a request that does not wait for a change. Both fields are undefined until it ends. */
 export interface Once<T> {
@@ -8,26 +8,21 @@ export interface Once<T> {
 }
 
 /**
- * Reads a path with one plain request, for data that a view needs in addition to its blocking
- * query.
+ * Makes one plain read, for data that a view needs in addition to its blocking query.
  *
- * @param version - the read is repeated when this changes. The old result stays until the new one
- * is there.
+ * @param version - the read is repeated when this changes, so it must name all that `read` depends
+ * on. The old result stays until the new one is there.
  */
-export function useOnce<T>(
-  path: string,
-  version: unknown = 0,
-  read: (path: string, options: { readonly signal: AbortSignal }) => Promise<T> = askJson,
-): Once<T> {
+export function useOnce<T>(read: (signal: AbortSignal) => Promise<T>, version = ''): Once<T> {
   const [result, setResult] = useState<Once<T>>({});
   useEffect(() => {
     const end = new AbortController();
-    read(path, { signal: end.signal }).then(
+    read(end.signal).then(
       (value) => setResult({ value }),
       (error: Error) => end.signal.aborted || setResult({ error }),
     );
     return () => end.abort();
-  }, [path, version, read]);
+  }, [version]);
   return result;
 }
 

@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
@@ -7,7 +8,7 @@ import { Problem } from '../parts/controls';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { Difference } from './difference-list';
-import { type Pair, pathOfKey, textOf, withLineEndsOf, writeOver } from './key-value';
+import { textOf, withLineEndsOf, writeOver } from './key-value';
 
 /**
  * The page of one key: shows its value, and edits it without overwriting somebody else's change.
@@ -24,7 +25,7 @@ export function KeyEditor({ name }: { readonly name: string }): JSX.Element {
 function Key({ name }: { readonly name: string }): JSX.Element {
   // Use a stale read, which also works without a leader. That is safe, because the servers refuse a
   // write that is based on an outdated value.
-  const live = useLive<readonly Pair[]>(`${pathOfKey(name)}?stale`);
+  const live = useLive('GET /v1/kv/*key', { params: { key: name }, query: { stale: true } });
   const [pair] = live.value ?? [];
   return (
     <>
@@ -46,7 +47,7 @@ function Key({ name }: { readonly name: string }): JSX.Element {
 
 /** An unsaved edit: the entry as it was when editing began, and the edited text. */
 interface Draft {
-  readonly base: Pair | undefined;
+  readonly base: api.KvPair | undefined;
   readonly text: string;
 }
 
@@ -55,14 +56,14 @@ interface Draft {
  * fields, undefined means that the key does not exist.
  */
 interface Step {
-  readonly before: Pair | undefined;
+  readonly before: api.KvPair | undefined;
   readonly text: string | undefined;
 }
 
 interface ValueProps {
   readonly name: string;
   /** The entry as it is now; undefined if the key does not exist. */
-  readonly present: Pair | undefined;
+  readonly present: api.KvPair | undefined;
 }
 
 function Value({ name, present }: ValueProps): JSX.Element {
@@ -74,9 +75,9 @@ function Value({ name, present }: ValueProps): JSX.Element {
     return <Empty>The value is no text, so it is neither shown nor edited here.</Empty>;
   }
   const write = async (
-    before: Pair | undefined,
+    before: api.KvPair | undefined,
     next: string | undefined,
-    flags?: number,
+    flags?: api.Uint64,
   ): Promise<void> => {
     // Ignore a click while a write is running: a double click would send a second write, which
     // would fail because the first has changed the key.
@@ -87,7 +88,7 @@ function Value({ name, present }: ValueProps): JSX.Element {
       setLast({ before, text: next });
       // A write under some key prefixes starts a rollout. Go to the rollout's page, because a
       // rollout is undone differently from a plain write.
-      if (rolloutId !== null) location.hash = linkTo('rollouts', rolloutId);
+      if (rolloutId !== undefined) location.hash = linkTo('rollouts', rolloutId);
     });
   };
   // Offer undo only while the key still holds the value that we wrote, so that it cannot discard a
@@ -148,7 +149,7 @@ function Value({ name, present }: ValueProps): JSX.Element {
 
 interface EditorProps {
   readonly draft: Draft;
-  readonly present: Pair | undefined;
+  readonly present: api.KvPair | undefined;
   readonly onChange: (draft: Draft | undefined) => void;
   readonly onSave: () => Promise<void>;
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { writeOver } from './key-value';
 
-const pair = { Key: 'a/b', Value: '', Flags: 7, ModifyIndex: 12 };
+const pair = { Key: 'a/b', Value: '', Flags: 7, LockIndex: 0, CreateIndex: 3, ModifyIndex: 12 };
 const fetch = vi.fn(async () => new Response('true'));
 
 beforeEach(() => {
@@ -25,8 +25,10 @@ test('a write names the index that was read, keeps the flags, and bypasses the c
   );
 });
 
-test('a key is not deleted if the undo could not restore its flags', async () => {
-  const deleting = writeOver(pair.Key, { ...pair, Flags: 2 ** 61 }, { text: undefined });
-  await expect(deleting).rejects.toThrow('konsul kv delete');
-  expect(fetch).not.toHaveBeenCalled();
+test('a write keeps all digits of large flags, and dots between the slashes of a key', async () => {
+  await writeOver('a/../b', { ...pair, Flags: 2n ** 61n + 1n }, { text: 'new' });
+  expect(fetch).toHaveBeenCalledWith(
+    'http://agent/v1/kv/a%2F..%2Fb?cas=12&flags=2305843009213693953',
+    expect.anything(),
+  );
 });

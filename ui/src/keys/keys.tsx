@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { useLive } from '../data/follow';
@@ -7,17 +8,10 @@ import { Choice, Search } from '../parts/controls';
 import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 
-interface FoundKey {
-  readonly Key: string;
-  readonly Size: number;
-  readonly Locked: boolean;
-  readonly Excerpt: string;
-}
-
 /** A search is sent to the agent once the user has stopped typing for this long. */
 const TYPING_PAUSE_MS = 250;
 
-const keyColumn: Column<FoundKey> = {
+const keyColumn: Column<api.UiKey> = {
   title: 'Key',
   cell: ({ Key, Locked }) => (
     <>
@@ -25,12 +19,12 @@ const keyColumn: Column<FoundKey> = {
     </>
   ),
 };
-const excerptColumn: Column<FoundKey> = {
+const excerptColumn: Column<api.UiKey> = {
   title: 'In the value',
   cell: (one) => one.Excerpt,
   isWide: true,
 };
-const sizeColumn: Column<FoundKey> = {
+const sizeColumn: Column<api.UiKey> = {
   title: 'Size',
   cell: (one) => sizeOf(one.Size),
   isNumber: true,
@@ -46,10 +40,9 @@ export function Keys(): JSX.Element {
     const timer = setTimeout(() => setSought(typed.trim()), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [typed]);
-  const query = `search=${encodeURIComponent(sought)}${isInValues ? '&values' : ''}`;
-  const live = useLive<{ Count: number; Keys: readonly FoundKey[] }>(
-    `internal/ui/keys?stale&${query}`,
-  );
+  const live = useLive('GET /v1/internal/ui/keys', {
+    query: { stale: true, search: sought, values: isInValues },
+  });
   const { Count = 0, Keys: found = [] } = live.value ?? {};
   const isNew = sought !== '' && !found.some(({ Key }) => Key === sought);
   return (

@@ -1,6 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { ask } from '../data/api';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { linkTo } from '../data/place';
@@ -9,27 +10,21 @@ import { Confirmed, Problem, Search } from '../parts/controls';
 import { Empty, Head } from '../parts/page';
 import { Rows } from '../parts/rows';
 
-interface Session {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Node: string;
-  readonly TTL: string;
-  readonly Behavior: string;
-}
-
 /**
  * Lists all sessions, each with a button to end it if it holds a lock for too long. `name` is the
  * initial search text.
  */
 export function Sessions({ name }: { readonly name: string }): JSX.Element {
-  const live = useLive<readonly Session[]>('session/list?stale');
+  const live = useLive('GET /v1/session/list', { query: { stale: true } });
   const [sought, setSought] = useState(name);
   const action = useAction();
   const all = live.value ?? [];
-  const end = ({ ID, Name, Node, Behavior }: Session): JSX.Element => (
+  const end = ({ ID, Name, Node, Behavior }: api.SessionEntry): JSX.Element => (
     <Confirmed
       label="End"
-      onConfirm={() => action.run(() => ask(`session/destroy/${ID}`, { method: 'PUT' }))}
+      onConfirm={() =>
+        action.run(() => client.call('PUT /v1/session/destroy/*id', { params: { id: ID } }))
+      }
     >
       End the session {Name || ID} of {Node}? The keys that it has locked are{' '}
       {Behavior === 'delete' ? 'deleted' : 'released'}, even if its program still runs.

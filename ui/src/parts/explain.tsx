@@ -1,19 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { ComponentChildren, JSX } from 'preact';
-import { isDenied, reasonOf } from '../data/api';
+import { client, isDenied, reasonOf } from '../data/api';
 import { useOnce, useRound } from '../data/once';
-
-export interface ExplainedCause {
-  readonly Cause: string;
-  readonly Subject: string;
-  readonly Text: string;
-  readonly Cure: string;
-  readonly Evidence: readonly string[];
-}
-
-interface Explanation {
-  readonly Working: boolean;
-  readonly Causes: readonly ExplainedCause[];
-}
 
 /** The most subjects that are listed for one kind of cause. */
 const SHOWN_COUNT_MAX = 3;
@@ -50,9 +38,9 @@ export function Explain({
   children,
 }: ExplainProps): JSX.Element | null {
   const round = useRound(REFRESH_MS, !isQuiet);
-  const { value, error } = useOnce<Explanation>(
-    `internal/explain/${encodeURIComponent(name)}`,
-    `${round} ${version}`,
+  const { value, error } = useOnce(
+    (signal) => client.call('GET /v1/internal/explain/*name', { params: { name }, signal }),
+    `${name} ${round} ${version}`,
   );
   const found = withoutConsequences(value?.Causes ?? []).filter(({ Cause }) => Cause !== known);
   const isSaid = found.length === 0 && (value?.Causes.length ?? 0) > 0;
@@ -88,7 +76,9 @@ export function Explain({
  * Groups causes by kind, since causes of one kind have the same remedy. Keeps their order, in which
  * the root cause comes first.
  */
-export function byKind(causes: readonly ExplainedCause[]): readonly (readonly ExplainedCause[])[] {
+export function byKind(
+  causes: readonly api.ExplanationCause[],
+): readonly (readonly api.ExplanationCause[])[] {
   const kinds = new Set(causes.map(({ Cause }) => Cause));
   return [...kinds].map((kind) => causes.filter(({ Cause }) => Cause === kind));
 }
@@ -97,7 +87,9 @@ export function byKind(causes: readonly ExplainedCause[]): readonly (readonly Ex
  * Drops the cause `node-failed` for a node if the first cause already explains why that node does
  * not answer.
  */
-function withoutConsequences(causes: readonly ExplainedCause[]): readonly ExplainedCause[] {
+function withoutConsequences(
+  causes: readonly api.ExplanationCause[],
+): readonly api.ExplanationCause[] {
   const [first] = causes;
   return causes.filter(
     (one) => one === first || one.Cause !== 'node-failed' || one.Subject !== first?.Subject,

@@ -56,7 +56,7 @@ export function Empty({
 export function Freshness({ live }: { readonly live: Live<unknown> }): JSX.Element | null {
   const { value, error, asOfMs, caveat } = live;
   if (error !== undefined) {
-    if (isDenied(error)) return <Denied reason={error.message} />;
+    if (isDenied(error)) return <Denied reason={reasonOf(error)} />;
     return (
       <p class="notice" role="alert">
         <Mark tone="bad" href={linkTo('now')}>

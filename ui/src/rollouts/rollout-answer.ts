@@ -1,42 +1,7 @@
+import type * as api from '@konsul/client/api';
 import type { Tone } from '../parts/mark';
 
-export interface Wave {
-  /** Names or patterns. */
-  readonly Datacenters: readonly string[];
-  readonly OpenedAt: string | null;
-  readonly Watched: readonly string[];
-  readonly Unwatched: readonly { readonly Datacenter: string; readonly Reason: string }[];
-}
-
-export interface RolloutChange {
-  readonly Kind: string;
-  readonly Name: string;
-  readonly Action: string;
-  /**
-   * The item's value before the change, in base64. Null if the item does not exist; absent if the
-   * answer contains no values.
-   */
-  readonly Before?: string | null;
-  readonly After?: string | null;
-}
-
-/** A rollout as the API returns it. */
-export interface Rollout {
-  readonly ID: string;
-  readonly Description: string;
-  readonly State: string;
-  readonly Reason: string;
-  readonly Hold: string;
-  /** The number of waves that have started. */
-  readonly Wave: number;
-  readonly Waves: readonly Wave[];
-  readonly Changes: readonly RolloutChange[];
-  readonly StartedBy: string;
-  readonly StartedAt: string;
-  readonly EndedAt: string | null;
-}
-
-export function isActive({ State }: Pick<Rollout, 'State'>): boolean {
+export function isActive({ State }: Pick<api.Rollout, 'State'>): boolean {
   return State === 'open' || State === 'paused';
 }
 
@@ -44,26 +9,34 @@ export function isActive({ State }: Pick<Rollout, 'State'>): boolean {
 export function titleOf({
   Description,
   Changes,
-}: Pick<Rollout, 'Description' | 'Changes'>): string {
+}: Pick<api.Rollout, 'Description' | 'Changes'>): string {
   const more = Changes.length > 1 ? ` and ${Changes.length - 1} more` : '';
   return Description || `${Changes[0]?.Name ?? 'nothing'}${more}`;
 }
 
-const TONES: Readonly<Record<string, Tone>> = { halted: 'bad', paused: 'warning', done: 'good' };
+const TONES: Partial<Record<api.RolloutState, Tone>> = {
+  halted: 'bad',
+  paused: 'warning',
+  done: 'good',
+};
 
-export function toneOfState({ State }: Pick<Rollout, 'State'>): Tone {
+export function toneOfState({ State }: Pick<api.Rollout, 'State'>): Tone {
   return TONES[State] ?? 'quiet';
 }
 
 /** The state with the wave that it has reached: `halted at wave 1 of 3`. */
-export function stateOf({ State, Wave, Waves }: Pick<Rollout, 'State' | 'Wave' | 'Waves'>): string {
+export function stateOf({
+  State,
+  Wave,
+  Waves,
+}: Pick<api.Rollout, 'State' | 'Wave' | 'Waves'>): string {
   if (State === 'done' || State === 'reverted') return State;
   return Wave === 0
     ? `${State} before its first wave`
     : `${State} at wave ${Wave} of ${Waves.length}`;
 }
 
-const MEANINGS: Readonly<Record<string, string>> = {
+const MEANINGS: Partial<Record<api.RolloutState, string>> = {
   paused: 'No further wave opens. The open waves keep the new values while their checks pass.',
   done: 'All datacenters have the new values.',
   halted: 'It was taken back automatically: all datacenters have the old values.',
@@ -77,7 +50,7 @@ export function durationOf(text: string): string {
 }
 
 /** The meaning of a rollout's state for the datacenters. */
-export function meaningOf({ State, Hold }: Pick<Rollout, 'State' | 'Hold'>): string {
+export function meaningOf({ State, Hold }: Pick<api.Rollout, 'State' | 'Hold'>): string {
   return (
     MEANINGS[State] ??
     `Each wave must stay healthy for ${durationOf(Hold)} before the rollout continues.`

@@ -1,5 +1,6 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
-import { ask } from '../data/api';
+import { client } from '../data/api';
 import { useLive } from '../data/follow';
 import { useAction } from '../data/once';
 import { momentOf } from '../data/words';
@@ -7,20 +8,12 @@ import { Difference } from '../keys/difference-list';
 import { textOf } from '../keys/key-value';
 import { Confirmed, Problem } from '../parts/controls';
 import { Empty, Facts, Head } from '../parts/page';
-import {
-  isActive,
-  meaningOf,
-  type Rollout,
-  type RolloutChange,
-  stateOf,
-  titleOf,
-} from './rollout-answer';
+import { isActive, meaningOf, stateOf, titleOf } from './rollout-answer';
 import { Waves } from './waves';
 
 /** One rollout: how far it has come, why it was halted, and the changes that it carries. */
 export function OneRollout({ name }: { readonly name: string }): JSX.Element {
-  const path = `rollout/${encodeURIComponent(name)}`;
-  const live = useLive<Rollout>(`${path}?stale`);
+  const live = useLive('GET /v1/rollout/:id', { params: { id: name }, query: { stale: true } });
   const rollout = live.value;
   return (
     <>
@@ -37,8 +30,8 @@ export function OneRollout({ name }: { readonly name: string }): JSX.Element {
               <strong>{rollout.Reason}</strong>
             </div>
           )}
-          <Steering path={path} rollout={rollout} />
-          <Waves path={path} rollout={rollout} />
+          <Steering rollout={rollout} />
+          <Waves rollout={rollout} />
           <section>
             <h2>Changes</h2>
             <ul class="causes">
@@ -50,7 +43,7 @@ export function OneRollout({ name }: { readonly name: string }): JSX.Element {
           <Facts
             facts={{
               ID: rollout.ID,
-              Started: momentOf(rollout.StartedAt),
+              Started: rollout.StartedAt === null ? '' : momentOf(rollout.StartedAt),
               'By token': rollout.StartedBy,
               Ended: rollout.EndedAt === null ? '' : momentOf(rollout.EndedAt),
             }}
@@ -61,15 +54,10 @@ export function OneRollout({ name }: { readonly name: string }): JSX.Element {
   );
 }
 
-function Steering({
-  path,
-  rollout,
-}: {
-  readonly path: string;
-  readonly rollout: Rollout;
-}): JSX.Element {
+function Steering({ rollout }: { readonly rollout: api.Rollout }): JSX.Element {
   const action = useAction();
-  const steer = (verb: string) => () => action.run(() => ask(`${path}/${verb}`, { method: 'PUT' }));
+  const steer = (verb: 'pause' | 'continue' | 'abort') => () =>
+    action.run(() => client.call(`PUT /v1/rollout/:id/${verb}`, { params: { id: rollout.ID } }));
   const isPaused = rollout.State === 'paused';
   return (
     <div class="actions">
@@ -94,7 +82,7 @@ function Steering({
   );
 }
 
-function OneChange({ change }: { readonly change: RolloutChange }): JSX.Element {
+function OneChange({ change }: { readonly change: api.RolloutChange }): JSX.Element {
   const { Kind, Name, Action, Before, After } = change;
   const [before, after] = [Before, After].map((Value) => {
     const text = Value === undefined ? undefined : textOf({ Value });

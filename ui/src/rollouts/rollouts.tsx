@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
 import { useLive } from '../data/follow';
 import { linkTo } from '../data/place';
@@ -5,9 +6,9 @@ import { momentOf } from '../data/words';
 import { Mark } from '../parts/mark';
 import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
-import { type Rollout, stateOf, titleOf, toneOfState } from './rollout-answer';
+import { stateOf, titleOf, toneOfState } from './rollout-answer';
 
-const columns: readonly Column<Rollout>[] = [
+const columns: readonly Column<api.Rollout>[] = [
   {
     title: 'Rollout',
     cell: (one) => <a href={linkTo('rollouts', one.ID)}>{titleOf(one)}</a>,
@@ -22,12 +23,17 @@ const columns: readonly Column<Rollout>[] = [
     ),
     isWide: true,
   },
-  { title: 'Started', cell: (one) => momentOf(one.StartedAt), isNumber: true, isExtra: true },
+  {
+    title: 'Started',
+    cell: (one) => one.StartedAt && momentOf(one.StartedAt),
+    isNumber: true,
+    isExtra: true,
+  },
 ];
 
 /** The changes of global data that go out in waves, the newest first. */
 export function Rollouts(): JSX.Element {
-  const live = useLive<readonly Rollout[]>('rollouts?stale');
+  const live = useLive('GET /v1/rollouts', { query: { stale: true } });
   const all = live.value ?? [];
   return (
     <>

@@ -1,8 +1,9 @@
+import type * as api from '@konsul/client/api';
 import { expect, test } from 'vitest';
 import { durationOf } from './rollout-answer';
 import { stateOfWave } from './waves';
 
-function statesOf(State: string, Wave: number): readonly string[] {
+function statesOf(State: api.RolloutState, Wave: number): readonly string[] {
   return [1, 2, 3].map((number) => stateOfWave({ State, Wave }, number).join(': '));
 }
 

@@ -1,17 +1,10 @@
+import type * as api from '@konsul/client/api';
 import type { JSX } from 'preact';
+import { client } from '../data/api';
 import { useOnce, useRound } from '../data/once';
 import { momentOf } from '../data/words';
 import { Mark, type Tone } from '../parts/mark';
-import { durationOf, isActive, type Rollout, type Wave } from './rollout-answer';
-
-/** A datacenter's own report of its status in a rollout. */
-interface Report {
-  readonly Datacenter: string;
-  readonly Wave: number;
-  readonly Status: string;
-  readonly Reason: string;
-  readonly HealthyFor: string | null;
-}
+import { durationOf, isActive } from './rollout-answer';
 
 /**
  * The polling interval. It is longer than the time that the agent waits for the reports of other
@@ -20,17 +13,15 @@ interface Report {
 const POLL_MS = 3000;
 
 /** The waves of a rollout. While it is active, each of their datacenters reports its state. */
-export function Waves({
-  path,
-  rollout,
-}: {
-  readonly path: string;
-  readonly rollout: Rollout;
-}): JSX.Element {
+export function Waves({ rollout }: { readonly rollout: api.Rollout }): JSX.Element {
   const isPolled = isActive(rollout);
   const round = useRound(POLL_MS, isPolled);
-  const version = `${round} ${rollout.State} ${rollout.Wave}`;
-  const { value: reports = [] } = useOnce<readonly Report[]>(`${path}/datacenters`, version);
+  const version = `${rollout.ID} ${round} ${rollout.State} ${rollout.Wave}`;
+  const { value: reports = [] } = useOnce(
+    (signal) =>
+      client.call('GET /v1/rollout/:id/datacenters', { params: { id: rollout.ID }, signal }),
+    version,
+  );
   return (
     <section>
       <h2>Waves</h2>
@@ -65,7 +56,7 @@ export function Waves({
 
 /** @param number - the number of the wave, from 1. */
 export function stateOfWave(
-  { State, Wave: openCount }: Pick<Rollout, 'State' | 'Wave'>,
+  { State, Wave: openCount }: Pick<api.Rollout, 'State' | 'Wave'>,
   number: number,
 ): readonly [Tone, string] {
   if (State === 'done') return ['good', 'done'];
@@ -74,7 +65,7 @@ export function stateOfWave(
   return [State === 'halted' && number === openCount ? 'bad' : 'quiet', 'taken back'];
 }
 
-function reportText({ Datacenter, Status, Reason, HealthyFor }: Report): string {
+function reportText({ Datacenter, Status, Reason, HealthyFor }: api.RolloutDatacenter): string {
   switch (Status) {
     case 'showing':
       return `${Datacenter} has been healthy for ${durationOf(HealthyFor ?? '0s')}. ${Reason}`;
@@ -87,7 +78,7 @@ function reportText({ Datacenter, Status, Reason, HealthyFor }: Report): string 
   }
 }
 
-function endNotes({ Watched, Unwatched }: Wave): readonly string[] {
+function endNotes({ Watched, Unwatched }: api.RolloutWave): readonly string[] {
   return [
     ...(Watched.length === 0 ? [] : [`Watched: ${Watched.join(', ')}.`]),
     ...Unwatched.map(({ Datacenter, Reason }) => `${Datacenter} was not watched: ${Reason}`),

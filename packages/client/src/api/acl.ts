@@ -1,4 +1,11 @@
-import type { Base64, Duration, RaftIndexes, ReadQuery, Timestamp } from './shared.js';
+import type {
+  Base64,
+  ConsistencyQuery,
+  Duration,
+  RaftIndexes,
+  ReadQuery,
+  Timestamp,
+} from './shared.js';
 
 /** A policy as its writer gives it. */
 export interface AclPolicyDefinition {
@@ -222,9 +229,12 @@ export interface AclRoutes {
   'GET /v1/acl/tokens': { query: AclTokenListQuery; response: readonly AclToken[] };
   'PUT /v1/acl/token': { body: AclTokenDefinition; response: AclToken };
   'GET /v1/acl/token/self': { query: ReadQuery; response: AclToken };
-  'GET /v1/acl/token/self?expanded=true': { response: AclTokenExpanded };
+  'GET /v1/acl/token/self?expanded=true': { query: ConsistencyQuery; response: AclTokenExpanded };
   'GET /v1/acl/token/*accessor': { query: ReadQuery; response: AclToken };
-  'GET /v1/acl/token/*accessor?expanded=true': { response: AclTokenExpanded };
+  'GET /v1/acl/token/*accessor?expanded=true': {
+    query: ConsistencyQuery;
+    response: AclTokenExpanded;
+  };
   'PUT /v1/acl/token/*accessor': { body: AclTokenDefinition; response: AclToken };
   'DELETE /v1/acl/token/*accessor': { response: boolean };
   'PUT /v1/acl/token/:accessor/clone': {
