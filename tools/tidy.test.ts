@@ -180,8 +180,9 @@ describe('allowed imports', () => {
       /^packages\/agent\/src\/([^/]+?)(?:\/|\.ts$)/.exec(path)?.[1] ?? '';
     const breaches: string[] = [];
     for (const path of packageSources.filter((file) => !isTest(file))) {
-      if (!/^packages\/agent\/src\/[^/]+\//.test(path)) continue;
       const folder = partOf(path);
+      // The entry point may import any folder.
+      if (folder === '' || folder === 'index') continue;
       const allowed = [
         folder,
         'errors',
@@ -190,12 +191,17 @@ describe('allowed imports', () => {
         'host',
         ...(AGENT_ARROWS[folder] ?? []),
       ];
-      for (const target of importsOf(path).filter((name) => name.startsWith('.'))) {
+      for (const target of importsOf(path).filter((name) => /^\..*\.js$/.test(name))) {
         const other = partOf(resolveImport(path, target));
         if (!allowed.includes(other)) breaches.push(`${path} -> ${target}`);
       }
     }
     expect(breaches).toEqual([]);
+  });
+
+  test('the allowed imports form no loop, between packages or between folders of the agent', () => {
+    expect(findCircles(new Map(Object.entries(ALLOWED_ARROWS)))).toEqual([]);
+    expect(findCircles(new Map(Object.entries(AGENT_ARROWS)))).toEqual([]);
   });
 
   test('a package is imported only through an entry point that it declares', () => {

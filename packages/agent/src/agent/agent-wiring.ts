@@ -14,6 +14,7 @@ import { federationServer } from '../features/global/federation/server/federatio
 import { boundsServer } from '../features/governance/global-bounds/server/bounds-server.js';
 import { reachServer } from '../features/links/reach/server/reach-server.js';
 import type { ServedLeaves } from '../features/mesh/authority/leaves/served-leaves.js';
+import { authorityServer } from '../features/mesh/authority/server/authority-server.js';
 import { reportCertificates } from '../features/mesh/authority/server/certificate-health.js';
 import type { LocalAgent } from '../features/operations/agent/local-agent.js';
 import { adviceFor } from '../features/operations/explain/server/advice.js';
@@ -198,16 +199,17 @@ function limitOf(context: PoolContext, { role }: Server): (endpoint: Endpoint) =
 
 /** Makes a server with all features. */
 export function createServer(
-  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves' | 'globalWrites'>,
+  options: Omit<ServerOptions, 'rules' | 'countPeers' | 'halves' | 'services'>,
 ): Server {
   return new Server({
     ...options,
     rules: stateRules,
     countPeers: (peer) => countPeers(options.connections, peer),
     halves: features.flatMap(({ server }) => server ?? []),
-    globalWrites: (use) => ({
+    services: (use) => ({
       globalRequests: use(federationServer).federation.requests,
       withinBounds: use(boundsServer).withinBounds,
+      strangerObjection: use(authorityServer).strangerObjection,
     }),
   });
 }

@@ -30,7 +30,7 @@ import { createRaftGroup, type RaftGroup } from './raft-group.js';
 import { RaftMembers } from './raft-members.js';
 import { createRepeater, type Repeater } from './repeater.js';
 import type { StateRules } from './replicated-state.js';
-import type { CreateHalf, GlobalWrites, ServerHalf, ServerParts } from './server-half.js';
+import type { CreateHalf, FeatureServices, ServerHalf, ServerParts } from './server-half.js';
 import { answerCalls, createServerPort } from './server-port.js';
 import { askingServers } from './server-proofs.js';
 
@@ -49,7 +49,7 @@ export interface ServerOptions {
   /** The server halves of all features. */
   readonly halves: readonly CreateHalf[];
   /** Called once, after all halves have been created. */
-  readonly globalWrites: (use: ServerParts['use']) => GlobalWrites;
+  readonly services: (use: ServerParts['use']) => FeatureServices;
 }
 
 /**
@@ -70,6 +70,7 @@ export class Server {
   readonly #parts: ServerParts;
   /** The server halves, by the functions that created them. */
   readonly #halves = new Map<CreateHalf, ServerHalf>();
+  readonly #services: FeatureServices;
   readonly #repeaters: Repeater[] = [];
   #formats: ServerFormats;
   #requests: RequestPath | undefined;
@@ -123,8 +124,8 @@ export class Server {
         [...this.#halves.values()].some((half) => half.isProbationWanted === true),
     });
     for (const create of options.halves) this.use(create);
-    const globalWrites = options.globalWrites(this.#parts.use);
-    this.role = createServerRole(this.#parts, [...this.#halves.values()], globalWrites);
+    this.#services = options.services(this.#parts.use);
+    this.role = createServerRole(this.#parts, [...this.#halves.values()], this.#services);
   }
 
   #createParts(): ServerParts {
@@ -216,9 +217,8 @@ export class Server {
     const serverPort = { host: config.bindAddress, port: config.ports.server };
     await openListener('server port', serverPort, () => this.#listener.listen());
     this.#requests = requests;
-    const objection = halves.find((half) => half.strangerObjection !== undefined);
     this.#calls = answerCalls(this.#listener, requests, context, {
-      strangerObjection: (shown) => objection?.strangerObjection?.(shown),
+      strangerObjection: this.#services.strangerObjection,
       methods: halves.flatMap((half) => half.methods ?? []),
     });
     for (const half of halves) half.connect?.(requests);

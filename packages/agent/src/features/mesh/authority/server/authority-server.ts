@@ -1,5 +1,6 @@
 import { withLibrary } from '../../../../certificates/load-library.js';
 import { clientObjection } from '../../../../certificates/shown-certificates.js';
+import type { FeatureServices } from '../../../../cluster/server-half.js';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
 import { globalLogOf } from '../../../global/federation/server/federation-server.js';
 import { roleOf } from '../../../global/federation/table.js';
@@ -21,7 +22,9 @@ import { openCertificateDesk } from './certificate-desk.js';
  * The part of the certificate authority that runs only on servers. It also gives certificates to
  * agents that have none yet.
  */
-export function authorityServer(server: ServerParts): ServerHalf {
+export function authorityServer(
+  server: ServerParts,
+): ServerHalf & Pick<FeatureServices, 'strangerObjection'> {
   const { context, consensus, holder, listener } = server;
   const { config, clock } = context;
   const authority = new Authority({
