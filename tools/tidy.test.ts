@@ -91,6 +91,7 @@ const AGENT_ARROWS: Record<string, readonly string[]> = {
     'control',
     'store',
     'request',
+    'kit',
     'features',
     'config',
     'certificates',
