@@ -1,18 +1,31 @@
+import type * as api from '@konsul/client/api';
 import { jsonNamesOf } from '../../../../config/plain-fields.js';
+import type { PlainView } from '../../../../kit/plain-views.js';
 import { intentionFields } from '../intention-fields.js';
-import { FREE, fieldsOf, namedOnes, type ObjectShape, type Shape } from './shape.js';
+import {
+  FREE,
+  fieldsOf,
+  namedOnes,
+  type ObjectShape,
+  type Shape,
+  shapeOf,
+  VALUE,
+} from './shape.js';
 import {
   entryShape,
   headerChanges,
   jwtRequirement,
+  ofEntries,
   passiveHealthCheck,
   upstreamLimits,
 } from './shared.js';
 
 /** The fields of entries about services. Source: the types of Consul's Go client 1.35 and of its server. */
 
+type Content<Entry> = Omit<Entry, 'Kind' | 'Name'>;
+
 const PATHS = 'PathExact PathPrefix PathRegex';
-const meshGateway = fieldsOf('Mode');
+const meshGateway = shapeOf<NonNullable<api.DefaultsConfigEntry['MeshGateway']>>({ Mode: VALUE });
 const failoverPolicy = fieldsOf('Mode Regions');
 const prioritizeByLocality = fieldsOf('Mode');
 
@@ -79,55 +92,108 @@ export const serviceRouter: ObjectShape = entryShape('', {
   }),
 });
 
-export const serviceSplitter: ObjectShape = entryShape('', {
-  'Splits[]': fieldsOf('Namespace Partition Service ServiceSubset Weight', {
-    RequestHeaders: headerChanges,
-    ResponseHeaders: headerChanges,
-  }),
+const split = shapeOf<api.ServiceSplit>({
+  Namespace: VALUE,
+  Partition: VALUE,
+  Service: VALUE,
+  ServiceSubset: VALUE,
+  Weight: VALUE,
+  RequestHeaders: headerChanges,
+  ResponseHeaders: headerChanges,
 });
 
-const TARGET = 'Datacenter Namespace Partition Peer Service ServiceSubset';
+export const serviceSplitter: ObjectShape = shapeOf<Content<api.ServiceSplitterConfigEntry>>({
+  ...ofEntries,
+  Splits: [split],
+});
 
-export const serviceResolver: ObjectShape = entryShape(
-  'ConnectTimeout DefaultSubset RequestTimeout',
-  {
-    Failover: namedOnes(
-      fieldsOf('Datacenters Namespace SamenessGroup Service ServiceSubset', {
-        Policy: failoverPolicy,
-        'Targets[]': fieldsOf(TARGET),
-      }),
-    ),
-    LoadBalancer: fieldsOf('Policy', {
-      'HashPolicies[]': fieldsOf('Field FieldValue SourceIP Terminal', {
-        CookieConfig: fieldsOf('Path Session TTL'),
-      }),
-      LeastRequestConfig: fieldsOf('ChoiceCount'),
-      RingHashConfig: fieldsOf('MaximumRingSize MinimumRingSize'),
+const ofTargets = {
+  Datacenter: VALUE,
+  Namespace: VALUE,
+  Partition: VALUE,
+  Peer: VALUE,
+  Service: VALUE,
+  ServiceSubset: VALUE,
+};
+
+const failover = shapeOf<api.ServiceResolverFailover>({
+  Datacenters: VALUE,
+  Namespace: VALUE,
+  SamenessGroup: VALUE,
+  Service: VALUE,
+  ServiceSubset: VALUE,
+  Policy: failoverPolicy,
+  Targets: [shapeOf<api.ServiceResolverTarget>(ofTargets)],
+});
+
+export const serviceResolver: ObjectShape = shapeOf<Content<api.ServiceResolverConfigEntry>>({
+  ...ofEntries,
+  ConnectTimeout: VALUE,
+  DefaultSubset: VALUE,
+  RequestTimeout: VALUE,
+  Failover: namedOnes(failover),
+  LoadBalancer: fieldsOf('Policy', {
+    'HashPolicies[]': fieldsOf('Field FieldValue SourceIP Terminal', {
+      CookieConfig: fieldsOf('Path Session TTL'),
     }),
-    PrioritizeByLocality: prioritizeByLocality,
-    Redirect: fieldsOf(`${TARGET} SamenessGroup`),
-    Subsets: namedOnes(fieldsOf('Filter OnlyPassing')),
-  },
-);
+    LeastRequestConfig: fieldsOf('ChoiceCount'),
+    RingHashConfig: fieldsOf('MaximumRingSize MinimumRingSize'),
+  }),
+  PrioritizeByLocality: prioritizeByLocality,
+  Redirect: shapeOf<api.ServiceResolverRedirect>({ ...ofTargets, SamenessGroup: VALUE }),
+  Subsets: namedOnes(shapeOf<api.ServiceResolverSubset>({ Filter: VALUE, OnlyPassing: VALUE })),
+});
+
+const headerPermission = shapeOf<api.IntentionHttpHeaderPermission>({
+  Contains: VALUE,
+  Exact: VALUE,
+  IgnoreCase: VALUE,
+  Invert: VALUE,
+  Name: VALUE,
+  Prefix: VALUE,
+  Present: VALUE,
+  Regex: VALUE,
+  Suffix: VALUE,
+});
 
 /** A rule of an intention that allows or denies single HTTP requests. */
-export const intentionPermission: ObjectShape = fieldsOf('Action', {
-  HTTP: fieldsOf(`${PATHS} Methods`, {
-    'Header[]': fieldsOf('Contains Exact IgnoreCase Invert Name Prefix Present Regex Suffix'),
+export const intentionPermission: ObjectShape = shapeOf<api.IntentionPermission>({
+  Action: VALUE,
+  HTTP: shapeOf<api.IntentionHttpPermission>({
+    Header: [headerPermission],
+    Methods: VALUE,
+    PathExact: VALUE,
+    PathPrefix: VALUE,
+    PathRegex: VALUE,
   }),
   JWT: jwtRequirement,
 });
 
-export const serviceIntentions: ObjectShape = entryShape('', {
+const ofPlainFields = Object.fromEntries(
+  jsonNamesOf(intentionFields).map((name) => [name, VALUE]),
+) as Record<keyof PlainView<typeof intentionFields>, Shape>;
+
+const source = shapeOf<api.ServiceIntentionSource>({
+  ...ofPlainFields,
+  Action: VALUE,
+  LegacyCreateTime: VALUE,
+  LegacyID: VALUE,
+  LegacyMeta: FREE,
+  LegacyUpdateTime: VALUE,
+  Name: VALUE,
+  Namespace: VALUE,
+  Partition: VALUE,
+  Peer: VALUE,
+  Permissions: [intentionPermission],
+  Precedence: VALUE,
+  SamenessGroup: VALUE,
+  Type: VALUE,
+});
+
+export const serviceIntentions: ObjectShape = shapeOf<Content<api.ServiceIntentionsConfigEntry>>({
+  ...ofEntries,
   JWT: jwtRequirement,
-  'Sources[]': fieldsOf(
-    [
-      'Action LegacyCreateTime LegacyID LegacyUpdateTime Name Namespace Partition Peer',
-      ...jsonNamesOf(intentionFields),
-      'Precedence SamenessGroup Type',
-    ].join(' '),
-    { LegacyMeta: FREE, 'Permissions[]': intentionPermission },
-  ),
+  Sources: [source],
 });
 
 export const exportedServices: ObjectShape = entryShape('', {

@@ -24,7 +24,8 @@ interface Field {
   readonly isList: boolean;
 }
 
-const VALUE: Shape = { type: 'value' };
+/** A field that holds a text, a number or a boolean, or a list of them. */
+export const VALUE: Shape = { type: 'value' };
 
 /** A field that may hold anything. */
 export const FREE: Shape = { type: 'free' };
@@ -49,6 +50,17 @@ export function fieldsOf(
     return [name, ...furtherNames].map((one) => [plain(one), { name, shape, isList }] as const);
   });
   return { type: 'fields', known: new Map(known) };
+}
+
+/**
+ * Describes an object that has a type in the API. The compiler demands a shape for each field of
+ * that type, and refuses others. A shape in brackets marks a list of objects.
+ */
+export function shapeOf<Type>(fields: Readonly<Record<keyof Type, Shape | [Shape]>>): ObjectShape {
+  const named = Object.entries<Shape | [Shape]>(fields).map(([name, shape]) =>
+    Array.isArray(shape) ? [`${name}[]`, shape[0]] : [name, shape],
+  );
+  return fieldsOf('', Object.fromEntries(named));
 }
 
 /** Describes a map with arbitrary keys, whose values all have the same shape. */

@@ -1,11 +1,19 @@
-import { FREE, fieldsOf, type ObjectShape, type Shape } from './shape.js';
+import type * as api from '@konsul/client/api';
+import { FREE, fieldsOf, type ObjectShape, type Shape, VALUE } from './shape.js';
+
+/** The fields that all kinds of config entries share, besides kind and name. */
+export const ofEntries: Readonly<Record<Exclude<keyof api.ConfigEntryBase, 'Name'>, Shape>> = {
+  Meta: FREE,
+  Namespace: VALUE,
+  Partition: VALUE,
+};
 
 /** Describes a kind of config entry: the fields that all kinds share, and its own. */
 export function entryShape(
   values: string,
   others: Readonly<Record<string, Shape>> = {},
 ): ObjectShape {
-  return fieldsOf(`Namespace Partition ${values}`, { Meta: FREE, ...others });
+  return fieldsOf(values, { ...ofEntries, ...others });
 }
 
 /** Changes to the headers of requests or responses. */
