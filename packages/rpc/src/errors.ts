@@ -35,6 +35,8 @@ export type RpcErrorCode =
 /** The error of a remote handler. */
 export interface RemoteFailure {
   readonly code: string;
+  /** Refines `code`. Absent if the handler gave none, or its release cannot send one. */
+  readonly reason?: string;
   readonly message: string;
 }
 

@@ -112,6 +112,19 @@ describe('a call', () => {
     expect(await errorOf('forward')).toMatchObject({ remote, mayHaveRun: false });
   });
 
+  test('gets the reason of its handler, also from a nested call', async () => {
+    const inner = await cluster.server({
+      read: () => Promise.reject(methodError('DENIED', 'no', { reason: 'UNKNOWN_TOKEN' })),
+    });
+    const { pool } = cluster.pool();
+    const { peer } = await cluster.server({
+      read: (_, body) => pool.call(inner.peer, 'read', body),
+    });
+    expect(await failure(pool.call(peer, 'read', text('')))).toMatchObject({
+      remote: { code: 'DENIED', reason: 'UNKNOWN_TOKEN', message: 'no' },
+    });
+  });
+
   test('whose handler throws gets the code and message, but no stack', async () => {
     const { peer } = await cluster.server({
       typed: () =>

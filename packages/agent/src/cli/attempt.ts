@@ -1,4 +1,4 @@
-import { isApiError } from '@konsul/client/fetch';
+import { type ApiError, isApiError } from '@konsul/client/fetch';
 import { AgentError } from '../errors.js';
 import type { ApiCall, CommandClient } from './http-client.js';
 import { JsonView } from './json-view.js';
@@ -17,6 +17,12 @@ export async function attempt<T>(words: string, work: Promise<T>): Promise<T> {
     if (!(error instanceof AgentError) || error.code === 'INVALID_USAGE') throw error;
     throw new AgentError(error.code, `${words}: ${error.detail}`, { cause: error });
   }
+}
+
+/** The agent's error answer that has caused an error; undefined if it has another cause. */
+export function apiErrorOf(error: unknown): ApiError | undefined {
+  if (isApiError(error) && error.status !== undefined) return error;
+  return error instanceof Error ? apiErrorOf(error.cause) : undefined;
 }
 
 /** Sends a call and returns its JSON answer. @throws AgentError whose text begins with `words`. */

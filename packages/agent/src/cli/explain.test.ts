@@ -37,7 +37,8 @@ test('explain names the cause if no agent runs', async () => {
   const host = new FakeHost();
   const detail =
     'Get "http://127.0.0.1:8500": dial tcp 127.0.0.1:8500: connect: connection refused';
-  host.http = () => Promise.reject(new AgentError('UNREACHABLE', detail));
+  const cause = { code: 'ECONNREFUSED' };
+  host.http = () => Promise.reject(new AgentError('UNREACHABLE', detail, { cause }));
   const { stdout } = await host.run('explain');
   expect(stdout).toMatch(/^agent does not work\.\n\nthe agent does not run: .*\(agent-down\)/);
 });

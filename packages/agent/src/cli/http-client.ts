@@ -2,7 +2,9 @@ import { Buffer } from 'node:buffer';
 import {
   Answer,
   ApiClient,
+  ApiError,
   type HttpRequest as ApiRequest,
+  errorCodeOf,
   isApiError,
   type UntypedOptions,
 } from '@konsul/client/fetch';
@@ -52,9 +54,12 @@ export interface ClientEnvironment {
 const DOTS = /(?:^|\/)\.{1,2}(?:\/|$)/;
 
 /** The error for an answer with a status that the command does not accept. */
-export function unexpected({ status, body }: HttpResponse): AgentError {
+export function unexpected({ status, headers, body }: HttpResponse): AgentError {
   const text = Buffer.from(body).toString().trim();
-  return new AgentError('UNEXPECTED_RESPONSE', `Unexpected response code: ${status} (${text})`);
+  const code = errorCodeOf({ status, text, code: headers['x-konsul-error']?.toString() });
+  const detail = `Unexpected response code: ${status} (${text})`;
+  const cause = new ApiError(code, text, { status });
+  return new AgentError('UNEXPECTED_RESPONSE', detail, { cause });
 }
 
 /** An answer that fails with an `AgentError`, as the calls of commands do. */
@@ -171,7 +176,8 @@ export class CommandClient extends ApiClient {
     }
     const error = unexpected(response);
     if (response.status !== 403 || token === undefined || !PASTED_ALONG.test(token)) throw error;
-    throw new AgentError(error.code, `${error.detail}; the token has quotes or spaces in it`);
+    const detail = `${error.detail}; the token has quotes or spaces in it`;
+    throw new AgentError(error.code, detail, { cause: error });
   }
 
   /**

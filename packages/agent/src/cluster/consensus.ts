@@ -1,6 +1,6 @@
 import { isRaftError, type Raft } from '@konsul/raft';
 import { type Clock, type Endpoint, type Logger, parseEndpoint } from '@konsul/runtime';
-import { RequestError } from '../request/request-error.js';
+import { leaderOverloaded, RequestError } from '../request/request-error.js';
 import type { CommandResult } from '../store/command-result.js';
 
 /** If a leader could not start its duties, it tries again after this time. */
@@ -29,7 +29,7 @@ export class Consensus {
   readonly #logger: Logger;
   readonly #clock: Clock;
   readonly #handlers: LeadershipHandlers;
-  readonly #objectionTo: (command: Uint8Array) => string | undefined;
+  readonly #objectionTo: (command: Uint8Array) => RequestError | undefined;
   #isLeader = false;
   #isReady = false;
   #leader: Endpoint | undefined;
@@ -42,10 +42,10 @@ export class Consensus {
     readonly clock: Clock;
     readonly handlers: LeadershipHandlers;
     /**
-     * Returns the reason why a command must not be written yet, or undefined if it may be. By
+     * Returns the error for a command that must not be written yet, or undefined if it may be. By
      * default, every command may be written.
      */
-    readonly objectionTo?: (command: Uint8Array) => string | undefined;
+    readonly objectionTo?: (command: Uint8Array) => RequestError | undefined;
   }) {
     this.raft = options.raft;
     this.#serverPort = options.serverPort;
@@ -91,7 +91,7 @@ export class Consensus {
    */
   async propose(command: Uint8Array): Promise<CommandResult> {
     const objection = this.#objectionTo(command);
-    if (objection !== undefined) throw new RequestError('INTERNAL', objection);
+    if (objection !== undefined) throw objection;
     try {
       return await this.raft.propose(command);
     } catch (error) {
@@ -184,11 +184,7 @@ function proposalError(error: unknown): RequestError {
     case 'STOPPED':
       return new RequestError('NO_LEADER', 'No cluster leader', { cause: error });
     case 'OVERLOADED':
-      return new RequestError(
-        'RATE_LIMITED',
-        'rate limit exceeded for operation that can only be performed by the leader, try again later',
-        { cause: error },
-      );
+      return leaderOverloaded(error);
     case 'OUTCOME_UNKNOWN':
     case 'ABORTED':
       return new RequestError('UNKNOWN_OUTCOME', 'leadership lost while committing log', {

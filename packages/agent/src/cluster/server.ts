@@ -102,8 +102,13 @@ export class Server {
       logger,
       clock: context.clock,
       handlers: { established: () => this.#beginToLead(), lost: () => this.#endToLead() },
-      objectionTo: (command) =>
-        this.#fullDisks.objection ?? entryObjection(command, this.#logReaders),
+      objectionTo: (command) => {
+        const { objection } = this.#fullDisks;
+        if (objection !== undefined) return new RequestError('INTERNAL', objection);
+        const text = entryObjection(command, this.#logReaders);
+        if (text === undefined) return undefined;
+        return new RequestError('INTERNAL', text, { reason: 'UPGRADE_REQUIRED' });
+      },
     });
     this.#founder = new Founder({
       config,

@@ -1,6 +1,7 @@
 import { silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { errorOfOlderAgent } from '../../test/support/older-errors.js';
 import type { LookupSettings } from '../features/access/acl/known-tokens.js';
 import type { TokenRights, TokenRightsRequest } from '../features/access/acl/token-rights.js';
 import { type AclDemand, refusalFor } from '../request/access-rule.js';
@@ -134,7 +135,7 @@ describe('an agent without a copy of the state', () => {
   });
 
   test('that hears that access control is off believes that for half a minute', async () => {
-    answer = () => new RequestError('DENIED', 'rpc error making call: ACL support disabled');
+    answer = () => errorOfOlderAgent('DENIED', 'rpc error making call: ACL support disabled');
     expect((await authorizer.verdictOf(''))(onWeb)).toBe(true);
     answer = () => notFound;
     clock.advanceBy(29_999);

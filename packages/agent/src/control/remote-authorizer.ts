@@ -5,7 +5,6 @@ import {
   type OccasionalLog,
   unreachable,
 } from '@konsul/runtime';
-import { ACL_DISABLED } from '../features/access/acl/access-rules.js';
 import { bearerOf, verdictFrom } from '../features/access/acl/bearer-verdict.js';
 import { rulesOfTexts } from '../features/access/acl/caller-rules.js';
 import {
@@ -23,7 +22,7 @@ import { type TokenRights, tokenRights } from '../features/access/acl/token-righ
 import type { AclVerdict } from '../request/access-rule.js';
 import type { AgentAuthorizer } from '../request/authorizer.js';
 import type { Consistency, ReadOptions, RequestGateway } from '../request/gateway.js';
-import { RequestError } from '../request/request-error.js';
+import { hasReason, RequestError } from '../request/request-error.js';
 
 /** How long an agent trusts the servers' answer that access control is off. Source: Consul. */
 const OFF_MS = 30_000;
@@ -163,7 +162,7 @@ export class RemoteAuthorizer implements AgentAuthorizer {
       case 'rights':
         return this.#verdictBy(judgement.rights);
       case 'refused':
-        throw new RequestError('DENIED', judgement.reason);
+        throw new RequestError('DENIED', judgement.reason, { reason: 'UNKNOWN_TOKEN' });
       case 'busy':
         throw new RequestError('RATE_LIMITED', judgement.reason);
       case 'unknown': {
@@ -195,5 +194,5 @@ function resultOfFailure(error: unknown): LookupResult {
   const reason = error instanceof RequestError ? error.detail : String(error);
   const code = error instanceof RequestError ? error.code : 'INTERNAL';
   if (code !== 'DENIED') return { type: 'failed', reason, isBusy: code === 'RATE_LIMITED' };
-  return reason.includes(ACL_DISABLED) ? { type: 'off' } : { type: 'refused', reason };
+  return hasReason(error, 'DISABLED') ? { type: 'off' } : { type: 'refused', reason };
 }

@@ -4,7 +4,6 @@ import type { AgentConfig } from '../config/agent-config.js';
 import type { ConfigHost } from '../config/config-host.js';
 import { foreignSecurity } from '../config/foreign-security.js';
 import { AgentError } from '../errors.js';
-import { ACL_DISABLED } from '../features/access/acl/access-rules.js';
 import { tokenRights } from '../features/access/acl/token-rights.js';
 import type { RequestGateway } from '../request/gateway.js';
 import { RequestError } from '../request/request-error.js';
@@ -63,6 +62,6 @@ async function askForToken(
     return 'known';
   } catch (error) {
     if (!(error instanceof RequestError) || error.code !== 'DENIED') return 'silence';
-    return error.detail.includes(ACL_DISABLED) ? 'known' : 'unknown';
+    return error.reason === 'DISABLED' ? 'known' : 'unknown';
   }
 }

@@ -1,4 +1,5 @@
 import type { State } from '../store/state.js';
+import { RequestError } from './request-error.js';
 
 /** Kinds of objects that access rules protect. */
 export type AclResource =
@@ -164,15 +165,22 @@ export function listOf<Item>(
   };
 }
 
-/** The beginning of the text of {@link unknownRights}, by which callers recognize it. */
-export const UNKNOWN_RIGHTS = 'Permission denied: no server says what the token may do';
+/** The error text for requests about access control while it is off. */
+export const ACL_DISABLED = 'ACL support disabled';
+
+/** The error for a caller whom an access rule has refused with this text. */
+export function denial(text: string, { bearer }: AclVerdict): RequestError {
+  if (text === ACL_DISABLED) return new RequestError('DENIED', text, { reason: 'DISABLED' });
+  const reason = bearer?.unknownBecause === undefined ? 'DENIED' : 'RIGHTS_UNKNOWN';
+  return new RequestError('DENIED', text, { reason });
+}
 
 /**
  * The error text for a caller whose rights could not be looked up. List requests also fail with it,
  * because an empty list would wrongly suggest that everything is gone.
  */
 export function unknownRights(cause: string): string {
-  return `${UNKNOWN_RIGHTS}, and nothing is allowed until one does: ${cause}`;
+  return `Permission denied: no server says what the token may do, and nothing is allowed until one does: ${cause}`;
 }
 
 /**

@@ -11,9 +11,11 @@ const failureCodes: Readonly<Record<CommandFailureCode, RequestErrorCode>> = {
   AREA_INVALID: 'INVALID',
   AREA_CONFLICT: 'INVALID',
   AREA_MISSING: 'NOT_FOUND',
+  UNSUPPORTED: 'INTERNAL',
 };
 
 /** The error for the caller of a refused command. A primary of a later release may use other codes. */
 export function commandError({ code, message }: CommandFailure): RequestError {
-  return new RequestError(failureCodes[code] ?? 'INTERNAL', message);
+  const options = code === 'UNSUPPORTED' ? { reason: code } : {};
+  return new RequestError(failureCodes[code] ?? 'INTERNAL', message, options);
 }

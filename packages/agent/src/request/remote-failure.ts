@@ -1,5 +1,7 @@
+import type { ResponseErrorCode } from '@konsul/client/api';
+import { errorCodeOfText } from '@konsul/client/fetch';
 import type { ForwardFailure } from '@konsul/federation-router';
-import { isRpcError, methodError, type RpcError } from '@konsul/rpc';
+import { isRpcError, methodError, type RemoteFailure, type RpcError } from '@konsul/rpc';
 import { RequestError, type RequestErrorCode } from './request-error.js';
 
 const HOP_PREFIX = 'rpc error making call: ';
@@ -31,8 +33,10 @@ const CODES: ReadonlySet<string> = new Set<RequestErrorCode>([
 
 /** Turns a failure into the form in which it travels to the agent that asked. */
 export function toMethodError(error: unknown): RpcError {
-  if (!(error instanceof RequestError)) return methodError('INTERNAL', messageOf(error));
-  return methodError(error.code, error.detail, { isNotRun: NOT_BEGUN.has(error.code) });
+  const { code, detail, reason } =
+    error instanceof RequestError ? error : new RequestError('INTERNAL', messageOf(error));
+  // Always send the reason, so that its absence marks an older release.
+  return methodError(code, detail, { reason, isNotRun: NOT_BEGUN.has(code) });
 }
 
 /** Turns the failure of a call to another agent into a failure of the request. */
@@ -40,9 +44,10 @@ export function fromRpcError(error: unknown): RequestError {
   if (error instanceof RequestError) return error;
   if (!isRpcError(error)) return new RequestError('INTERNAL', messageOf(error), { cause: error });
   if (error.remote !== undefined) {
-    const { code, message } = error.remote;
+    const { message } = error.remote;
+    const code = isRequestErrorCode(error.remote.code) ? error.remote.code : 'INTERNAL';
     const detail = message.startsWith(HOP_PREFIX) ? message : HOP_PREFIX + message;
-    return new RequestError(isRequestErrorCode(code) ? code : 'INTERNAL', detail, { cause: error });
+    return new RequestError(code, detail, { cause: error, reason: reasonOf(code, error.remote) });
   }
   if (error.code === 'CANCELLED')
     return new RequestError('CANCELLED', error.detail, { cause: error });
@@ -77,6 +82,12 @@ export function forwardFailureOf(error: unknown): ForwardFailure {
     default:
       return 'other';
   }
+}
+
+/** A reason of a later release is passed on, too, if it is fit for a header. */
+function reasonOf(code: RequestErrorCode, { reason, message }: RemoteFailure): ResponseErrorCode {
+  if (reason === undefined) return errorCodeOfText(code, message);
+  return /^[A-Z][A-Z0-9_]{0,63}$/.test(reason) ? (reason as ResponseErrorCode) : code;
 }
 
 function isRequestErrorCode(code: string): code is RequestErrorCode {

@@ -1,3 +1,4 @@
+import type { ResponseErrorCode } from '@konsul/client/api';
 import type { WayFailure } from './way-failure.js';
 
 /**
@@ -36,25 +37,56 @@ export type RequestErrorCode =
   | 'CANCELLED'
   | 'INTERNAL';
 
+/** The optional parts of a {@link RequestError}. */
+export interface RequestErrorOptions {
+  readonly cause?: unknown;
+  /** Default: the code. */
+  readonly reason?: ResponseErrorCode;
+  readonly ways?: readonly WayFailure[];
+}
+
 /**
  * A failed request. Consul's clients recognise errors by the text in `detail`, to which each hop
  * adds its prefix.
  */
 export class RequestError extends Error {
   override readonly name = 'RequestError';
+  /** Decides the HTTP status, and whether agents retry. Older releases read it, so the set is fixed. */
   readonly code: RequestErrorCode;
+  /** The code, or a finer one. It travels between agents, and callers get it in `X-Konsul-Error`. */
+  readonly reason: ResponseErrorCode;
   readonly detail: string;
   /** For a request to another datacenter: why each route to it failed. */
   readonly ways: readonly WayFailure[];
 
-  constructor(
-    code: RequestErrorCode,
-    detail: string,
-    options: { readonly cause?: unknown; readonly ways?: readonly WayFailure[] } = {},
-  ) {
+  constructor(code: RequestErrorCode, detail: string, options: RequestErrorOptions = {}) {
     super(`[${code}] ${detail}`, options);
     this.code = code;
+    this.reason = options.reason ?? code;
     this.detail = detail;
     this.ways = options.ways ?? [];
   }
+
+  /** The same failure with another text. */
+  withDetail(detail: string): RequestError {
+    const { code, reason, ways } = this;
+    return new RequestError(code, detail, { cause: this, reason, ways });
+  }
+}
+
+/** Whether a value is a {@link RequestError} with one of these reasons. */
+export function hasReason(error: unknown, ...reasons: readonly ResponseErrorCode[]): boolean {
+  return error instanceof RequestError && reasons.includes(error.reason);
+}
+
+/** The error for a request to an endpoint that this agent does not have. */
+export function unknownEndpoint(name: string): RequestError {
+  return new RequestError('INVALID', `rpc: can't find method ${name}`, { reason: 'UNSUPPORTED' });
+}
+
+/** The error for a write that the leader refuses because of load. */
+export function leaderOverloaded(cause?: unknown): RequestError {
+  const text =
+    'rate limit exceeded for operation that can only be performed by the leader, try again later';
+  return new RequestError('RATE_LIMITED', text, { cause, reason: 'LEADER_RATE_LIMITED' });
 }

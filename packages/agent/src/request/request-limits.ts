@@ -1,7 +1,7 @@
 import type { Clock, Logger, Metrics } from '@konsul/runtime';
 import type { Endpoint } from './endpoint.js';
 import { createLiveBucket } from './live-bucket.js';
-import { RequestError } from './request-error.js';
+import { leaderOverloaded, RequestError } from './request-error.js';
 
 /** The request rates that a server accepts, per second; -1 means no limit. */
 export interface RequestRates {
@@ -60,11 +60,8 @@ export function createRequestLimits(options: RequestLimitOptions): (endpoint: En
     });
     logger.debug('RPC exceeded allowed rate limit', { op: name, mode });
     if (mode === 'permissive') return;
-    throw new RequestError(
-      'RATE_LIMITED',
-      access === 'write' && isLeader()
-        ? 'rate limit exceeded for operation that can only be performed by the leader, try again later'
-        : 'rate limit exceeded, try again later or against a different server',
-    );
+    if (access === 'write' && isLeader()) throw leaderOverloaded();
+    const text = 'rate limit exceeded, try again later or against a different server';
+    throw new RequestError('RATE_LIMITED', text);
   };
 }

@@ -23,7 +23,7 @@ import type { ReadWatch } from './kept/watched-read.js';
 import { LocalService } from './local-service.js';
 import type { LongAnswer } from './long-answer.js';
 import { type Caller, type RelayRefusal, relayObjection, routeTo } from './relay-rule.js';
-import { RequestError, type RequestErrorCode } from './request-error.js';
+import { RequestError, type RequestErrorCode, unknownEndpoint } from './request-error.js';
 import type { ServerRole } from './server-role.js';
 import { Turns } from './turns.js';
 import { WaitingRoom } from './waiting-room.js';
@@ -188,9 +188,7 @@ export class RequestPath implements RequestGateway {
     const endpoint = isOwn
       ? (answerChanges as Endpoint)
       : this.#options.endpoints.get(envelope.endpoint);
-    if (endpoint === undefined) {
-      throw new RequestError('INVALID', `rpc: can't find method ${envelope.endpoint}`);
-    }
+    if (endpoint === undefined) throw unknownEndpoint(envelope.endpoint);
     this.#judgeRelay(envelope);
     const { signal } = caller;
     const longAnswerUse = wanted ?? (envelope.takesLong === true ? 'notice' : 'whole');

@@ -10,6 +10,7 @@
  * - `AREA_INVALID`: the description of an area is invalid.
  * - `AREA_CONFLICT`: an area with that peer or id exists already.
  * - `AREA_MISSING`: no area has that id.
+ * - `UNSUPPORTED`: the datacenter's own log has no such command.
  */
 export type CommandFailureCode =
   | 'MALFORMED'
@@ -20,7 +21,8 @@ export type CommandFailureCode =
   | 'ENTRY_INVALID'
   | 'AREA_INVALID'
   | 'AREA_CONFLICT'
-  | 'AREA_MISSING';
+  | 'AREA_MISSING'
+  | 'UNSUPPORTED';
 
 /** A command that was refused, so that it changed nothing. */
 export interface CommandFailure {

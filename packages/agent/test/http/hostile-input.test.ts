@@ -7,7 +7,7 @@ import { eventually } from '../../../../test-support/eventually.js';
 import type { HttpLimits } from '../../src/surfaces/http/http-options.js';
 import { HttpHarness, until } from './http-harness.js';
 
-const CLOSED = 'Connection: close\r\n\r\n';
+const CLOSED = 'Connection: close\r\nX-Konsul-Error:';
 
 let counted: string[];
 let api: HttpHarness;
@@ -68,7 +68,7 @@ describe('clients that are too slow are disconnected and counted', () => {
 
   test('a connection on which nothing is sent', async () => {
     const answer = await untilEnded(await open());
-    expect(answer).toBe(`HTTP/1.1 408 Request Timeout\r\n${CLOSED}`);
+    expect(answer).toBe(`HTTP/1.1 408 Request Timeout\r\n${CLOSED} INVALID\r\n\r\n`);
     expect(counted).toEqual(['http.requests_malformed timeout']);
     await expectToServeSoon();
   });
@@ -116,9 +116,20 @@ describe('invalid requests are refused and counted', () => {
     await expectToServe();
   });
 
+  test.each([
+    ['no host', '', 400],
+    ['an unknown expectation', 'Host: localhost\r\nExpect: more\r\nConnection: close\r\n', 417],
+  ])('%s', async (_, headers, status) => {
+    const answer = await said(`GET /v1/status/leader HTTP/1.1\r\n${headers}\r\n`);
+    expect(answer).toMatch(`HTTP/1.1 ${status} `);
+    expect(answer).toMatch('X-Konsul-Error: INVALID\r\n');
+  });
+
   test('headers above the limit', async () => {
     const answer = await said(`GET / HTTP/1.1\r\nX-Long: ${'x'.repeat(20_000)}\r\n\r\n`);
-    expect(answer).toBe(`HTTP/1.1 431 Request Header Fields Too Large\r\n${CLOSED}`);
+    expect(answer).toBe(
+      `HTTP/1.1 431 Request Header Fields Too Large\r\n${CLOSED} TOO_LARGE\r\n\r\n`,
+    );
     expect(counted).toEqual(['http.requests_malformed headers']);
     await expectToServe();
   });

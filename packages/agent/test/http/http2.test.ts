@@ -74,6 +74,7 @@ test('the answer to HEAD has no body', async () => {
   await start();
   const [headers] = await once(begin('HEAD', '/v1/kv/a').resume(), 'response');
   expect(headers[':status']).toBe(405);
+  expect(headers['x-konsul-error']).toBe('INVALID');
 });
 
 test('long answers arrive whole, plain and compressed', async () => {

@@ -1,5 +1,6 @@
 // Tests rollouts beside servers of a release without them, which the simulation cannot run.
 // `interop/e2e/rollout-upgrade.mjs` does so with real agents of such a release.
+
 import type { WriteOperation } from '@konsul/replicator/core';
 import { expect, test } from 'vitest';
 import { kvApply } from '../../src/features/data/kv/endpoints.js';
@@ -13,7 +14,7 @@ import { steer } from '../../src/features/governance/rollouts/server/steering.js
 import { Surveyor } from '../../src/features/governance/rollouts/server/surveyor.js';
 import { Watchdog } from '../../src/features/governance/rollouts/server/watchdog.js';
 import { WaveCore } from '../../src/features/governance/rollouts/wave-core.js';
-import { RequestError } from '../../src/request/request-error.js';
+import { errorOfOlderAgent } from '../support/older-errors.js';
 import { serverMember } from '../support/pool-members.js';
 import { keyWrite } from '../support/primary-log.js';
 import { DatacenterLog, openedLogs, partsOf, primaryLog } from './logs.js';
@@ -30,7 +31,8 @@ function reportOf(datacenter: string, objection?: string): DatacenterReport {
 /** Starts a rollout in dc1, while dc3 has one older server and dc4 has only older ones. */
 function start(dc1: DatacenterLog, request: Partial<StartRequest>): Promise<Overview> {
   const serve = async (_: unknown, __: unknown, { datacenter = '' }): Promise<unknown> => {
-    if (datacenter === 'dc4') throw new RequestError('INVALID', "can't find method Rollout.Report");
+    if (datacenter === 'dc4')
+      throw errorOfOlderAgent('INVALID', "rpc: can't find method Rollout.Report");
     return reportOf(datacenter, datacenter === 'dc3' ? MIXED : undefined);
   };
   const write = async (operations: readonly WriteOperation[]): Promise<unknown> => ({
@@ -70,8 +72,8 @@ test('10: a staged value gives way to any other version, and the rollout ends', 
 });
 
 test.each([
-  ['runs an older release', new RequestError('INVALID', `refused: ${refusalText('unfit')}`)],
-  ['has an older server', new RequestError('INTERNAL', MIXED)],
+  ['runs an older release', errorOfOlderAgent('INVALID', `refused: ${refusalText('unfit')}`)],
+  ['has an older server', errorOfOlderAgent('INTERNAL', MIXED)],
 ])('11: abort works with a primary that %s', async (_, refusal) => {
   const { dc1, dc2 } = openedLogs();
   const write = async (operations: readonly WriteOperation[]): Promise<unknown> => {
@@ -86,7 +88,7 @@ test.each([
 
 test('an unknown rollout is reported as such under an older primary, too', async () => {
   const serve = (): Promise<never> =>
-    Promise.reject(new RequestError('INVALID', "rpc: can't find method Rollout.Steer"));
+    Promise.reject(errorOfOlderAgent('INVALID', "rpc: can't find method Rollout.Steer"));
   const parts = partsOf(openedLogs().dc2, { gateway: () => ({ serve }) });
   await expect(
     steer(parts, { id: 'other', action: 'abort', conflictCount: 0 }, writer),

@@ -1,18 +1,57 @@
-/** The codes in the header `X-Konsul-Error`, which every answer with an error status has. */
+/**
+ * The codes in the header `X-Konsul-Error`, which every answer with an error status has. A later
+ * release may add codes; treat an unknown one by its status.
+ */
 export type ResponseErrorCode =
-  /** The request contradicts itself or exceeds a limit. */
+  /** The request is malformed, contradicts itself or exceeds a limit. */
   | 'INVALID'
-  /** The caller's token does not exist, or lacks a right. */
+  /** The caller's token does not allow the request. */
   | 'DENIED'
-  /** The agent reaches no server that could say what the token may do. */
+  /** The caller's token does not exist, or has expired. */
+  | 'UNKNOWN_TOKEN'
+  /** The agent reaches no server that could say what the token may do. Try again later. */
   | 'RIGHTS_UNKNOWN'
+  /** The agent refuses the endpoint, or the caller's address, site or datacenter, with any token. */
+  | 'BLOCKED'
+  /** Only an agent of the datacenter that the request concerns may take it. */
+  | 'LOCAL_ONLY'
+  /** The feature, such as access control or the mesh, is off in the configuration. */
+  | 'DISABLED'
   /** The object or the route does not exist. */
   | 'NOT_FOUND'
-  /** The body exceeds the limit. */
+  /** The state is not the one that the request expects, so nothing was changed. */
+  | 'CONFLICT'
+  /** Another policy or role has this name, or another token has this secret. */
+  | 'DUPLICATE'
+  /** The body or the headers exceed the limit. */
   | 'TOO_LARGE'
-  /** The request was refused because of load, and had no effect. */
+  /** The request was refused because of load, and had no effect. Another server may take it. */
   | 'RATE_LIMITED'
+  /** The leader refused a write because of load. Try again later; another server cannot help. */
+  | 'LEADER_RATE_LIMITED'
+  /** The caller's token has exceeded its rate of global writes. */
+  | 'TOKEN_LIMITED'
   /** The datacenter has no leader at the moment. A write did not happen. */
   | 'NO_LEADER'
+  /** The agent or its servers run, but cannot answer yet. A write did not happen. */
+  | 'NOT_READY'
+  /** The agent knows no server, or reaches none. A write did not happen. */
+  | 'NO_SERVERS'
+  /** No route to the datacenter is known or allowed. Nothing was sent to it. */
+  | 'NO_PATH_TO_DATACENTER'
+  /** No route to the datacenter works at the moment. Nothing was sent to it. */
+  | 'DATACENTER_UNREACHABLE'
+  /** A connection or the leadership was lost meanwhile. A write may or may not have happened. */
+  | 'UNKNOWN_OUTCOME'
+  /** The agent gave up the request, for example because it shuts down. */
+  | 'CANCELLED'
+  /** An agent on the route does not have this request, for example because of its older release. */
+  | 'UNSUPPORTED'
+  /** The primary datacenter cannot store such a key or value. */
+  | 'UNSUPPORTED_VALUE'
+  /** The write needs a log format that not all servers are known to read. */
+  | 'UPGRADE_REQUIRED'
+  /** The status reports the health of a service or of the servers, and the body has the details. */
+  | 'UNHEALTHY'
   /** Every other failure. */
   | 'INTERNAL';

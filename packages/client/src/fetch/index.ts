@@ -20,5 +20,13 @@ export type {
 export type { Timers } from '../calls/timers.js';
 export type { HttpRequest, HttpResponse, Transport } from '../calls/transport.js';
 export type { Position } from '../core/query-pace.js';
-export { ApiError, type ApiErrorCode, errorCodeOf, isApiError } from '../errors.js';
+export {
+  ApiError,
+  type ApiErrorCode,
+  errorCodeOf,
+  errorCodeOfStatus,
+  errorCodeOfText,
+  isApiError,
+  isRefusal,
+} from '../errors.js';
 export { type FetchTransportOptions, fetchTransport } from './fetch-transport.js';

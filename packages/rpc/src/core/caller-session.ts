@@ -17,7 +17,7 @@ export interface CallFailure {
   /** False when the peer has certainly not begun the call. */
   readonly mayHaveRun: boolean;
   /** With `REMOTE`: the method's own code and message. */
-  readonly remote?: { readonly code: string; readonly message: string };
+  readonly remote?: Pick<CallError, 'code' | 'reason' | 'message'>;
 }
 
 export type CallerInput =
@@ -315,10 +315,11 @@ export class CallerSession implements ProtocolCore<CallerInput, CallerEffect> {
 }
 
 function failureOf(error: CallError): CallFailure {
-  const { code, message } = error;
-  const mayHaveRun = !error.isNotRun;
-  if (error.isByProtocol && isProtocolFailure(code)) return { code, message, mayHaveRun };
-  return { code: 'REMOTE', message, mayHaveRun, remote: { code, message } };
+  const { isNotRun, isByProtocol, ...remote } = error;
+  const { code, message } = remote;
+  const mayHaveRun = !isNotRun;
+  if (isByProtocol && isProtocolFailure(code)) return { code, message, mayHaveRun };
+  return { code: 'REMOTE', message, mayHaveRun, remote };
 }
 
 function isProtocolFailure(

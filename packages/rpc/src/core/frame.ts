@@ -1,6 +1,8 @@
 /** The error that a call was answered with. */
 export interface CallError {
   readonly code: string;
+  /** Refines `code`, for callers that know it. */
+  readonly reason?: string;
   readonly message: string;
   /** True when the call was certainly not run. */
   readonly isNotRun: boolean;

@@ -7,6 +7,11 @@ export interface MethodErrorOptions {
    * Default false.
    */
   readonly isNotRun?: boolean;
+  /**
+   * A finer code, which the caller finds in `remote.reason`. Callers of older releases ignore it, so
+   * a protocol can gain reasons while its codes stay the same.
+   */
+  readonly reason?: string;
 }
 
 /**
@@ -19,7 +24,9 @@ export function methodError(
   options: MethodErrorOptions = {},
 ): RpcError {
   const mayHaveRun = options.isNotRun !== true;
-  return new RpcError('REMOTE', message, { mayHaveRun, remote: { code, message } });
+  const { reason } = options;
+  const remote = { code, message, ...(reason ? { reason } : {}) };
+  return new RpcError('REMOTE', message, { mayHaveRun, remote });
 }
 
 /**
@@ -28,11 +35,11 @@ export function methodError(
  */
 export function describeFailure(error: unknown): CallError {
   if (isRpcError(error)) {
-    const { code, message } = error.remote ?? { code: error.code, message: error.detail };
+    const failure = error.remote ?? { code: error.code, message: error.detail };
     // Only the handler's own `methodError` can say that this call did not run. Any other RpcError
     // describes a nested call, and the handler may have had effects before it made that call.
     const isNotRun = error.code === 'REMOTE' && !error.isReceived && !error.mayHaveRun;
-    return { code, message, isNotRun, isByProtocol: false };
+    return { ...failure, isNotRun, isByProtocol: false };
   }
   const message = error instanceof Error ? error.message : String(error);
   const hasCode = error instanceof Error && 'code' in error && typeof error.code === 'string';

@@ -12,12 +12,16 @@ const body = fc.oneof(
   fc.uint8Array({ maxLength: 100 }),
   fc.constant(new Uint8Array(5_000).fill(7)),
 );
-const error = fc.record({
-  code: text,
-  message: text,
-  isNotRun: fc.boolean(),
-  isByProtocol: fc.boolean(),
-});
+const error = fc.record(
+  {
+    code: text,
+    message: text,
+    isNotRun: fc.boolean(),
+    isByProtocol: fc.boolean(),
+    reason: fc.constantFrom('A', 'UNKNOWN_TOKEN'),
+  },
+  { requiredKeys: ['code', 'message', 'isNotRun', 'isByProtocol'] },
+);
 
 const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({

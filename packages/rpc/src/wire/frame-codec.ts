@@ -61,6 +61,7 @@ function toErrorMessage(error: CallError): konsul.rpc.Error.$Properties {
     message: error.message.slice(0, ERROR_TEXT_LENGTH_MAX),
     notRun: error.isNotRun,
     byProtocol: error.isByProtocol,
+    ...(error.reason ? { reason: error.reason.slice(0, METHOD_LENGTH_MAX) } : {}),
   };
 }
 
@@ -98,6 +99,7 @@ function fromErrorMessage(error: konsul.rpc.Error.$Properties): CallError {
     message: error.message ?? '',
     isNotRun: error.notRun ?? false,
     isByProtocol: error.byProtocol ?? false,
+    ...(error.reason ? { reason: error.reason } : {}),
   };
 }
 

@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../errors.js';
 import { type CauseName, causeTable, causeText } from '../../request/causes.js';
-import { refuseMore } from '../attempt.js';
+import { apiErrorOf, refuseMore } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand } from '../command.js';
 
@@ -43,14 +43,15 @@ function withoutAgent(error: unknown, isLate: boolean): api.Explanation {
   return { Name: 'agent', Kinds: ['agent'], Working: false, Causes: [shown] };
 }
 
-function causeOf({ code, detail }: AgentError, isLate: boolean): CauseName {
+function causeOf(error: AgentError, isLate: boolean): CauseName {
   if (isLate) return 'agent-silent';
-  if (code === 'UNREACHABLE')
-    return /connection refused|ENOENT|no such file/.test(detail)
-      ? 'agent-down'
-      : 'agent-unreachable';
-  if (/^Unexpected response code: 40[13]\b/.test(detail)) return 'denied';
-  return /^Unexpected response code: 404\b/.test(detail) ? 'version' : 'agent-unreachable';
+  if (error.code === 'UNREACHABLE') {
+    const { code } = (error.cause ?? {}) as NodeJS.ErrnoException;
+    return code === 'ECONNREFUSED' || code === 'ENOENT' ? 'agent-down' : 'agent-unreachable';
+  }
+  const status = apiErrorOf(error)?.status;
+  if (status === 401 || status === 403) return 'denied';
+  return status === 404 ? 'version' : 'agent-unreachable';
 }
 
 function stateOf(found: api.Explanation): string {

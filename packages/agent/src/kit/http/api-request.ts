@@ -4,6 +4,7 @@ import {
   type AclDemand,
   type AclRight,
   type AclVerdict,
+  denial,
   refusalFor,
   unknownRights,
 } from '../../request/access-rule.js';
@@ -14,7 +15,6 @@ import type {
   RequestOptions,
   ServeOptions,
 } from '../../request/gateway.js';
-import { RequestError } from '../../request/request-error.js';
 import { type ByteString, fromByteString } from '../../store/byte-string.js';
 import { freshnessHeaders } from './freshness-headers.js';
 import { HttpError, type HttpHeaders } from './http-error.js';
@@ -154,8 +154,9 @@ export class ApiRequest {
 
   /** Checks the caller's rights. @throws RequestError DENIED if the caller lacks one of them. */
   async demand(...demands: readonly AclDemand[]): Promise<void> {
-    const refusal = refusalFor(demands, await this.verdict());
-    if (refusal !== undefined) throw new RequestError('DENIED', refusal);
+    const may = await this.verdict();
+    const refusal = refusalFor(demands, may);
+    if (refusal !== undefined) throw denial(refusal, may);
   }
 
   /**
@@ -173,7 +174,7 @@ export class ApiRequest {
     const isTrimmed = seen.length < items.length;
     const { unknownBecause } = may.bearer ?? {};
     if (isTrimmed && unknownBecause !== undefined) {
-      throw new RequestError('DENIED', unknownRights(unknownBecause));
+      throw denial(unknownRights(unknownBecause), may);
     }
     // Do not tell callers without a token that items are missing: they must not learn that these
     // exist.

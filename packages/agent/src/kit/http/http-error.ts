@@ -1,7 +1,16 @@
+import type { ResponseErrorCode } from '@konsul/client/api';
 import { RequestError, type RequestErrorCode } from '../../request/request-error.js';
 
 /** Headers by their names as they are sent. */
 export type HttpHeaders = Readonly<Record<string, string>>;
+
+/** The header with the code of an error. An answer that does not set it gets that of its status. */
+export const ERROR_HEADER = 'X-Konsul-Error';
+
+/** The header for an error whose status does not tell its code. */
+export function errorHeader(code: ResponseErrorCode): HttpHeaders {
+  return { [ERROR_HEADER]: code };
+}
 
 /**
  * An error with an HTTP status. Only routes and the functions that they call throw it. It never
@@ -40,18 +49,12 @@ const statuses: Readonly<Record<RequestErrorCode, number>> = {
 };
 
 /**
- * A phrase that marks a rate-limit error as coming from the leader. Retrying such a request on
- * another server would not help.
- */
-const LEADER_ONLY = 'can only be performed by the leader';
-
-/**
  * Converts an error of a route into an HTTP error. Returns undefined for an unexpected error (a
  * bug), whose details clients must not see.
  */
 export function toHttpError(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   if (!(error instanceof RequestError)) return undefined;
-  const isLeaderOnly = error.code === 'RATE_LIMITED' && error.detail.includes(LEADER_ONLY);
-  return new HttpError(isLeaderOnly ? 503 : statuses[error.code], error.detail);
+  const status = error.reason === 'LEADER_RATE_LIMITED' ? 503 : statuses[error.code];
+  return new HttpError(status, error.detail, errorHeader(error.reason));
 }

@@ -369,6 +369,6 @@ async function outcome<T>(find: () => Promise<DnsOutcome<T>>): Promise<DnsOutcom
  * Whether access control denies the answer. The client is then told that the name does not exist.
  * An unknown token does not count as a denial, because it is a configuration error of this agent.
  */
-function isForbidden({ code, detail }: RequestError): boolean {
-  return code === 'DENIED' && !detail.includes('ACL not found');
+function isForbidden({ code, reason }: RequestError): boolean {
+  return code === 'DENIED' && reason !== 'UNKNOWN_TOKEN';
 }

@@ -11,7 +11,7 @@ import { defaultTokenOf } from '../../config/own-tokens.js';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { ApiRequest } from '../../kit/http/api-request.js';
 import { type ApiResponse, text, withHeaders } from '../../kit/http/api-response.js';
-import { HttpError, toHttpError } from '../../kit/http/http-error.js';
+import { errorHeader, HttpError, toHttpError } from '../../kit/http/http-error.js';
 import type { HttpMethod, Route } from '../../kit/http/route.js';
 import { shownToken } from '../../kit/http/shown-token.js';
 import { percentDecode } from '../../kit/http/url-path.js';
@@ -27,6 +27,8 @@ const NOT_THE_API =
 const NOT_ENCODED = 'Invalid URL path: a percent sign must be followed by two hexadecimal digits';
 const NO_UI =
   'Konsul Agent: UI disabled. To use the web interface, start the agent with -ui or set ui_config.enabled.';
+
+const BLOCKED = errorHeader('BLOCKED');
 
 /** A reason quotes a header, which can have a megabyte. */
 const LOGGED_REASON_LENGTH_MAX = 500;
@@ -116,7 +118,7 @@ export class Dispatcher {
     const { path } = target;
     if (this.#siteRule?.refusalOf(message.method, message.headers) !== undefined) {
       const refusal = await this.#confirmRefusal(incoming);
-      if (refusal !== undefined) return text(403, refusal);
+      if (refusal !== undefined) return text(403, refusal, BLOCKED);
     }
     const decoded = percentDecode(path);
     if (decoded === undefined) return text(400, NOT_ENCODED);
@@ -128,7 +130,7 @@ export class Dispatcher {
     }
     const { blockEndpoints } = this.#context.config.http;
     if (blockEndpoints.some((prefix) => decoded.startsWith(prefix))) {
-      return text(403, 'Endpoint is blocked by agent configuration');
+      return text(403, 'Endpoint is blocked by agent configuration', BLOCKED);
     }
     // Only API routes are called here. The web interface's route may match any path, but must not
     // answer for paths of the API.
@@ -173,7 +175,7 @@ export class Dispatcher {
     const handler = isApiMethod(method) ? route.methods[method] : undefined;
     if (handler === undefined) return text(405, `method ${method} not allowed`, allowed);
     if (method !== 'GET' && isOwn !== true && !this.#writers.allows(callerAddress)) {
-      throw new HttpError(403, 'Access is restricted');
+      throw new HttpError(403, 'Access is restricted', BLOCKED);
     }
     const request = new ApiRequest({
       message,

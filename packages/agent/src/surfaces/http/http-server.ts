@@ -17,6 +17,7 @@ import { CachedReads } from '../../request/cached-reads.js';
 import { Turns } from '../../request/turns.js';
 import { waitingRefusal } from '../../request/waiting-room.js';
 import { pathWithoutSecret, queryWithoutSecret } from '../../telemetry/audit-line.js';
+import { breachOf, refuseExpectation, refuseWithoutHost } from './breaches.js';
 import { Dispatcher } from './dispatcher.js';
 import { Exchange } from './exchange.js';
 import { DEFAULT_LIMITS, type HttpLimits, type HttpServerOptions } from './http-options.js';
@@ -67,14 +68,6 @@ const CONNECTION_REFUSALS: Readonly<Record<ConnectionRefusal, string>> = {
   source: 'Your IP is issuing too many concurrent connections, please rate limit your calls\n',
   descriptors: 'The agent is near its limit of open files, try again later or raise that limit\n',
 };
-
-/** The final response to a client that violates HTTP, by the error code of Node's parser. */
-const BREACHES: Readonly<Record<string, { readonly reason: string; readonly status: string }>> = {
-  ERR_HTTP_REQUEST_TIMEOUT: { reason: 'timeout', status: '408 Request Timeout' },
-  HPE_HEADER_OVERFLOW: { reason: 'headers', status: '431 Request Header Fields Too Large' },
-  HPE_CHUNK_EXTENSIONS_OVERFLOW: { reason: 'chunks', status: '413 Payload Too Large' },
-};
-const MALFORMED = { reason: 'malformed', status: '400 Bad Request' };
 
 /** Creates an HTTP server, without starting it. */
 export function createHttpServer(options: HttpServerOptions): HttpServer {
@@ -190,6 +183,7 @@ class NodeHttpServer implements HttpServer {
         this.#limits.headerTimeoutMs,
       ),
       maxHeaderSize: config.http.headerBytesMax,
+      requireHostHeader: false,
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
     };
@@ -199,7 +193,7 @@ class NodeHttpServer implements HttpServer {
       response.on('error', (error) => this.#giveUp(response, error));
       // Node takes the header Date from the machine's clock, which is not that of another host.
       if (network !== undefined) response.sendDate = false;
-      this.#serve(message, response);
+      if (!refuseWithoutHost(message, response)) this.#serve(message, response);
     };
     const server =
       tls === undefined
@@ -223,6 +217,7 @@ class NodeHttpServer implements HttpServer {
     }
     return server
       .on('connection', (socket: Socket) => this.#onConnection(socket))
+      .on('checkExpectation', refuseExpectation)
       .on('clientError', (error, socket) => this.#onBreach(error, socket))
       .prependListener('tlsClientError', (_error: Error, socket: Duplex) => {
         this.#metrics.increment('http.tls_handshakes_failed');
@@ -250,9 +245,8 @@ class NodeHttpServer implements HttpServer {
       socket.destroy();
       return;
     }
-    const { reason, status } = BREACHES[code] ?? MALFORMED;
+    const { reason, answer } = breachOf(code);
     this.#metrics.increment('http.requests_malformed', 1, { reason });
-    const answer = `HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`;
     const close = (): void => void socket.destroy();
     if (isLingering) {
       const { clock } = this.#options;

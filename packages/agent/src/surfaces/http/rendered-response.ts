@@ -1,7 +1,8 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { errorCodeOfStatus } from '@konsul/client/fetch';
 import { type ApiResponse, wholeValue } from '../../kit/http/api-response.js';
-import type { HttpHeaders } from '../../kit/http/http-error.js';
+import { ERROR_HEADER, type HttpHeaders } from '../../kit/http/http-error.js';
 import {
   isHeavy,
   type JsonLayout,
@@ -101,6 +102,8 @@ function headOf(response: ApiResponse, common: HttpHeaders): string[] {
     head[2 * at + 1] = value;
   };
   for (const name in common) set(name, common[name] as string);
+  const { status = 200 } = response;
+  if (status >= 400) set(ERROR_HEADER, errorCodeOfStatus(status));
   for (const name in response.headers) set(name, response.headers[name] as string);
   if (response.type === 'json') set('Content-Type', 'application/json');
   else if (response.type !== 'empty') set('Content-Type', response.contentType);

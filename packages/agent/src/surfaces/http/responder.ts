@@ -1,7 +1,7 @@
 import { type Clock, type Metrics, parseGoDurationMs, type Rng } from '@konsul/runtime';
 import { failedRead } from '../../kit/http/answer-read.js';
 import { type ApiResponse, text } from '../../kit/http/api-response.js';
-import type { HttpHeaders } from '../../kit/http/http-error.js';
+import { errorHeader, type HttpHeaders } from '../../kit/http/http-error.js';
 import { parseWait } from '../../kit/http/read-options.js';
 import type { HttpConfig } from '../../kit/http/route.js';
 import { splitTarget, type UrlTarget } from '../../kit/http/url-path.js';
@@ -154,7 +154,8 @@ export class Responder {
         ? (await this.#ready.make(key, incoming, form)).response
         : await render(await dispatcher.answer(incoming), form);
     const isCut = this.#isStopping && exchange.isCancelled && response.status === 500;
-    return isCut ? await render(text(500, 'the agent is shutting down'), form) : response;
+    if (!isCut) return response;
+    return await render(text(500, 'the agent is shutting down', errorHeader('CANCELLED')), form);
   }
 
   async #wait(exchange: Exchange): Promise<RenderedResponse> {

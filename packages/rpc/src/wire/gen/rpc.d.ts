@@ -251,6 +251,9 @@ export namespace konsul {
             /** Error byProtocol. */
             byProtocol: boolean;
 
+            /** Error reason. */
+            reason: string;
+
             /**
              * Creates a new Error instance using the specified properties.
              * @param [properties] Properties to set
@@ -294,6 +297,9 @@ export namespace konsul {
 
                 /** Error byProtocol */
                 byProtocol?: (boolean|null);
+
+                /** Error reason */
+                reason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -618,6 +618,7 @@ export const konsul = $root.konsul = (() => {
              * @property {string|null} [message] Error message
              * @property {boolean|null} [notRun] Error notRun
              * @property {boolean|null} [byProtocol] Error byProtocol
+             * @property {string|null} [reason] Error reason
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -682,6 +683,14 @@ export const konsul = $root.konsul = (() => {
             Error.prototype.byProtocol = false;
 
             /**
+             * Error reason.
+             * @member {string} reason
+             * @memberof konsul.rpc.Error
+             * @instance
+             */
+            Error.prototype.reason = "";
+
+            /**
              * Creates a new Error instance using the specified properties.
              * @function create
              * @memberof konsul.rpc.Error
@@ -721,6 +730,8 @@ export const konsul = $root.konsul = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.notRun);
                 if (message.byProtocol != null && $Object.hasOwnProperty.call(message, "byProtocol") && message.byProtocol !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.byProtocol);
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.reason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -799,6 +810,15 @@ export const konsul = $root.konsul = (() => {
                                 message.byProtocol = value;
                             else
                                 delete message.byProtocol;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
                             continue;
                         }
                     }

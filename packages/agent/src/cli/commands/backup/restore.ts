@@ -1,6 +1,6 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
 import { clientFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
 import { confirmFlags, isConfirmed } from '../../confirm.js';
@@ -53,7 +53,7 @@ export const backupRestore: CliCommand = {
 async function checkRestore(client: CommandClient): Promise<void> {
   const call = client.find('GET /v1/snapshot/check');
   await attempt('Error restoring snapshot', call).catch((error: unknown) => {
-    if (!(error instanceof AgentError) || !error.detail.includes("can't find method")) throw error;
+    if (apiErrorOf(error)?.code !== 'UNSUPPORTED') throw error;
   });
 }
 

@@ -2,7 +2,6 @@ import { isDiscoveryError } from '@konsul/discovery';
 import { type MeshWorld, SidecarProxy } from '@konsul/mesh';
 import type { ProxyPlan } from '@konsul/mesh/core';
 import { randomBetween } from '@konsul/runtime';
-import { UNKNOWN_RIGHTS } from '../../../request/access-rule.js';
 import type { CliHost, CommandContext } from '../../command.js';
 
 /**
@@ -16,6 +15,7 @@ const RETRY_MS_MAX = 2000;
  * retry cannot help: the agent's configuration must change.
  */
 const MESH_IS_OFF = 'Connect must be enabled';
+const UNKNOWN_RIGHTS = 'no server says what the token may do';
 
 /**
  * Waits until the agent can look up the rights of the token, for which it may need a server. Until

@@ -1,6 +1,6 @@
 import { valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { refuseMore } from '../../attempt.js';
+import { apiErrorOf, refuseMore } from '../../attempt.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { isConfirmed } from '../../confirm.js';
 import { type Member, memberOf } from '../cluster/member.js';
@@ -24,7 +24,7 @@ export const datacenterFederate: CliCommand = {
     try {
       return await federate(context);
     } catch (error) {
-      if (!(error instanceof AgentError) || !error.detail.includes('lacks permission')) throw error;
+      if (!(error instanceof AgentError) || apiErrorOf(error)?.code !== 'DENIED') throw error;
       const detail = `${error.detail}. Federating takes acl:write and operator:write`;
       throw new AgentError(error.code, detail, { cause: error });
     }

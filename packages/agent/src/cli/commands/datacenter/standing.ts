@@ -3,7 +3,7 @@ import type { CallOptions } from '@konsul/client/fetch';
 import type { FlagSpec } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { LEADERLESS } from '../../../features/global/federation/messages.js';
-import { attempt } from '../../attempt.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CommandContext } from '../../command.js';
 import { confirmFlags } from '../../confirm.js';
@@ -47,13 +47,11 @@ function ask(
 }
 
 /** The state to show for a datacenter whose request failed. */
-export function silentState({ detail }: AgentError): 'refused' | 'unready' | 'unreachable' {
-  if (detail.includes('Unexpected response code: 403')) return 'refused';
-  return UNREADY.test(detail) ? 'unready' : 'unreachable';
+export function silentState(error: AgentError): 'refused' | 'unready' | 'unreachable' {
+  const { status, code } = apiErrorOf(error) ?? {};
+  if (status === 403) return 'refused';
+  return code === 'NO_LEADER' || code === 'NOT_READY' ? 'unready' : 'unreachable';
 }
-
-/** Errors of servers that run but cannot answer yet. */
-const UNREADY = /No cluster leader|has yet to set up access control/;
 
 /**
  * Query parameters of a change to the federation. `dc` is the datacenter that executes the change;
@@ -70,9 +68,6 @@ export function change(
   const call = client.call(`PUT /v1/operator/federation/${action}`, { query });
   return attempt(`Error: ${action} was refused`, call);
 }
-
-/** Matches the errors of older releases, which cannot check a change in advance. */
-const UNKNOWN_CHECK = /Unexpected response code: 404|can't find method/;
 
 /**
  * Asks the servers whether they would refuse a {@link change}. Changes nothing. If the servers run
@@ -94,7 +89,8 @@ export async function checkChange(
     if (refusal !== '' && !isAboutRights)
       throw new AgentError('UNEXPECTED_RESPONSE', `${words}: ${refusal}`);
   } catch (error) {
-    if (!(error instanceof AgentError) || !UNKNOWN_CHECK.test(error.detail)) throw error;
+    const code = apiErrorOf(error)?.code;
+    if (code !== 'NOT_FOUND' && code !== 'UNSUPPORTED') throw error;
   }
 }
 

@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 import { AgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import { apiErrorOf, attempt } from '../../attempt.js';
 import type { CommandContext } from '../../command.js';
 import { warnOfCutOff } from './cut-off.js';
 import { itemName } from './item-name.js';
@@ -41,7 +41,7 @@ export async function checkSteps(
       const name = 'name' in step ? step.name : undefined;
       await checkChange(client, action, { dc, name, epoch }, number > 0);
     } catch (error) {
-      if (!(error instanceof AgentError) || !error.detail.includes('decided there alone')) {
+      if (!(error instanceof AgentError) || apiErrorOf(error)?.code !== 'LOCAL_ONLY') {
         throw error;
       }
       const all = steps.map(commandOf).join(', then ');

@@ -1,4 +1,4 @@
-import { isAgentError } from '../../../errors.js';
+import { apiErrorOf } from '../../attempt.js';
 import type { CliHost } from '../../command.js';
 import type { CommandClient } from '../../http-client.js';
 
@@ -79,7 +79,7 @@ export class LockSession {
 }
 
 function isGone(error: unknown): boolean {
-  return isAgentError(error) && error.detail.startsWith('Unexpected response code: 404');
+  return apiErrorOf(error)?.code === 'NOT_FOUND';
 }
 
 /** A lock, for one or several holders. */

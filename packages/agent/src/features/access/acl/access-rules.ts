@@ -1,4 +1,5 @@
 import {
+  ACL_DISABLED,
   type AccessRule,
   type AclDemand,
   type AclVerdict,
@@ -11,9 +12,6 @@ import type { AclToken } from './model.js';
 const aclRead: AclDemand = { resource: 'acl', name: '', access: 'read' };
 /** The right to change access control. */
 export const aclWrite: AclDemand = { resource: 'acl', name: '', access: 'write' };
-
-/** The error text for requests about access control while it is off. */
-export const ACL_DISABLED = 'ACL support disabled';
 
 /**
  * Extends an access rule: while access control is off, it refuses every request, because the

@@ -92,7 +92,8 @@ export const nobody: AclToken = { ...anonymousToken, createIndex: 0, modifyIndex
 function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   const state = options.state();
   if (ROOT_WORDS.has(secretId)) {
-    throw new RequestError('DENIED', 'Permission denied: Cannot resolve root ACL');
+    const text = 'Permission denied: Cannot resolve root ACL';
+    throw new RequestError('DENIED', text, { reason: 'UNKNOWN_TOKEN' });
   }
   const secret = secretId === '' ? anonymousToken.secretId : secretId;
   const token = wholeToken(options, secret);
@@ -103,7 +104,8 @@ function findToken(options: AclAuthorizerOptions, secretId: string): AclToken {
   const isBegun = treeOf(state, bootstrapTable).size > 0;
   const before =
     'ACL system must be bootstrapped before making any requests that require authorization: ';
-  throw new RequestError('DENIED', `${isBegun ? '' : before}ACL not found`);
+  const text = `${isBegun ? '' : before}ACL not found`;
+  throw new RequestError('DENIED', text, { reason: 'UNKNOWN_TOKEN' });
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
-import { HttpError } from '../../../kit/http/http-error.js';
+import { errorHeader, HttpError } from '../../../kit/http/http-error.js';
 import type { JsonReader } from '../../../kit/http/json-decode.js';
 import type { TypedRoute } from '../../../kit/http/typed-route.js';
 import type { WriteEndpoint } from '../../../request/endpoint.js';
@@ -75,7 +75,9 @@ export function importRoute<const Word extends string, Definition, Value, View>(
           // Answer 400 when the object was refused, so that a client that imports many can tell a
           // bad object from a failing cluster.
           const isOfThisOne = error instanceof RequestError && error.code === 'INTERNAL';
-          throw isOfThisOne ? new HttpError(400, error.detail) : error;
+          if (!isOfThisOne) throw error;
+          const code = error.reason === 'INTERNAL' ? 'INVALID' : error.reason;
+          throw new HttpError(400, error.detail, errorHeader(code));
         }
       },
     },

@@ -1,5 +1,6 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { json, text } from '../../../kit/http/api-response.js';
+import { errorHeader } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { tokenSelf } from '../acl/endpoints.js';
@@ -45,7 +46,9 @@ async function logout(
   request: ApiRequest,
 ): Promise<AnswerTo<'POST /v1/acl/logout'>> {
   const { token: secretId, options } = request;
-  if (secretId === '') return text(401, 'Supplied token does not exist: ACL not found');
+  if (secretId === '') {
+    return text(401, 'Supplied token does not exist: ACL not found', errorHeader('UNKNOWN_TOKEN'));
+  }
   const { value } = await gateway.read(tokenSelf, { secretId }, options);
   const accessorId = value[0]?.accessorId ?? '';
   await gateway.write(aclLogout, { accessorId }, options);

@@ -1,5 +1,5 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
-import { HttpError } from '../../../kit/http/http-error.js';
+import { errorHeader, HttpError } from '../../../kit/http/http-error.js';
 import type { RouteContext } from '../../route-context.js';
 import { aclReplication } from './acl-replication.js';
 
@@ -19,5 +19,5 @@ export async function decidedDatacenter(
   const { isGuarded } = await gateway.serve(aclReplication, {}, { ...options, token: '' });
   if (isGuarded) return datacenter;
   const reason = 'without access control this is decided there alone';
-  throw new HttpError(403, `Ask an agent of "${datacenter}": ${reason}`);
+  throw new HttpError(403, `Ask an agent of "${datacenter}": ${reason}`, errorHeader('LOCAL_ONLY'));
 }

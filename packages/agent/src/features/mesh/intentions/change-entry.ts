@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { HttpError } from '../../../kit/http/http-error.js';
-import { RequestError } from '../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../request/request-error.js';
 import type { RouteContext } from '../../route-context.js';
 import {
   configApply,
@@ -10,7 +10,7 @@ import {
 } from '../config-entries/endpoints.js';
 import type { ConfigEntry } from '../config-entries/table.js';
 import { type EditOutcome, editedEntry, type IntentionEdit } from './edit.js';
-import { intentionEdit, NO_FEDERATION } from './endpoints.js';
+import { intentionEdit } from './endpoints.js';
 import { INTENTIONS_KIND } from './model.js';
 
 /** Maximum number of attempts to change an entry while other callers change it, too. */
@@ -29,19 +29,13 @@ export async function editIntention(
   const outcome = await context.gateway
     .write(intentionEdit, edit, request.options)
     .catch((error: unknown) => {
-      if (!isUnsupported(error)) throw error;
+      // The datacenter belongs to no federation, or a server runs a release without edits.
+      if (!hasReason(error, 'UNSUPPORTED')) throw error;
       return changeEntry(context, request, edit);
     });
   if (outcome !== 'duplicate') return outcome === 'done';
   const { source, destination } = edit.command;
   throw new HttpError(500, `duplicate intention found: ${source} => ${destination}`);
-}
-
-/** Whether the datacenter belongs to no federation, or a server runs a release without edits. */
-function isUnsupported(error: unknown): boolean {
-  if (!(error instanceof RequestError)) return false;
-  const texts = [NO_FEDERATION, `can't find method ${intentionEdit.name}`];
-  return texts.some((text) => error.detail.endsWith(text));
 }
 
 /**

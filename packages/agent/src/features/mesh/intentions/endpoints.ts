@@ -224,7 +224,7 @@ const editCodec: Codec<IntentionEdit> = mappedCodec(
 );
 
 /** The error of {@link intentionEdit} outside a federation. */
-export const NO_FEDERATION = 'only a federation takes conditional changes of single intentions';
+const NO_FEDERATION = 'only a federation takes conditional changes of single intentions';
 
 /**
  * Changes one intention under a condition, in a federation. A check-and-set of the destination's
@@ -242,8 +242,8 @@ export const intentionEdit: GlobalWriteEndpoint<IntentionEdit, EditOutcome> = {
   command: ({ command }, _facts, state) =>
     state !== undefined && isFederated(state)
       ? commandCodec.encode(command)
-      : commandFailure('INVALID', NO_FEDERATION),
-  answer: () => commandFailure('INVALID', NO_FEDERATION),
+      : commandFailure('UNSUPPORTED', NO_FEDERATION),
+  answer: () => commandFailure('UNSUPPORTED', NO_FEDERATION),
   global: {
     subjects: ({ command }) => [{ type: 'change', key: keyOf(command) }],
     run(transaction, edit) {

@@ -1,6 +1,7 @@
 import type { AgentServiceChecksInfo, AggregatedStatus } from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json, text, withHeaders } from '../../../kit/http/api-response.js';
+import { errorHeader } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import { checkView } from '../../data/catalog/check-view.js';
 import type { LocalCheck } from '../../data/catalog/local-services.js';
@@ -129,8 +130,8 @@ function answer<const View>(
   request: ApiRequest,
   { code, word, reason, view }: HealthAnswer<View>,
 ): ApiResponse<View> {
-  const headers: Record<string, string> =
-    code === 200 ? {} : { 'X-Consul-Reason': headerText(reason) };
+  const cause = errorHeader(code === 404 ? 'NOT_FOUND' : 'UNHEALTHY');
+  const headers = code === 200 ? {} : { 'X-Consul-Reason': headerText(reason), ...cause };
   if (wantsText(request)) return withHeaders(text(code, word), headers);
   return { ...json(view, headers), status: code };
 }

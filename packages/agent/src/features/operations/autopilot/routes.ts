@@ -2,7 +2,7 @@ import type * as api from '@konsul/client/api';
 import { defaultSettings } from '../../../config/defaults.js';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { type ApiResponse, json } from '../../../kit/http/api-response.js';
-import { HttpError } from '../../../kit/http/http-error.js';
+import { errorHeader, HttpError } from '../../../kit/http/http-error.js';
 import { indexParameter } from '../../../kit/http/index-parameter.js';
 import {
   durationMs,
@@ -56,7 +56,9 @@ export function autopilotRoutes(context: RouteContext): readonly TypedRoute[] {
         GET: async ({ serveOptions }) => {
           const report = await gateway.serve(autopilotState, {}, serveOptions);
           // Report the health in the status code too, since monitors read nothing else.
-          return { ...json(healthView(report)), status: report.isHealthy ? 200 : 429 };
+          const answer = json(healthView(report));
+          if (report.isHealthy) return answer;
+          return { ...answer, status: 429, headers: errorHeader('UNHEALTHY') };
         },
       },
     },

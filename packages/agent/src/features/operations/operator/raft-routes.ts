@@ -1,7 +1,7 @@
 import type * as api from '@konsul/client/api';
 import type { ApiRequest } from '../../../kit/http/api-request.js';
 import { done, json } from '../../../kit/http/api-response.js';
-import { HttpError } from '../../../kit/http/http-error.js';
+import { errorHeader, HttpError } from '../../../kit/http/http-error.js';
 import type { AnswerTo, TypedRoute } from '../../../kit/http/typed-route.js';
 import type { RouteContext } from '../../route-context.js';
 import { autopilotState } from '../autopilot/endpoints.js';
@@ -108,7 +108,8 @@ async function removePeer(
 function recoveryOf({ local, config }: OperatorContext, request: ApiRequest): Recovery {
   const datacenter = request.options.datacenter || config.datacenter;
   if (datacenter.toLowerCase() !== config.datacenter) {
-    throw new HttpError(403, `Ask a server of "${datacenter}": this is decided there alone`);
+    const reason = `Ask a server of "${datacenter}": this is decided there alone`;
+    throw new HttpError(403, reason, errorHeader('LOCAL_ONLY'));
   }
   const { recovery } = local.control;
   if (recovery === undefined) throw new HttpError(400, 'This agent is no server: ask one that is');

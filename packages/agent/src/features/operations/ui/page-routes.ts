@@ -1,4 +1,5 @@
 import { type ApiResponse, text } from '../../../kit/http/api-response.js';
+import { errorHeader } from '../../../kit/http/http-error.js';
 import type { Route } from '../../../kit/http/route.js';
 import type { RouteContext } from '../../route-context.js';
 
@@ -86,7 +87,7 @@ async function loadPages(): Promise<readonly PageFile[]> {
  * @param root - the URL path of the pages, from which they derive the path of the API.
  */
 export function answerFile(files: readonly PageFile[], path: string, root: string): ApiResponse {
-  if (files.length === 0) return text(503, NOT_BUILT);
+  if (files.length === 0) return text(503, NOT_BUILT, errorHeader('UNSUPPORTED'));
   const name = path === '' ? 'index.html' : path;
   const file = files.find((one) => one.path === name);
   if (file === undefined) return text(404, 'The web interface has no such file.');

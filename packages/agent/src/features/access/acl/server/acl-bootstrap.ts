@@ -42,7 +42,7 @@ export async function bootstrap(
   const primary = primaryOfTokens(holder.state, options.primaryDatacenter);
   if (primary !== undefined && primary !== datacenter) {
     const where = `the first token is made in the primary datacenter "${primary}"`;
-    throw new RequestError('DENIED', `ACL support disabled: ${where}`);
+    throw new RequestError('DENIED', `ACL support disabled: ${where}`, { reason: 'DISABLED' });
   }
   const last = treeOf(holder.state, bootstrapTable).get('')?.resetIndex;
   if (last === undefined)

@@ -95,7 +95,8 @@ export class LoginDesk {
     const method = treeOf(holder.state, authMethodTable).get(tableKey(authMethod));
     if (method === undefined) {
       const name = JSON.stringify(authMethod);
-      throw new RequestError('DENIED', `ACL not found: auth method ${name} not found`);
+      const text = `ACL not found: auth method ${name} not found`;
+      throw new RequestError('DENIED', text, { reason: 'NOT_FOUND' });
     }
     const description = descriptionOf(meta);
     const config = readMethodConfig(method);

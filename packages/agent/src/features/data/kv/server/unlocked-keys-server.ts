@@ -80,7 +80,7 @@ async function deleteAsPrimary(
   const request = { from, to: context.config.datacenter, subject: subjectOf(keys) };
   if (!isByMember(holder.state, request, seals)) {
     const text = 'Permission denied: the keys come from no member of the federation';
-    throw new RequestError('DENIED', text);
+    throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
   }
   const { federation } = use(federationServer);
   const rollouts = holder.state.hooks.only(rolloutHook);

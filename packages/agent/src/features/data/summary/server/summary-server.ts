@@ -32,7 +32,7 @@ export function summaryServer(server: ServerParts): SummaryHalf {
     const proof = { from, to: datacenter, subject: SUMMARY_SUBJECT };
     if (acl.isEnabled === true && seals.length > 0 && !isByMember(holder.state, proof, seals)) {
       const text = `Permission denied: "${from}" does not belong to the federation of "${datacenter}"`;
-      throw new RequestError('DENIED', text);
+      throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
     }
     const id = clusterId() ?? '';
     const page = await own.pageAfter(id === request.clusterId ? after : START);

@@ -60,7 +60,7 @@ export function federationServer(server: ServerParts): FederationHalf {
           return federation.preview(datacenter);
         }
         const text = `"${neighbour}" has no link with "${datacenter}", and learns nothing of it here`;
-        throw new RequestError('DENIED', `Permission denied: ${text}`);
+        throw new RequestError('DENIED', `Permission denied: ${text}`, { reason: 'BLOCKED' });
       }),
       bind(federationAct, (wish) => federation.act(wish)),
       bind(federationWriteBack, (request, { token }) => federation.writeBack(request, token)),

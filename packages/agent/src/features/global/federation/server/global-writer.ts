@@ -10,6 +10,7 @@ import { isRpcError } from '@konsul/rpc';
 import type { Clock, Rng } from '@konsul/runtime';
 import { RequestError, type RequestErrorCode } from '../../../../request/request-error.js';
 import type { GlobalWriteResult } from '../messages.js';
+import { NOT_EXECUTING } from '../requests/endpoint.js';
 import { OVERTAKEN } from '../requests/messages.js';
 import type { FederationStore } from './federation-store.js';
 import { refusalText } from './refusal-texts.js';
@@ -174,9 +175,11 @@ function judgeResult({ refusal, run, index, rolloutId, outcome }: GlobalWriteRes
 }
 
 function refused(refusal: string): RequestError {
-  return refusal === 'unfit'
-    ? new RequestError('INVALID', refusalText(refusal))
-    : new RequestError('NOT_READY', `global data cannot be written now: ${refusalText(refusal)}`);
+  const text = refusalText(refusal);
+  if (refusal === 'unfit')
+    return new RequestError('INVALID', text, { reason: 'UNSUPPORTED_VALUE' });
+  const reason = refusal === NOT_EXECUTING ? 'UNSUPPORTED' : 'NOT_READY';
+  return new RequestError('NOT_READY', `global data cannot be written now: ${text}`, { reason });
 }
 
 function judgeError(error: unknown): Verdict {

@@ -2,6 +2,7 @@ import type { WriteOperation } from '@konsul/replicator';
 import { seededRng, silentMetrics, systemClock } from '@konsul/runtime';
 import { beforeEach, expect, test } from 'vitest';
 import { sentRequest } from '../../../../../test/support/global-requests.js';
+import { errorOfOlderAgent } from '../../../../../test/support/older-errors.js';
 import { StateLog } from '../../../../../test/support/state-log.js';
 import { RequestError } from '../../../../request/request-error.js';
 import { kvApply } from '../../../data/kv/endpoints.js';
@@ -13,7 +14,7 @@ import { GlobalWriter } from './global-writer.js';
 import { executeRequest } from './request-executor.js';
 import { RequestSender, type RequestSenderOptions } from './request-sender.js';
 
-const UNKNOWN = new RequestError('INVALID', "rpc: can't find method Federation.Execute");
+const UNKNOWN = errorOfOlderAgent('INVALID', "rpc: can't find method Federation.Execute");
 const set = { type: 'kv-set', key: 'global/a', value: new Uint8Array(1), flags: 0n } as const;
 
 let log: StateLog;

@@ -6,11 +6,11 @@ import type {
   GlobalEndpoint,
   GlobalRequests,
 } from '../../../../request/global-rule.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { type CommandFailureCode, commandFailure } from '../../../../store/command-failure.js';
 import { demand } from '../../../../store/message.js';
 import type { FederationWriteCall, GlobalWriteResult } from '../messages.js';
-import { federationExecute, NOT_EXECUTING } from '../requests/endpoint.js';
+import { federationExecute } from '../requests/endpoint.js';
 import { isMarked } from '../requests/execution-mark.js';
 import { indexesOf, NO_VERSION, versionAt } from '../requests/indexes.js';
 import { globalRequestCodec, outcomeCodec } from '../requests/messages.js';
@@ -24,8 +24,6 @@ import type { Accept, WriteExchange } from './write-exchange.js';
 
 /** After a primary or a relay has refused to take requests, none is sent for this long. */
 const FALLBACK_MS = 10_000;
-/** The words by which a server of an older release, also a relay, refuses an unknown endpoint. */
-const UNKNOWN_ENDPOINT = `can't find method ${federationExecute.name}`;
 
 export interface RequestSenderOptions
   extends Pick<RequestExecutorOptions, 'holder' | 'gates' | 'propose'> {
@@ -81,7 +79,9 @@ export class RequestSender implements GlobalRequests {
       try {
         return await this.#send(endpoint, request, caller);
       } catch (error) {
-        if (!isNotExecuting(error)) throw error;
+        // Only writes of items get through. A request whose answer was lost has the reason
+        // `UNKNOWN_OUTCOME`, so the fallback never runs it again.
+        if (!hasReason(error, 'UNSUPPORTED')) throw error;
         this.#refusedAtMs = context.clock.nowMs();
         caller.checkAgain?.();
       }
@@ -155,13 +155,4 @@ export class RequestSender implements GlobalRequests {
     );
     return { answer: answer ?? response, isHeld, rolloutId };
   }
-}
-
-/**
- * Whether a request was refused because only writes of items get through. After a lost answer the
- * request may have been executed, so the fallback must not run it again.
- */
-function isNotExecuting(error: unknown): boolean {
-  if (!(error instanceof RequestError) || error.code === 'UNKNOWN_OUTCOME') return false;
-  return error.detail.endsWith(UNKNOWN_ENDPOINT) || error.detail.endsWith(`: ${NOT_EXECUTING}`);
 }

@@ -1,3 +1,4 @@
+import { errorCodeOfText } from '@konsul/client/fetch';
 import {
   type CommitResult,
   commandCodec,
@@ -77,10 +78,12 @@ export class WriteExchange {
       const call = { from: route.from, command, seals, isWriteBack };
       return await this.#options.gateway().serve(endpoint, call, { datacenter: primary, token });
     } catch (error) {
-      const reason = error instanceof RequestError ? error.detail : String(error);
-      const code = error instanceof RequestError ? error.code : 'INTERNAL';
-      const text = `the primary datacenter "${primary}" does not take the write: ${reason}`;
-      throw new RequestError(code, text, { cause: error });
+      const failure =
+        error instanceof RequestError
+          ? error
+          : new RequestError('INTERNAL', String(error), { cause: error });
+      const words = `the primary datacenter "${primary}" does not take the write`;
+      throw failure.withDetail(`${words}: ${failure.detail}`);
     }
   }
 
@@ -95,7 +98,7 @@ export class WriteExchange {
     const standing = standingOf(this.#options.store.state.record?.secrets ?? [], placeOfSeal);
     if (standing === 'stranger') {
       const text = 'Permission denied: the write comes from no member of the federation';
-      throw new RequestError('DENIED', text);
+      throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
     }
     // Either the caller or this datacenter has not yet heard that a member was removed, so the
     // caller must retry.
@@ -140,7 +143,11 @@ export class WriteExchange {
     } = await this.commit({ ...action, operations }, author);
     // Send an error rather than a refusal code: callers on older releases keep retrying for seconds
     // when they get a code that they do not know.
-    if (objection !== undefined) throw new RequestError('INVALID', objection);
+    if (objection !== undefined) {
+      // The replicator carries a veto as text alone.
+      const reason = errorCodeOfText('INVALID', objection);
+      throw new RequestError('INVALID', objection, { reason });
+    }
     const known =
       refusal === 'repeated' && id !== undefined ? this.#options.store.versionOf(id) : version;
     return { refusal, run: known?.run ?? '', index: known?.index ?? 0, rolloutId };

@@ -1,14 +1,11 @@
 import type { WriteOperation } from '@konsul/replicator';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason } from '../../../../request/request-error.js';
 import type { State } from '../../../../store/state.js';
 import { planWriteBack, type WriteBackFate, type WriteBackRequest } from '../write-back.js';
 import type { GlobalWriteReceipt } from './global-writer.js';
 
 /** Maximum size of the values in one write, which is one entry of the primary's log. */
 const WRITE_BYTES_MAX = 262_144;
-
-/** Matches the errors with which the primary refuses a duplicate. */
-const DUPLICATE_ERROR: RegExp = /another (policy|role|token) .* exists already/;
 
 export interface WriteBackHost {
   readonly datacenter: string;
@@ -35,7 +32,7 @@ export async function writeItemsBack(
     try {
       return (await write(operations)).isDone;
     } catch (error) {
-      if (error instanceof RequestError && DUPLICATE_ERROR.test(error.detail)) return false;
+      if (hasReason(error, 'DUPLICATE')) return false;
       throw error;
     }
   };

@@ -1,5 +1,6 @@
 import type { WriteOperation } from '@konsul/replicator';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
+import { denial } from '../../../../request/access-rule.js';
 import { RequestError } from '../../../../request/request-error.js';
 import type { Asker } from '../../../../request/server-role.js';
 import { isFailure } from '../../../../store/apply-entry.js';
@@ -44,7 +45,7 @@ async function undo(
   const expected = request.expected ?? (request.to === undefined ? shown : undefined);
   const checkAgain = (): void => {
     const refusal = historyUndo.rule.authorise(request, holder.state, may);
-    if (refusal !== undefined) throw new RequestError('DENIED', refusal);
+    if (refusal !== undefined) throw denial(refusal, may);
   };
   const { requests } = use(federationServer).federation;
   const written = await requests.write(

@@ -1,7 +1,7 @@
 import { newestLostWrite, type RoleAction, type WriteOperation } from '@konsul/replicator';
 import { paceOf } from '@konsul/runtime';
 import { bind, type ServerHalf, type ServerParts } from '../../../../cluster/server-half.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { byteStringOf, fromByteString } from '../../../../store/byte-string.js';
 import { isMalformed } from '../../../../store/codec.js';
 import type { State } from '../../../../store/state.js';
@@ -54,7 +54,7 @@ async function sendRevocations(
       const keys = await gateway().serve(federationRevoke, call, { datacenter: to, token: '' });
       isChanged ||= keys.length > 0;
     } catch (error) {
-      if (!isUnknownEndpoint(error)) throw error;
+      if (!hasReason(error, 'UNSUPPORTED')) throw error;
       if (newestLostWrite(roleOf(state).line, answer.line) === undefined) break;
       context.logger.warn(
         'the primary, or a hub on the way to it, runs an older release, so revoked rights may be back; see "konsul datacenter set-aside"',
@@ -64,11 +64,6 @@ async function sendRevocations(
     }
   }
   return isChanged;
-}
-
-function isUnknownEndpoint(error: unknown): boolean {
-  const text = `can't find method ${federationRevoke.name}`;
-  return error instanceof RequestError && error.detail.includes(text);
 }
 
 function subjectOf(report: Uint8Array): string {
@@ -81,7 +76,7 @@ async function takeReport(server: ServerParts, call: RevocationCall): Promise<re
   const request = { from, to: context.config.datacenter, subject: subjectOf(call.report) };
   if (!isByMember(holder.state, request, call.seals)) {
     const text = 'Permission denied: the report comes from no member of the federation';
-    throw new RequestError('DENIED', text);
+    throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
   }
   const report = reportCodec.decode(call.report);
   if (isMalformed(report) || report.items.length > NAMED_MAX) {

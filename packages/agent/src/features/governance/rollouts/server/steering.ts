@@ -1,7 +1,6 @@
 import type { WriteOperation } from '@konsul/replicator';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import type { State } from '../../../../store/state.js';
-import { refusalText } from '../../../global/federation/server/refusal-texts.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { rolloutSteer } from '../endpoints.js';
 import { SILENCE_MS } from '../limits.js';
@@ -74,8 +73,7 @@ async function steerAtPrimary(
     writer.onPending();
     return rollout;
   } catch (error) {
-    const isOlder = error instanceof RequestError && error.detail.includes("can't find method");
-    throw isOlder ? notFound(request.id) : error;
+    throw hasReason(error, 'UNSUPPORTED') ? notFound(request.id) : error;
   }
 }
 
@@ -130,9 +128,9 @@ async function write(
       NO_PRIMARY.includes(error.code)
     ) {
       const note = `without the primary, each datacenter takes the rollout back by itself after ${SILENCE_MS / 1000} s`;
-      throw new RequestError(error.code, `${error.detail}; ${note}`, { cause: error });
+      throw error.withDetail(`${error.detail}; ${note}`);
     }
-    if (isActive(next) || !isUnreadable(error)) throw error;
+    if (isActive(next) || !hasReason(error, 'UNSUPPORTED_VALUE', 'UPGRADE_REQUIRED')) throw error;
     // A primary that has servers of an older release cannot store the updated record. End the
     // rollout by deleting its record instead.
     const key = rolloutKey(next.id);
@@ -142,9 +140,4 @@ async function write(
     });
     return await writeFor(parts, deleting, writer);
   }
-}
-
-function isUnreadable(error: unknown): boolean {
-  if (!(error instanceof RequestError)) return false;
-  return [refusalText('unfit'), 'log format'].some((text) => error.detail.includes(text));
 }

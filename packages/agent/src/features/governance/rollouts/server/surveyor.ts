@@ -2,7 +2,7 @@ import { answerWithin } from '../../../../cluster/answer-within.js';
 import { decodeServerTags } from '../../../../cluster/gossip/member-tags.js';
 import { causeTable } from '../../../../request/causes.js';
 import type { ServerEndpoint } from '../../../../request/endpoint.js';
-import { RequestError } from '../../../../request/request-error.js';
+import { hasReason, RequestError } from '../../../../request/request-error.js';
 import { isByMember, proveMember } from '../../../global/federation/server/member-proof.js';
 import { roleOf } from '../../../global/federation/table.js';
 import { rolloutReport, rolloutSurvey } from '../endpoints.js';
@@ -64,7 +64,8 @@ export class Surveyor {
     const { context, holder } = this.#parts;
     const request = { from, to: context.config.datacenter, subject: SUBJECT };
     if (isByMember(holder.state, request, seals)) return;
-    throw new RequestError('DENIED', 'Permission denied: no member of the federation asks');
+    const text = 'Permission denied: no member of the federation asks';
+    throw new RequestError('DENIED', text, { reason: 'BLOCKED' });
   }
 
   #call<Answer>(
@@ -81,8 +82,8 @@ export class Surveyor {
   }
 
   #failure(datacenter: string, error: unknown): DatacenterReport {
-    const detail = error instanceof RequestError ? error.detail : String(error);
-    if (!detail.includes("can't find method")) {
+    if (!hasReason(error, 'UNSUPPORTED')) {
+      const detail = error instanceof RequestError ? error.detail : String(error);
       const obstacle = `not reachable: ${shorten(withoutCure(detail), OBSTACLE_LENGTH_MAX)}`;
       return { datacenter, readiness: 'silent', obstacle, standings: [] };
     }

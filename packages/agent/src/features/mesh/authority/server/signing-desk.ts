@@ -116,7 +116,8 @@ export class SigningDesk {
 
 export function refuseDisabled({ connect }: Pick<AgentConfig, 'connect'>): void {
   if (connect.isEnabled) return;
-  throw new RequestError('INTERNAL', 'Connect must be enabled in order to use this endpoint');
+  const text = 'Connect must be enabled in order to use this endpoint';
+  throw new RequestError('INTERNAL', text, { reason: 'DISABLED' });
 }
 
 /**

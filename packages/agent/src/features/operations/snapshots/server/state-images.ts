@@ -120,7 +120,8 @@ export class StateImages {
     const index = Math.min(highestIndex, indexMax);
     const state = this.#continued(await this.#moved(restored.state, index), index);
     const objection = objectionToFormat(writtenFormat(state));
-    if (objection !== undefined) throw new RequestError('INVALID', objection);
+    if (objection !== undefined)
+      throw new RequestError('INVALID', objection, { reason: 'UPGRADE_REQUIRED' });
     const chunks: Uint8Array[] = [];
     let sizeBytes = 0;
     let checksum = 0;
