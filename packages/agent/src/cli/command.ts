@@ -1,3 +1,4 @@
+import type { Timers } from '@konsul/client/fetch';
 import type { Rng } from '@konsul/runtime';
 import type { Command, CommandCall, CommandProcess } from '@konsul/runtime/command-line';
 import type { AgentConfig } from '../config/agent-config.js';
@@ -39,7 +40,7 @@ export interface Progress {
  * The input and output functions through which a command uses its process and machine. Tests
  * replace them.
  */
-export interface CliHost extends CommandProcess {
+export interface CliHost extends CommandProcess, Timers {
   readonly http: HttpTransport;
   readonly readFile: (path: string) => Promise<Uint8Array>;
   readonly readStdin: () => Promise<Uint8Array>;
@@ -65,8 +66,6 @@ export interface CliHost extends CommandProcess {
   readonly processId: number;
   /** Milliseconds since 1970. */
   readonly wallMs: () => number;
-  /** Milliseconds on a clock that never goes back. */
-  readonly nowMs: () => number;
   /** Waits for this time, or until the signal is aborted. */
   readonly pause: (durationMs: number, signal?: AbortSignal) => Promise<void>;
   /**

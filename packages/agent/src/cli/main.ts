@@ -47,6 +47,7 @@ function machineHost(around: CommandProcess): CliHost {
     processId: process.pid,
     wallMs: () => systemClock.wallMs(),
     nowMs: () => systemClock.nowMs(),
+    schedule: (atMs, callback) => systemClock.schedule(atMs, callback),
     pause,
     ...terminal(),
     runProgram,

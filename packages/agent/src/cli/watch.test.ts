@@ -17,7 +17,7 @@ test('watch runs a program on each change until the program fails, and passes fl
   const host = new FakeHost({
     'GET /v1/agent/self': {},
     'GET /v1/catalog/nodes': nodes,
-    'GET /v1/catalog/nodes?index=7': changed,
+    'GET /v1/catalog/nodes?index=7&wait=300s': changed,
   });
   host.exitCodes = [0, 3];
   const { code, stderr } = await host.run('watch', '-type', 'nodes', '-shell=false', 'cat', '-h');

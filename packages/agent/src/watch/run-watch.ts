@@ -1,46 +1,62 @@
-import type { WatchAnswer, WatchChange, WatchPlan, WatchRequest } from './watch-plan.js';
+import {
+  type ApiClient,
+  type BlockingParameters,
+  blockingQuery,
+  type Timers,
+} from '@konsul/client/fetch';
+import type { Rng } from '@konsul/runtime';
+import { type CheckedSubject, readWatch } from './watch-read.js';
+import { WatchResult } from './watch-result.js';
 
-/** The functions that a watch needs from the agent. */
+/** A change that is passed to a handler. */
+export interface WatchChange {
+  /** The present state, as JSON in one line. */
+  readonly text: string;
+  /** The index of the answer; undefined: the answer has none. */
+  readonly index: string | undefined;
+}
+
+/** The dependencies of a watch. */
 export interface WatchHost {
-  /** Waits for this time, or until the signal aborts. */
-  readonly pause: (durationMs: number, signal: AbortSignal) => Promise<void>;
-  /**
-   * Sends a request to the agent. Rejects if the agent does not answer, or answers with an error.
-   */
-  readonly ask: (request: WatchRequest, signal: AbortSignal) => Promise<WatchAnswer>;
+  readonly client: ApiClient;
+  readonly clock: Timers;
+  readonly rng: Rng;
   /** Handles a change. The watch looks for the next change once the promise has settled. */
   readonly handle: (change: WatchChange) => Promise<void>;
   /** Called if a request has failed and will be repeated. */
   readonly onFailure: (error: unknown, retryMs: number) => void;
 }
 
-/**
- * Sends requests and calls `handle` for each change, until the signal is aborted. A failed request
- * is repeated after a pause. The returned promise only rejects if `handle` rejects.
- */
-export async function runWatch(
-  plan: WatchPlan,
-  host: WatchHost,
-  signal: AbortSignal,
-): Promise<void> {
-  while (!signal.aborted) {
-    const change = await nextChange(plan, host, signal);
-    if (change !== undefined && !signal.aborted) await host.handle(change);
-  }
+/** Answers may have many megabytes, so they are asked for rarely, and may take long. */
+const WAIT_MS = 300_000;
+const ANSWER_MS_MAX = 120_000;
+
+/** Source: Consul's watch plans. */
+function retryDelayMs(failureCount: number): number {
+  return Math.min(180_000, 5000 * failureCount ** 2);
 }
 
-async function nextChange(
-  plan: WatchPlan,
-  { pause, ask, onFailure }: WatchHost,
+/**
+ * Calls `handle` with the present state and after each change, until the signal is aborted. The
+ * returned promise only rejects if `handle` rejects.
+ */
+export async function runWatch(
+  subject: CheckedSubject,
+  { client, clock, rng, handle, onFailure }: WatchHost,
   signal: AbortSignal,
-): Promise<WatchChange | undefined> {
-  try {
-    return plan.take(await ask(plan.next(), signal));
-  } catch (error) {
-    if (signal.aborted) return undefined;
-    const retryMs = plan.fail();
-    onFailure(error, retryMs);
-    await pause(retryMs, signal);
-    return undefined;
+): Promise<void> {
+  const result = new WatchResult(subject.type);
+  const read = async (blocking: BlockingParameters, reading: AbortSignal) => {
+    const { position, body } = await readWatch(client, subject, { blocking, signal: reading });
+    return { position, text: result.change(body) };
+  };
+  const pace = { waitMs: WAIT_MS, answerMsMax: ANSWER_MS_MAX, retryDelayMs };
+  for await (const attempt of blockingQuery(read, { ...pace, clock, rng, signal })) {
+    if (attempt.type === 'error') {
+      onFailure(attempt.error, retryDelayMs(attempt.failureCount));
+      continue;
+    }
+    const { text, position } = attempt.answer;
+    if (text !== undefined) await handle({ text, index: position.index });
   }
 }

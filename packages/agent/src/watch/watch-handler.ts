@@ -5,7 +5,7 @@ import type { ConfiguredWatch, WatchHttpHandler } from '../config/watch-subject.
 import { OutputTail } from '../machine/checks/check-output.js';
 import { createHttpProbe } from '../machine/checks/http-probe.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
-import type { WatchChange } from './watch-plan.js';
+import type { WatchChange } from './run-watch.js';
 
 /** Maximum number of bytes of a handler's output that are kept. Source: Consul. */
 const OUTPUT_BYTES_MAX = 4096;

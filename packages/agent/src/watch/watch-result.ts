@@ -1,3 +1,4 @@
+import type * as api from '@konsul/client/api';
 import type { WatchType } from '../config/watch-subject.js';
 
 /**
@@ -8,7 +9,7 @@ import type { WatchType } from '../config/watch-subject.js';
 export class WatchResult {
   readonly #type: WatchType;
   #lastBody: string | undefined;
-  #lastEventId: unknown;
+  #lastEventId: string | undefined;
 
   constructor(type: WatchType) {
     this.#type = type;
@@ -30,7 +31,7 @@ export class WatchResult {
       case 'keyprefix':
         return withSessions(line);
       case 'event':
-        return this.#newEvents(JSON.parse(line) as readonly { readonly ID?: unknown }[]);
+        return this.#newEvents(JSON.parse(line) as readonly api.UserEvent[]);
       default:
         return line;
     }
@@ -40,7 +41,7 @@ export class WatchResult {
    * Returns the events that follow the last one already seen, as JSON, or undefined if there are
    * none. If that event is not in the list, as in the first call, all events count as new.
    */
-  #newEvents(events: readonly { readonly ID?: unknown }[]): string | undefined {
+  #newEvents(events: readonly api.UserEvent[]): string | undefined {
     const seenAt = events.findIndex(({ ID: id }) => id === this.#lastEventId);
     const fresh = events.slice(seenAt + 1);
     if (fresh.length === 0) return undefined;

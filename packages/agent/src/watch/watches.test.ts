@@ -1,5 +1,6 @@
 import { createSecureContext } from 'node:tls';
-import { silentLogger } from '@konsul/runtime';
+import { ApiClient } from '@konsul/client/fetch';
+import { seededRng, silentLogger } from '@konsul/runtime';
 import { VirtualClock } from '@konsul/simulation';
 import { expect, test } from 'vitest';
 import type { ConfiguredWatch } from '../config/watch-subject.js';
@@ -14,15 +15,17 @@ test('a reload keeps those running watches that are still configured', () => {
     clock: new VirtualClock(),
     logger: silentLogger,
     trust: async () => createSecureContext(),
-    ask: ({ path }, { signal }) => {
-      asked.push(path);
-      signal.addEventListener('abort', () => ended.push(path));
-      return new Promise(() => undefined);
-    },
+    rng: seededRng(1),
+    clientFor: () =>
+      new ApiClient(({ target, signal }) => {
+        asked.push(target);
+        signal?.addEventListener('abort', () => ended.push(target));
+        return new Promise(() => undefined);
+      }),
   });
   watches.run([watchOf('a'), watchOf('b')]);
   watches.run([watchOf('b'), watchOf('c')]);
-  expect([asked, ended]).toEqual([['kv/a', 'kv/b', 'kv/c'], ['kv/a']]);
+  expect([asked, ended]).toEqual([['/v1/kv/a', '/v1/kv/b', '/v1/kv/c'], ['/v1/kv/a']]);
   watches.stop();
-  expect(ended).toEqual(['kv/a', 'kv/b', 'kv/c']);
+  expect(ended).toEqual(['/v1/kv/a', '/v1/kv/b', '/v1/kv/c']);
 });

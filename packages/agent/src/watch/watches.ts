@@ -1,19 +1,15 @@
-import type { Clock, Logger } from '@konsul/runtime';
+import type { ApiClient } from '@konsul/client/fetch';
+import type { Clock, Logger, Rng } from '@konsul/runtime';
 import type { ConfiguredWatch } from '../config/watch-subject.js';
 import type { MachineTrust } from '../outgoing/machine-trust.js';
 import { runWatch } from './run-watch.js';
 import { createWatchHandler, handlerName } from './watch-handler.js';
-import { type WatchAnswer, WatchPlan, type WatchRequest } from './watch-plan.js';
+import type { CheckedSubject } from './watch-read.js';
 
 export interface WatchesOptions {
-  /**
-   * Sends a request to this agent with the given token, or with the agent's default token if that
-   * is empty. Rejects if there is no usable answer.
-   */
-  readonly ask: (
-    request: WatchRequest,
-    options: { readonly token: string; readonly signal: AbortSignal },
-  ) => Promise<WatchAnswer>;
+  /** A client of this agent with a token, or with the agent's default token if that is empty. */
+  readonly clientFor: (token: string) => ApiClient;
+  readonly rng: Rng;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly trust: MachineTrust;
@@ -56,14 +52,15 @@ export function createWatches(options: WatchesOptions): Watches {
 
 function runOne(
   watch: ConfiguredWatch,
-  { ask, clock, logger, trust }: WatchesOptions,
+  { clientFor, clock, rng, logger, trust }: WatchesOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const run = createWatchHandler(watch, trust);
   const about = { type: watch.type, handler: handlerName(watch) };
   const host = {
-    pause: (durationMs: number) => pause(clock, durationMs, signal),
-    ask: (request: WatchRequest) => ask(request, { token: watch.token ?? '', signal }),
+    client: clientFor(watch.token ?? ''),
+    clock,
+    rng,
     onFailure: (error: unknown, retryMs: number) =>
       logger.error('a watch failed, and is tried again', { ...about, error, retryMs }),
     handle: async (change: Parameters<typeof run>[0]): Promise<void> => {
@@ -74,17 +71,5 @@ function runOne(
       }
     },
   };
-  return runWatch(new WatchPlan(watch), host, signal);
-}
-
-function pause(clock: Clock, durationMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = clock.schedule(clock.nowMs() + durationMs, resolve);
-    const onAbort = (): void => {
-      cancel();
-      resolve();
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-  });
+  return runWatch(watch as CheckedSubject, host, signal);
 }

@@ -1,4 +1,4 @@
-import type { Base64, Duration, Uint64 } from './shared.js';
+import type { Base64, Duration } from './shared.js';
 
 /** An event that gossip carries to the agents of a datacenter. */
 export interface UserEvent {
@@ -38,7 +38,7 @@ export interface EventRoutes {
        * The header `X-Consul-Index` of an earlier answer. The request waits until it differs. It is a
        * hash of the last event, so it needs all 64 bits and does not rise.
        */
-      readonly index?: Uint64;
+      readonly index?: string;
       /** The longest time to wait. */
       readonly wait?: Duration;
     };

@@ -15,6 +15,8 @@ export interface BlockingQueryOptions extends Partial<PaceSettings> {
   readonly rng: Rng;
   /** The agent answers after this time even if nothing has changed. Default 50 s. */
   readonly waitMs?: number;
+  /** A read fails if its answer takes this much longer than the wait. Default 10 s. */
+  readonly answerMsMax?: number;
 }
 
 /** The outcome of one read. */
@@ -50,12 +52,13 @@ export async function* blockingQuery<Result extends { readonly position: Positio
   options: BlockingQueryOptions,
 ): AsyncGenerator<Attempt<Result>, void> {
   const { signal, clock, waitMs = WAIT_MS, intervalMs = 0, retryMsMax = RETRY_MS_MAX } = options;
-  const pace = new QueryPace({ intervalMs, retryMsMax }, options.rng);
+  const { answerMsMax = ANSWER_MS_MAX, retryDelayMs } = options;
+  const pace = new QueryPace({ intervalMs, retryMsMax, retryDelayMs }, options.rng);
 
   const attempt = async (): Promise<Attempt<Result>> => {
     const { isBlocking, position } = pace;
     const startedAtMs = clock.nowMs();
-    const limitMs = ANSWER_MS_MAX + (isBlocking ? waitMs * (1 + JITTER) : 0);
+    const limitMs = answerMsMax + (isBlocking ? waitMs * (1 + JITTER) : 0);
     const reading = linkedController(signal);
     const cancelLimit = clock.schedule(startedAtMs + limitMs, () => {
       reading.abort(

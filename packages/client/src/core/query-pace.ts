@@ -12,6 +12,8 @@ export interface PaceSettings {
   readonly intervalMs: number;
   /** The longest pause after a failure. */
   readonly retryMsMax: number;
+  /** The pause after a number of failures in a row, in place of a random one up to `retryMsMax`. */
+  readonly retryDelayMs?: ((failureCount: number) => number) | undefined;
 }
 
 /** The pause after the first of several failures, and between reads that do not block. */
@@ -76,7 +78,9 @@ export class QueryPace {
     const { intervalMs, retryMsMax } = this.#settings;
     this.#position = {};
     this.#failureCount += 1;
-    const delayMs = retryDelayMs(this.#rng, this.#failureCount, retryMsMax);
+    const delayMs =
+      this.#settings.retryDelayMs?.(this.#failureCount) ??
+      retryDelayMs(this.#rng, this.#failureCount, retryMsMax);
     this.#nextAtMs = nowMs + Math.max(delayMs, intervalMs);
     return this.#failureCount;
   }

@@ -1,17 +1,12 @@
 import { booleanFlags, type FlagValues, valueFlags } from '@konsul/runtime/command-line';
 import { type WatchSubject, watchObjection } from '../../config/watch-subject.js';
 import { AgentError } from '../../errors.js';
-import { runWatch } from '../../watch/run-watch.js';
-import {
-  type WatchAnswer,
-  type WatchChange,
-  WatchPlan,
-  type WatchRequest,
-} from '../../watch/watch-plan.js';
+import { runWatch, type WatchChange } from '../../watch/run-watch.js';
+import { type CheckedSubject, readWatch } from '../../watch/watch-read.js';
+import { WatchResult } from '../../watch/watch-result.js';
 import { attempt } from '../attempt.js';
 import { serverFlags } from '../client-flags.js';
 import type { CliCommand, CommandContext } from '../command.js';
-import type { CommandClient } from '../http-client.js';
 
 const WORDS = 'Error querying Konsul agent';
 
@@ -41,18 +36,15 @@ export const watch: CliCommand = {
   async run(context) {
     const { client, flags, positionals } = context;
     const subject = subjectOf(flags);
-    const objection = watchObjection(subject);
-    if (objection !== undefined) throw new AgentError('INVALID_USAGE', objection);
-    const plan = new WatchPlan(subject);
-    if (positionals.length === 0) return await printOnce(context, plan);
+    if (positionals.length === 0) return await printOnce(context, subject);
     // Send one request before the watch begins, so that a wrong address or token is reported at
     // once. Later failures are tried again, because an agent may be unreachable for a while.
-    await attempt(WORDS, client.sendUntyped({ path: 'agent/self' }));
-    return await runOnChanges(context, plan);
+    await attempt(WORDS, client.request('GET /v1/agent/self'));
+    return await runOnChanges(context, subject);
   },
 };
 
-function subjectOf(flags: FlagValues): WatchSubject {
+function subjectOf(flags: FlagValues): CheckedSubject {
   const texts = {
     type: flags.text('type'),
     filter: flags.text('filter'),
@@ -63,16 +55,22 @@ function subjectOf(flags: FlagValues): WatchSubject {
     serviceId: flags.text('service-id'),
     state: flags.text('state'),
   };
-  return {
+  const subject: WatchSubject = {
     ...Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== undefined)),
     tags: flags.list('tag'),
     isPassingOnly: flags.isOn('passingonly'),
   };
+  const objection = watchObjection(subject);
+  if (objection !== undefined) throw new AgentError('INVALID_USAGE', objection);
+  return subject as CheckedSubject;
 }
 
-async function printOnce({ client, say }: CommandContext, plan: WatchPlan): Promise<number> {
-  const answer = await attempt(WORDS, ask(client, plan.next()));
-  say(indented(plan.take(answer)?.text ?? answer.body));
+async function printOnce(
+  { client, say }: CommandContext,
+  subject: CheckedSubject,
+): Promise<number> {
+  const { body } = await attempt(WORDS, readWatch(client, subject));
+  say(indented(new WatchResult(subject.type).change(body) ?? body));
   return 0;
 }
 
@@ -89,17 +87,18 @@ function indented(text: string): string {
  * Runs the program with the current data, and again after each change. Stops after the first run
  * that fails, and then returns the exit code 1.
  */
-async function runOnChanges(context: CommandContext, plan: WatchPlan): Promise<number> {
+async function runOnChanges(context: CommandContext, subject: CheckedSubject): Promise<number> {
   const { client, host, flags, positionals, complain } = context;
   const isShellUsed = flags.text('shell') !== 'false';
   const command = isShellUsed ? ['/bin/sh', '-c', positionals.join(' ')] : positionals;
   host.progress?.end();
   const failed = new AbortController();
   await runWatch(
-    plan,
+    subject,
     {
-      pause: host.pause,
-      ask: (request) => ask(client, request),
+      client,
+      clock: host,
+      rng: host.rng,
       onFailure: (error) =>
         complain(`Watch errored: ${error instanceof Error ? error.message : String(error)}`),
       handle: async (change: WatchChange) => {
@@ -119,15 +118,4 @@ async function runOnChanges(context: CommandContext, plan: WatchPlan): Promise<n
 
 function reasonOf(exitCode: number | string): string {
   return typeof exitCode === 'number' ? `exit status ${exitCode}` : exitCode;
-}
-
-async function ask(client: CommandClient, { path, query }: WatchRequest): Promise<WatchAnswer> {
-  const isKey = path.startsWith('kv/');
-  const { status, headers, body } = await client.sendUntyped({
-    path,
-    query,
-    accepts: isKey ? [404] : [],
-  });
-  const index = headers['x-consul-index'] ?? headers['x-consul-contenthash'] ?? '';
-  return { status, index: String(index), body: Buffer.from(body).toString() };
 }

@@ -49,6 +49,8 @@ export class FakeHost implements CliHost {
   readonly processId = 4242;
   readonly wallMs = (): number => 0;
   readonly nowMs = (): number => 0;
+  /** The clock stands still, so no timer ever fires. */
+  readonly schedule: CliHost['schedule'] = () => () => undefined;
   readonly pause: CliHost['pause'] = async () => undefined;
   readonly rng: Rng = seededRng(1);
   /**

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import type { Transport } from '@konsul/client/fetch';
 import type { AgentRouteContext } from '../../features/operations/agent/local-agent.js';
 import { allRoutes } from '../../features/registry.js';
 import type { ApiResponse } from '../../kit/http/api-response.js';
@@ -14,7 +15,7 @@ import { Dispatcher } from './dispatcher.js';
 export interface InnerRequest {
   /** Default `GET`. */
   readonly method?: string;
-  readonly body?: string;
+  readonly body?: Uint8Array | string | undefined;
   /** The path and query: `/v1/...`. */
   readonly target: string;
   /** The token's secret; empty: the agent's default token. */
@@ -52,6 +53,23 @@ export function createInnerClient(context: AgentRouteContext, turns: Turns): Inn
       status: response.status ?? 200,
       headers: response.headers ?? {},
       body: await bodyOf(response, turns),
+    };
+  };
+}
+
+/** The transport for an `ApiClient` of the agent's own API. `token` gives the default token of its calls. */
+export function innerTransport(ask: InnerClient, token: () => string): Transport {
+  return async ({ method, target, body, signal = new AbortController().signal, ...call }) => {
+    const answer = await ask({ method, target, body, signal, token: call.token ?? token() });
+    signal.throwIfAborted();
+    const headers = Object.entries(answer.headers).map(([name, text]) => [
+      name.toLowerCase(),
+      text,
+    ]);
+    return {
+      status: answer.status,
+      headers: Object.fromEntries(headers),
+      body: Buffer.from(answer.body),
     };
   };
 }

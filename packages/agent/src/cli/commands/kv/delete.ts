@@ -1,9 +1,9 @@
 import { booleanFlags, valueFlags } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
-import { attempt } from '../../attempt.js';
+import { attempt, unchecked } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand } from '../../command.js';
-import { readKey, requireKey, rolloutNote, uint64Flag } from './pair.js';
+import { readKey, requireKey, rolloutNote } from './pair.js';
 
 /** `kv delete`. Source: Consul's command of that name. */
 export const kvDelete: CliCommand = {
@@ -21,7 +21,7 @@ export const kvDelete: CliCommand = {
     const key = readKey(positionals);
     const isRecursive = flags.isOn('recurse');
     const isCas = flags.isOn('cas');
-    const index = uint64Flag(flags, 'modify-index');
+    const index = flags.text('modify-index');
     if (!isRecursive) requireKey(key);
     if (isRecursive && isCas) {
       throw new AgentError('INVALID_USAGE', 'Error! Cannot specify -cas with -recurse!');
@@ -32,7 +32,7 @@ export const kvDelete: CliCommand = {
         : 'Error! Cannot specify -modify-index without -cas!';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const query = { recurse: isRecursive, cas: index };
+    const query = { recurse: isRecursive, cas: unchecked(index) };
     const call = client.request('DELETE /v1/kv/*key', { params: { key }, query });
     const response = await attempt(`Error! Did not delete key ${key}`, call);
     const isDone = response.json();

@@ -1,7 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type * as api from '@konsul/client/api';
 import type { Answer } from '@konsul/client/fetch';
-import type { FlagValues } from '@konsul/runtime/command-line';
 import { AgentError } from '../../../errors.js';
 import { refuseMore } from '../../attempt.js';
 
@@ -34,19 +33,6 @@ function decoded(pair: api.KvPair): ApiKvPair {
     lockIndex: pair.LockIndex,
     session: pair.Session ?? '',
   };
-}
-
-/** Reads a flag whose value has 64 bits. @throws AgentError `INVALID_USAGE` */
-export function uint64Flag(flags: FlagValues, name: string): bigint | undefined {
-  const text = flags.text(name);
-  if (text === undefined) return undefined;
-  if (/^\d{1,20}$/.test(text)) return BigInt(text);
-  throw new AgentError('INVALID_USAGE', `-${name} must be a whole number, got ${text}`);
-}
-
-/** A key's path in the API. Slashes stay, and all other special characters are encoded. */
-export function kvPath(key: string): string {
-  return `kv/${key.split('/').map(encodeURIComponent).join('/')}`;
 }
 
 /**

@@ -4,14 +4,7 @@ import { attempt } from '../../attempt.js';
 import { serverFlags } from '../../client-flags.js';
 import type { CliCommand, CommandContext } from '../../command.js';
 import { decodeBase64, readData, refuseReplaced, textOf } from '../../given-data.js';
-import {
-  globalKey,
-  letterCaseWarning,
-  readKey,
-  requireKey,
-  rolloutNote,
-  uint64Flag,
-} from './pair.js';
+import { globalKey, letterCaseWarning, readKey, requireKey, rolloutNote } from './pair.js';
 
 /** `kv put`. Source: Consul's command of that name. */
 export const kvPut: CliCommand = {
@@ -65,6 +58,14 @@ export const kvPut: CliCommand = {
     return report(context, key, response.json());
   },
 };
+
+/** Reads a flag whose value has 64 bits. @throws AgentError `INVALID_USAGE` */
+function uint64Flag(flags: FlagValues, name: string): bigint | undefined {
+  const text = flags.text(name);
+  if (text === undefined) return undefined;
+  if (/^\d{1,20}$/.test(text)) return BigInt(text);
+  throw new AgentError('INVALID_USAGE', `-${name} must be a whole number, got ${text}`);
+}
 
 function requireSession(flags: FlagValues): void {
   for (const name of ['acquire', 'release']) {

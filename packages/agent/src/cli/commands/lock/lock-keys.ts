@@ -2,7 +2,8 @@ import type { QueryOf } from '@konsul/client/fetch';
 import { type ApiKvPair, pairsOf } from '../kv/pair.js';
 import { type LockWorld, WRITE_TIMEOUT_MS } from './lock-session.js';
 
-const WAIT_MS = 30_000;
+/** The longest time that a blocking query waits for a change. */
+export const WAIT_MS = 30_000;
 /**
  * Maximum time to wait for an answer to a blocking query. The agent may wait a sixteenth longer
  * than requested.
@@ -36,7 +37,7 @@ export class LockKeys {
     {
       isTree = false,
       index,
-    }: { readonly isTree?: boolean; readonly index?: number | undefined } = {},
+    }: { readonly isTree?: boolean; readonly index?: number | string | undefined } = {},
   ): Promise<KeysSeen> {
     const { client, signal } = this.#world;
     const response = await client.request('GET /v1/kv/*key', {

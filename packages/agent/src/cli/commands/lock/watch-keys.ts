@@ -1,5 +1,6 @@
+import { type BlockingParameters, blockingQuery } from '@konsul/client/fetch';
 import type { ApiKvPair } from '../kv/pair.js';
-import type { LockKeys } from './lock-keys.js';
+import { type LockKeys, WAIT_MS } from './lock-keys.js';
 import type { LockWorld } from './lock-session.js';
 
 const RETRY_MS = 1000;
@@ -17,19 +18,19 @@ export async function watchKeys(
   { key, isTree }: { readonly key: string; readonly isTree: boolean },
   holds: (pairs: readonly ApiKvPair[]) => boolean,
 ): Promise<void> {
-  let index: number | undefined;
-  let failureCount = 0;
-  while (!world.signal.aborted) {
-    try {
-      const seen = await keys.read(key, { isTree, index });
-      if (!holds(seen.pairs)) return;
-      index = seen.index;
-      failureCount = 0;
-    } catch {
-      failureCount += 1;
-      if (failureCount > retryCountMax) return;
-      index = undefined;
-      await world.host.pause(RETRY_MS, world.signal);
-    }
+  const { host, signal } = world;
+  const read = async ({ index }: BlockingParameters) => {
+    const seen = await keys.read(key, { isTree, index });
+    return { position: { index: String(seen.index) }, isHeld: holds(seen.pairs) };
+  };
+  const pace = { waitMs: WAIT_MS, retryDelayMs: () => RETRY_MS };
+  for await (const attempt of blockingQuery(read, {
+    ...pace,
+    clock: host,
+    rng: host.rng,
+    signal,
+  })) {
+    if (attempt.type === 'error' ? attempt.failureCount > retryCountMax : !attempt.answer.isHeld)
+      return;
   }
 }
