@@ -23,5 +23,6 @@ export const ui: Feature<AgentRouteContext> = defineFeature({
     uiOpinions,
   ],
   server: uiServer,
-  routes: (context) => [...pageRoutes(context), ...clusterRoutes(context), ...listRoutes(context)],
+  pages: pageRoutes,
+  routes: (context) => [...clusterRoutes(context), ...listRoutes(context)],
 });
