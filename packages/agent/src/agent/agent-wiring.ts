@@ -1,3 +1,4 @@
+import { ApiClient } from '@konsul/client/fetch';
 import type { FederationRouter } from '@konsul/federation-router';
 import { type ConnectionPool, createConnectionPool, type TlsCredentials } from '@konsul/rpc';
 import type { Client } from '../cluster/client.js';
@@ -35,8 +36,7 @@ import type { RequestGateway } from '../request/gateway.js';
 import { createLiveBucket } from '../request/live-bucket.js';
 import { createRequestLimits } from '../request/request-limits.js';
 import { RequestPath } from '../request/request-path.js';
-import { createInnerClient } from '../surfaces/http/inner-client.js';
-import type { WatchAnswer, WatchRequest } from '../watch/watch-plan.js';
+import { createInnerClient, innerTransport } from '../surfaces/http/inner-client.js';
 import { createWatches, type Watches } from '../watch/watches.js';
 
 /**
@@ -264,30 +264,15 @@ export function createAgentWatches(
   context: PoolContext,
   { gateway, local }: { readonly gateway: RequestGateway; readonly local: LocalAgent },
 ): Watches {
-  const { clock, logger } = context;
+  const { clock, rng, logger } = context;
   const ask = createInnerClient({ ...context, gateway, local }, context.turns);
   return createWatches({
     clock,
+    rng,
     logger,
     trust: createMachineTrust(process.env, logger),
-    async ask(request, options): Promise<WatchAnswer> {
-      const { status, headers, body } = await ask({ ...options, target: targetOf(request) });
-      const isMissingKey = status === 404 && request.path.startsWith('kv/');
-      if (status !== 200 && !isMissingKey) throw new Error(body || `status ${status}`);
-      const index = headers['X-Consul-Index'] ?? headers['X-Consul-Contenthash'] ?? '';
-      return { status, index, body };
-    },
+    clientFor: (token) => new ApiClient(innerTransport(ask, () => token)),
   });
-}
-
-function targetOf({ path, query }: WatchRequest): string {
-  const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) {
-    if (value === undefined) continue;
-    const texts = value === true ? [''] : typeof value === 'string' ? [value] : value;
-    for (const text of texts) parameters.append(name, text);
-  }
-  return `/v1/${path}?${parameters}`;
 }
 
 /** The parts whose health an agent shows as checks of its own node. */
