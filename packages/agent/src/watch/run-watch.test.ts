@@ -12,7 +12,7 @@ function answer(index: number | string, body: unknown, status = 200): HttpRespon
 }
 
 /** Runs a watch until the answers are used up. Its pauses take no time. */
-async function watched(subject: CheckedSubject, answers: readonly HttpResponse[]) {
+async function watched(subject: CheckedSubject, answers: readonly (HttpResponse | 'silence')[]) {
   const targets: string[] = [];
   const changes: WatchChange[] = [];
   const failures: { readonly error: unknown; readonly retryMs: number }[] = [];
@@ -26,9 +26,11 @@ async function watched(subject: CheckedSubject, answers: readonly HttpResponse[]
     });
     return () => clearImmediate(timer);
   };
-  const client = new ApiClient(async ({ target }) => {
+  const client = new ApiClient(async ({ target, signal }) => {
     sentAtMs.push(nowMs);
     const next = answers[targets.push(target) - 1];
+    if (next === 'silence')
+      return await new Promise((_resolve, reject) => signal?.addEventListener('abort', reject));
     if (next === undefined) end.abort();
     return next ?? answer(1, []);
   });
@@ -138,6 +140,16 @@ describe('the changes that a watch reports', () => {
     expect(changes.map(({ text }) => JSON.parse(text))).toEqual([[a, b], [c], [a]]);
     expect(targets[2]).toContain('index=18446744073709551615&');
     expect(targets[5]).toContain('index=7&');
+  });
+
+  test('an agent that has fallen silent is asked again', async () => {
+    const { failures, changes } = await watched({ type: 'nodes' }, [
+      answer(1, [1]),
+      'silence',
+      answer(2, [2]),
+    ]);
+    expect(failures).toMatchObject([{ error: { code: 'UNREACHABLE' } }]);
+    expect(changes.map(({ text }) => text)).toEqual(['[1]', '[2]']);
   });
 
   test('failed requests are repeated after growing pauses, until an answer comes', async () => {

@@ -32,7 +32,7 @@ export const kvDelete: CliCommand = {
         : 'Error! Cannot specify -modify-index without -cas!';
       throw new AgentError('INVALID_USAGE', detail);
     }
-    const query = { recurse: isRecursive, cas: unchecked(index) };
+    const query = { recurse: isRecursive, cas: unchecked<number | undefined>(index) };
     const call = client.request('DELETE /v1/kv/*key', { params: { key }, query });
     const response = await attempt(`Error! Did not delete key ${key}`, call);
     const isDone = response.json();

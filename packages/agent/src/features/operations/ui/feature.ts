@@ -10,7 +10,7 @@ import { pageRoutes } from './page-routes.js';
 import { uiServer } from './server/ui-server.js';
 
 /** The web interface: its pages, and the compact API responses that they use. */
-export const ui: Feature<AgentRouteContext> = defineFeature({
+export const ui: Feature<AgentRouteContext> = defineFeature<AgentRouteContext>({
   endpoints: [
     uiServices,
     uiInstances,
