@@ -1,6 +1,6 @@
 import type * as api from '@konsul/client/api';
 /** The sources of a token's rights, in words. */
-export function grantsOf(token: api.AclToken): string {
+export function grantsOf(token: api.AclTokenListEntry): string {
   const names = [
     ...(token.Policies ?? []).map(({ Name }) => Name),
     ...(token.Roles ?? []).map(({ Name }) => `role ${Name}`),

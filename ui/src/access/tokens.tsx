@@ -11,7 +11,7 @@ import { Empty, Head } from '../parts/page';
 import { type Column, Rows } from '../parts/rows';
 import { grantsOf } from './token-answer';
 
-const columns: readonly Column<api.AclToken>[] = [
+const columns: readonly Column<api.AclTokenListEntry>[] = [
   {
     title: 'Token',
     cell: ({ AccessorID, Description }) => (

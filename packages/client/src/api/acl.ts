@@ -133,23 +133,32 @@ export interface AclToken extends AclGrants, RaftIndexes {
   readonly Hash: Base64;
 }
 
+/** A token in the list of all tokens. */
+export interface AclTokenListEntry extends Omit<AclToken, 'SecretID'> {
+  /** `<hidden>` for a caller who may only read tokens. Older releases of Consul leave it out. */
+  readonly SecretID?: string;
+}
+
 /** The first token of a cluster. */
 export interface AclBootstrapToken extends AclToken {
   /** The same as `SecretID`. */
   readonly ID: string;
 }
 
-/** A token with all policies and roles that give it rights. */
+/**
+ * A token with all policies and roles that give it rights. Older releases of Consul answer with the
+ * token alone.
+ */
 export interface AclTokenExpanded extends AclToken {
   /** Includes the policies that identities and templates generate. */
-  readonly ExpandedPolicies: readonly AclPolicy[] | null;
-  readonly ExpandedRoles: readonly AclRole[] | null;
-  readonly NamespaceDefaultPolicyIDs: readonly string[] | null;
-  readonly NamespaceDefaultRoleIDs: readonly string[] | null;
-  readonly AgentACLDefaultPolicy: string;
-  readonly AgentACLDownPolicy: string;
+  readonly ExpandedPolicies?: readonly AclPolicy[] | null;
+  readonly ExpandedRoles?: readonly AclRole[] | null;
+  readonly NamespaceDefaultPolicyIDs?: readonly string[] | null;
+  readonly NamespaceDefaultRoleIDs?: readonly string[] | null;
+  readonly AgentACLDefaultPolicy?: string;
+  readonly AgentACLDownPolicy?: string;
   /** The agent that answered. */
-  readonly ResolvedByAgent: string;
+  readonly ResolvedByAgent?: string;
 }
 
 /** A template from which policies are generated. */
@@ -158,7 +167,7 @@ export interface AclPolicyTemplate {
   /** The JSON schema of the variables; empty if there are none. */
   readonly Schema: string;
   readonly Template: string;
-  readonly Description: string;
+  readonly Description?: string;
 }
 
 /** The state of the replication of policies, roles and tokens. The year 1 stands for "never". */
@@ -226,7 +235,7 @@ export interface AclRoutes {
   'GET /v1/acl/role/*id': { query: ReadQuery; response: AclRole };
   'PUT /v1/acl/role/*id': { body: AclRoleDefinition; response: AclRole };
   'DELETE /v1/acl/role/*id': { response: boolean };
-  'GET /v1/acl/tokens': { query: AclTokenListQuery; response: readonly AclToken[] };
+  'GET /v1/acl/tokens': { query: AclTokenListQuery; response: readonly AclTokenListEntry[] };
   'PUT /v1/acl/token': { body: AclTokenDefinition; response: AclToken };
   'GET /v1/acl/token/self': { query: ReadQuery; response: AclToken };
   'GET /v1/acl/token/self?expanded=true': { query: ConsistencyQuery; response: AclTokenExpanded };

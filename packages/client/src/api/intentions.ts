@@ -129,13 +129,13 @@ export interface IntentionRoutes {
     query: IntentionQuery & { readonly cas?: Uint64 };
     response: boolean;
   };
-  /** The answer has a list for each name, sorted by precedence. */
+  /** The answer has a list for each name, sorted by precedence. Consul gives null for an empty one. */
   'GET /v1/connect/intentions/match': {
     query: ReadQuery & {
       readonly by: 'source' | 'destination';
       readonly name: string | readonly string[];
     };
-    response: Readonly<Record<string, readonly Intention[]>>;
+    response: Readonly<Record<string, readonly Intention[] | null>>;
   };
   'GET /v1/connect/intentions/check': {
     query: ReadQuery & IntentionQuery;

@@ -113,7 +113,7 @@ export interface AutopilotState extends Omit<OperatorHealthReply, 'Servers'> {
   /** The id of the leader; empty if there is none. */
   readonly Leader: string;
   /** The ids of the voters. */
-  readonly Voters: readonly string[];
+  readonly Voters: readonly string[] | null;
 }
 
 /** The gossip keys of one pool. */

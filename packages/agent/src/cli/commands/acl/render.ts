@@ -73,10 +73,10 @@ function grantLines(view: api.AclGrants & Pick<api.AclToken, 'Roles'>): string {
 
 const TOKEN_WIDTH = 18;
 
-function tokenHead(view: api.AclToken, hasMeta: boolean): string {
+function tokenHead(view: api.AclTokenListEntry, hasMeta: boolean): string {
   return rows(TOKEN_WIDTH, [
     ['AccessorID', view.AccessorID],
-    ['SecretID', view.SecretID],
+    ['SecretID', view.SecretID ?? ''],
     ['Description', view.Description],
     ['Local', String(view.Local)],
     ['Auth Method', view.AuthMethod || undefined],
@@ -87,11 +87,11 @@ function tokenHead(view: api.AclToken, hasMeta: boolean): string {
 }
 
 /** Renders a token. */
-export const renderToken: Render<api.AclToken> = (view, hasMeta) =>
+export const renderToken: Render<api.AclTokenListEntry> = (view, hasMeta) =>
   tokenHead(view, hasMeta) + grantLines(view);
 
 /** Renders tokens with an empty line between them. */
-export const renderTokens: Render<readonly api.AclToken[]> = (view, hasMeta) =>
+export const renderTokens: Render<readonly api.AclTokenListEntry[]> = (view, hasMeta) =>
   view.map((token) => renderToken(token, hasMeta)).join('\n');
 
 /** Renders a token with the rules of all policies and roles that give it rights. */
@@ -110,10 +110,10 @@ export const renderExpandedToken: Render<api.AclTokenExpanded> = (view, hasMeta)
     ...ruled,
     '=== End of Authorizer Layer 0: Token ===\n',
     '=== Start of Authorizer Layer 2: Agent Configuration Defaults (Inherited) ===\n',
-    `Resolved By Agent: ${JSON.stringify(view.ResolvedByAgent)}\n\n`,
-    `Default Policy: ${view.AgentACLDefaultPolicy}\n`,
+    `Resolved By Agent: ${JSON.stringify(view.ResolvedByAgent ?? '')}\n\n`,
+    `Default Policy: ${view.AgentACLDefaultPolicy ?? ''}\n`,
     '\tDescription: Counts where no rule above speaks of what is asked\n\n',
-    `Down Policy: ${view.AgentACLDownPolicy}\n`,
+    `Down Policy: ${view.AgentACLDownPolicy ?? ''}\n`,
     '\tDescription: Counts where the token cannot be looked up\n',
   ].join('');
 };

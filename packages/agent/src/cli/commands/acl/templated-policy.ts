@@ -21,7 +21,7 @@ const renderTemplate: Render<api.AclPolicyTemplate> = (template, hasMeta) => {
   const name = template.TemplateName;
   const schema = template.Schema;
   const example = `konsul acl token create -templated-policy ${name}`;
-  const head = `Name:            ${name}\nDescription:     ${template.Description}\n`;
+  const head = `Name:            ${name}\nDescription:     ${template.Description ?? ''}\n`;
   const usage =
     schema === ''
       ? `Input variables: None\nExample usage:\n\t${example}\n`

@@ -113,7 +113,7 @@ export const tokenClone: CliCommand = shownCommand({
   },
 });
 
-const tokens: AccessObjects<api.AclToken> = {
+const tokens: AccessObjects<api.AclToken, api.AclTokenListEntry> = {
   word: 'token',
   flags: accessorFlags,
   usage: '[options]',

@@ -225,7 +225,7 @@ export const intentionMatch: CliCommand = {
     const by = flags.isOn('source') ? 'source' : 'destination';
     const call = client.call('GET /v1/connect/intentions/match', { query: { by, name } });
     const found = await attempt('Error matching the intention', call);
-    for (const one of Object.values(found).flat()) say(lineOf(one));
+    for (const one of Object.values(found).flatMap((list) => list ?? [])) say(lineOf(one));
     return 0;
   },
 };

@@ -16,7 +16,7 @@ export const areaFlags: readonly FlagSpec[] = valueFlags({
  * area has that peer datacenter.
  */
 export async function areaId({ client, flags }: CommandContext): Promise<string> {
-  const id = flags.text('id');
+  const id = flags.text('id') || undefined;
   const peer = flags.text('peer-datacenter');
   if ((id === undefined) === (peer === undefined)) {
     const detail = 'Exactly one of -id and -peer-datacenter must be specified';

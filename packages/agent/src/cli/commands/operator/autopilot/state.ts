@@ -52,7 +52,7 @@ export const autopilotState: CliCommand = {
     line('Leader', state.Leader);
     for (const warning of state.Warnings ?? []) say(`Warning: ${warning}`);
     say('Voters:');
-    for (const voter of state.Voters) say(`   ${voter}`);
+    for (const voter of state.Voters ?? []) say(`   ${voter}`);
     say('Servers:');
     for (const [id, server] of sortedEntries(state.Servers)) {
       say(`   ${id}`);
