@@ -56,6 +56,7 @@ test.each([
   ['run-an-agent', '127.0.91.3'],
   ['test-a-protocol', '127.0.91.4'],
   ['test-an-application', '127.0.91.5'],
+  ['write-a-service', '127.0.91.6'],
 ])('%s does what it says', async (guide, host) => {
   const folder = mkdtempSync(join(tmpdir(), `konsul-${guide}-`));
   folders.push(folder);

@@ -22,6 +22,7 @@ const TESTS = [
   ['authorities', 1, 'certificates of every kind of authority'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
+  ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],
   ['explain', 5, 'whether `konsul explain` names the causes of many faults'],
   ['gateway', 2, 'two datacenters with one open port, while gateways and a leader are killed'],
   ['history', 1, 'the history of global data, while one datacenter runs an older release'],

@@ -31,6 +31,7 @@ jobs:
       - run: npm run e2e -- upgrade
       - run: npm run e2e -- traffic-upgrade
       - run: npm run e2e -- cut-off
+      - run: npm run e2e -- election
       - run: npx vitest run test/rollouts/thirteen
         env: { ALL_TRIES: 1 }
       - run: npm run e2e -- rollout

@@ -95,7 +95,7 @@ class Pair {
 /** Runs the steps of a story under load, and checks both copies at its end. */
 async function play(release, { founder, steps }) {
   const directory = await mkdtemp(join(tmpdir(), 'konsul-mixed-'));
-  const fleet = new Fleet(directory, { noteRequest() {}, noteCommand() {} });
+  const fleet = new Fleet(directory, { noteAnswer() {}, noteCommand() {} });
   let load;
   try {
     await fleet.secure();

@@ -96,9 +96,16 @@ async function main() {
         [],
       ),
     );
+    await check('every answer is as the OpenAPI document says', () => {
+      for (const line of fleet.read('requests.txt').split('\n').slice(0, -1)) {
+        const { request, ...answer } = JSON.parse(line);
+        fleet.coverage.noteAnswer(request, answer);
+      }
+      console.log(`${fleet.coverage.answerCount} answers were validated`);
+      assert.equal([...fleet.coverage.problems].join('\n'), '');
+    });
     if (only !== undefined) return;
     await check('every route and every command has a case', () => {
-      for (const line of fleet.read('requests.txt').split('\n')) fleet.coverage.noteRequest(line);
       assert.deepEqual(fleet.coverage.missing, []);
     });
   } finally {

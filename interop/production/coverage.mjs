@@ -1,8 +1,10 @@
 // Compares the routes and commands that the test has used with those that the agent has.
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
+import { problemOfAnswer } from '../../test-support/openapi-check.mjs';
 import { ownCheckout } from '../releases/agent-process.mjs';
 
 /** Commands that have no case here, each with the reason. */
@@ -32,6 +34,9 @@ function bySpecificity(one, other) {
 export class Coverage {
   #patterns;
   #used = new Set();
+  /** The differences between answers and the OpenAPI document. */
+  problems = new Set();
+  answerCount = 0;
 
   /** Reads the route table and the command tree from the agent's sources. */
   static async load() {
@@ -62,8 +67,12 @@ export class Coverage {
     return this.#patterns.find(([, pattern]) => pattern.test(line))?.[0];
   }
 
-  noteRequest(request) {
-    this.#used.add(this.routeOf(request));
+  /** Validates an answer. Its route counts as used if it has succeeded, or says that it was removed. */
+  noteAnswer(request, answer) {
+    const problem = problemOfAnswer(request, answer);
+    if (problem !== undefined) this.problems.add(problem);
+    this.answerCount += 1;
+    if ([200, 410].includes(answer.status)) this.#used.add(this.routeOf(request));
   }
 
   noteCommand(words) {

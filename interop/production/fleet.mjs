@@ -52,8 +52,10 @@ class Caller {
     const bytes = isStream ? (await once(response, 'data'))[0] : await buffer(response);
     if (isStream) response.destroy();
     const { statusCode: status, headers } = response;
-    if ([200, 410].includes(status)) this.#fleet.coverage.noteRequest(`${method} /v1/${path}`);
-    return { status, headers, bytes, text: String(bytes) };
+    const text = String(bytes);
+    const contentType = headers['content-type'];
+    this.#fleet.coverage.noteAnswer(`${method} /v1/${path}`, { status, contentType, text });
+    return { status, headers, bytes, text };
   }
 
   /** Sends a request that must succeed. @returns the JSON of the answer, or else its text. */

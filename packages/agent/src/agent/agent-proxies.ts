@@ -44,7 +44,8 @@ function innerApi(ask: InnerClient, token: () => string): AgentApi {
       const { status, headers, body: text } = await ask({ ...call, target, token: token() });
       call.signal.throwIfAborted();
       const index = Number(headers['X-Consul-Index'] ?? 0);
-      return { status, index, hash: headers['X-Consul-Contenthash'] ?? '', text };
+      const { 'X-Consul-Contenthash': hash = '', 'X-Konsul-Error': code } = headers;
+      return { status, index, hash, text, code };
     },
   };
 }

@@ -1,4 +1,5 @@
 import { type IncomingMessage, request } from 'node:http';
+import { ApiError, type Transport } from '@konsul/client';
 import { type Endpoint, nestedOptions, option, streamSocket } from '@konsul/runtime';
 import type { SimulatedHost } from '@konsul/simulation';
 import { requireArgument } from './federation-options.js';
@@ -134,5 +135,31 @@ export function fetchOver(
       status,
       headers,
     });
+  };
+}
+
+/** Gives a sender of requests the form of a client's transport. Bodies are not streamed. */
+export function transportOver(
+  send: (method: string, path: string, options: ApiRequestOptions) => Promise<ApiAnswer>,
+  defaultToken: string | undefined,
+): Transport {
+  return async ({
+    method,
+    target,
+    token = defaultToken,
+    body,
+    headers,
+    timeoutMs,
+    signal,
+    onData,
+  }) => {
+    const options = { body, token, headers, timeoutMs, signal };
+    const answer = await send(method, target, options).catch((cause: Error) => {
+      signal?.throwIfAborted();
+      throw new ApiError('UNREACHABLE', `the agent does not answer: ${cause.message}`, { cause });
+    });
+    const isStreamed = answer.status === 200 && onData !== undefined;
+    if (isStreamed) onData(answer.bytes);
+    return { ...answer, body: isStreamed ? new Uint8Array() : answer.bytes };
   };
 }

@@ -1,3 +1,5 @@
+import { type Client, createClient } from '@konsul/client';
+import type { Logger } from '@konsul/runtime';
 import type { SimulatedHost, World } from '@konsul/simulation';
 import type { Agent } from '../agent/agent-options.js';
 import { startAgent } from '../agent/start-agent.js';
@@ -11,6 +13,7 @@ import {
   callHttp,
   fetchOver,
   requireRequest,
+  transportOver,
 } from './http-caller.js';
 import type { VirtualTime } from './virtual-time.js';
 
@@ -35,6 +38,11 @@ export interface SimulatedAgent extends AgentPlace {
    * token.
    */
   readonly fetch: typeof fetch;
+  /**
+   * Creates a client of this agent that runs on virtual time. Its default token is that of
+   * `request`. It outlasts crashes of the agent, like the application that it stands for.
+   */
+  createClient(options?: { readonly token?: string; readonly logger?: Logger }): Client;
   /** Asks the agent's DNS server. The default type is `A`. */
   resolve(name: string, type?: string): Promise<DnsAnswer>;
   /** The agent itself, for `reload` and `leave`. Undefined while it is down or starting. */
@@ -132,6 +140,13 @@ export function addAgent(
     request,
     // The world traps the machine's timers only in code that an event has resumed, not a socket.
     fetch: fetchOver((...call) => request(...call).finally(() => time.sleep(0))),
+    createClient: ({ token, logger } = {}) =>
+      createClient({
+        transport: transportOver(request, token),
+        clock: caller.clock,
+        rng: caller.rng,
+        logger,
+      }),
     resolve(question, type = 'A') {
       time.expectRun(`${type} ${question}`);
       return callDns(caller, { to: dns, name: question, type });

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { State } from '../../src/store/state.js';
 import {
   type ApiAnswer,
@@ -35,10 +36,13 @@ export class DatacenterCalls {
   }
 
   /** Sends a request such as `PUT kv/a`. */
-  ask(line: string, body?: string | object): Promise<ApiAnswer> {
+  async ask(line: string, body?: string | object): Promise<ApiAnswer> {
     const [method = '', path = ''] = line.split(' ');
     const options = { token: this.#token, ...(body === undefined ? {} : { body }) };
-    return this.#federation.agent(this.name).request(method, `/v1/${path}`, options);
+    const answer = await this.#federation.agent(this.name).request(method, `/v1/${path}`, options);
+    const contentType = answer.headers['content-type'];
+    expect(problemOfAnswer(`${method} /v1/${path}`, { ...answer, contentType })).toBeUndefined();
+    return answer;
   }
 
   /** Sends a request that must succeed. @returns the JSON of its answer, if it has one. */

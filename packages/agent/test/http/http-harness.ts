@@ -7,6 +7,7 @@ import {
   seededRng,
 } from '@konsul/runtime';
 import type { VirtualClock } from '@konsul/simulation';
+import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
 import type { HttpConfig } from '../../src/kit/http/route.js';
 import type { Authorizer } from '../../src/request/authorizer.js';
 import type { Turns } from '../../src/request/turns.js';
@@ -32,6 +33,8 @@ export interface HttpCall {
   readonly body?: string | Uint8Array;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
+  /** The answer shows stored data that the API's types do not allow. */
+  readonly isUntyped?: boolean;
 }
 
 export interface HarnessOptions {
@@ -168,8 +171,15 @@ export class HttpHarness {
             const pairs = raw.flatMap((name, at) =>
               at % 2 === 0 ? [[name, raw[at + 1] ?? '']] : [],
             );
+            const status = incoming.statusCode ?? 0;
+            const { 'content-type': contentType, 'content-encoding': encoding } = incoming.headers;
+            const seen = { status, contentType, text: bytes.toString() };
+            const problem =
+              encoding || call.isUntyped ? undefined : problemOfAnswer(`${method} ${path}`, seen);
+            if (problem !== undefined)
+              reject(new Error(`not as in the OpenAPI document: ${problem}`));
             resolve({
-              status: incoming.statusCode ?? 0,
+              status,
               headers: Object.fromEntries(pairs),
               body: bytes.toString(),
               bytes,

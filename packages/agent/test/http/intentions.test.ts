@@ -149,9 +149,8 @@ describe('intentions', () => {
     const body = JSON.stringify({ SourceName: 'api', DestinationName: 'db', Action: 'deny' });
     expect((await api.send('POST', BASE, { body })).status).toBe(200);
     expect((await api.send('DELETE', `${BASE}/${id}`)).status).toBe(200);
-    const { Sources } = parse(await api.get('/v1/config/service-intentions/db')) as {
-      Sources: object[];
-    };
+    const shown = await api.get('/v1/config/service-intentions/db', { isUntyped: true });
+    const { Sources } = parse(shown) as { Sources: object[] };
     expect(Sources).toMatchObject([{ Name: 'api' }, old]);
     const changed = { Kind: entry.kind, Name: 'db', Sources: [{ ...old, Description: 'x' }] };
     expect(await api.put('/v1/config', changed)).toMatchObject({

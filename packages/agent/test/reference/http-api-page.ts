@@ -1,5 +1,6 @@
 import { allRoutes } from '../../src/features/registry.js';
 import type { HttpMethod, Route } from '../../src/kit/http/route.js';
+import { errorCodes } from './error-codes.js';
 import { code, table } from './markdown.js';
 import { clusterParameters, ownParameters, readParameters } from './query-parameters.js';
 import { parametersOf, probeContext } from './route-probe.js';
@@ -8,6 +9,7 @@ const INTRODUCTION = `# HTTP API of the agent
 
 This page lists every route with the query parameters that it reads. \`npm run docs:reference\` generates this page from the program.
 Requests and answers are those of Consul's API, with [these differences](coming-from-consul.md#http).
+[A second page](agent-http-bodies.md) shows their bodies, and an [OpenAPI document](openapi.json) has both.
 
 In a route, a name with a colon such as \`:id\` stands for one segment of the path, and \`*\` for the rest of the path.
 \`?pretty\` indents the JSON of a response. Every route answers \`OPTIONS\` with its methods in the header \`Allow\`. Any
@@ -54,6 +56,14 @@ export async function httpApiPage(): Promise<string> {
     '## Other parameters',
     '',
     ...meanings(ownParameters),
+    '## Errors',
+    '',
+    'An answer with an error status has its reason as text, and a code in the header `X-Konsul-Error`. Programs should\ndecide by the code. Later releases may add codes.',
+    '',
+    ...table(
+      ['code', 'meaning'],
+      errorCodes().map(([name, meaning]) => [code(name), meaning]),
+    ),
   ];
   return `${lines.join('\n').trimEnd()}\n`;
 }

@@ -1,8 +1,10 @@
+import { bodiesPage } from './bodies-page.js';
 import { causesPage } from './causes-page.js';
 import { commandsPage } from './commands-page.js';
 import { configurationPage } from './configuration-page.js';
 import { httpApiPage } from './http-api-page.js';
 import { metricsPage } from './metrics-page.js';
+import { openApiDocument } from './openapi.js';
 import { rightsPage } from './rights-page.js';
 
 /** A page that is generated from the program, so that it always matches the program. */
@@ -17,6 +19,8 @@ export const referencePages: readonly ReferencePage[] = [
   { path: 'docs/agent-configuration.md', render: configurationPage },
   { path: 'docs/agent-commands.md', render: commandsPage },
   { path: 'docs/agent-http-api.md', render: httpApiPage },
+  { path: 'docs/agent-http-bodies.md', render: bodiesPage },
+  { path: 'docs/openapi.json', render: openApiDocument },
   { path: 'docs/agent-http-rights.md', render: rightsPage },
   { path: 'docs/agent-metrics.md', render: metricsPage },
   { path: 'docs/agent-causes.md', render: causesPage },

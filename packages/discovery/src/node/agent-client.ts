@@ -1,9 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { request as requestByHttp } from 'node:http';
-import { request as requestByHttps } from 'node:https';
+import { Answer, createHttpTransport, type HttpTransport, isApiError } from '@konsul/client';
 import { DiscoveryError } from '../errors.js';
 
-/** The address of the agent, and the caller's credentials. */
+/**
+ * The address of the agent, and the caller's credentials. The other variables of `@konsul/client`
+ * apply too, and a variable `KONSUL_X` wins over `CONSUL_X`.
+ */
 export interface AgentOptions {
   /**
    * Address of the agent's HTTP API, such as `http://10.0.0.1:8500` or `unix:///run/konsul.sock`.
@@ -44,6 +45,8 @@ export interface AgentAnswer {
    */
   readonly hash: string;
   readonly text: string;
+  /** The code of an error. Consul and older releases send none. */
+  readonly code?: string | undefined;
 }
 
 /** Sends requests to one agent. */
@@ -69,77 +72,47 @@ export function createAgentApi(
   options: AgentOptions = {},
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): AgentApi {
-  const usesTls = /^(1|t|true)$/i.test(environment['CONSUL_HTTP_SSL'] ?? '');
-  const address = options.agent ?? (environment['CONSUL_HTTP_ADDR'] || '127.0.0.1:8500');
-  const url = urlOf(address, usesTls);
-  const given =
-    options.token ??
-    (environment['CONSUL_HTTP_TOKEN'] || textOf(environment, 'CONSUL_HTTP_TOKEN_FILE'));
-  // A token that was read from a file ends with a line break, which no header may contain.
-  const token = given === undefined ? '' : String(given).trim();
-  const ca = options.authorityPem ?? textOf(environment, 'CONSUL_CACERT');
-  const target =
-    url.protocol === 'unix:'
-      ? { socketPath: url.pathname }
-      : { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port || undefined };
-  const start = url.protocol === 'https:' ? requestByHttps : requestByHttp;
-  const headers = token ? { 'X-Consul-Token': token } : {};
-  const send = (call: AgentCall): Promise<AgentAnswer> =>
-    new Promise((resolve, reject) => {
-      const { method = 'GET', path, body, signal } = call;
-      const request = start({ ...target, ...(ca && { ca }), headers, method, path, signal });
-      if (call.isPatient === true) request.on('socket', (socket) => socket.unref());
-      request.on('error', reject);
-      request.on('response', (response) => {
-        const parts: Buffer[] = [];
-        let size = 0;
-        response.on('data', (part: Buffer) => {
-          size += part.length;
-          parts.push(part);
-          if (size > ANSWER_BYTES_MAX) response.destroy(new Error('the answer is above 64 MiB'));
-        });
-        response.on('error', reject);
-        response.on('end', () => {
-          const index = Number(response.headers['x-consul-index'] ?? 0);
-          const hash = String(response.headers['x-consul-contenthash'] ?? '');
-          const text = Buffer.concat(parts).toString();
-          resolve({ status: response.statusCode ?? 0, index, hash, text });
-        });
-      });
-      request.end(body);
+  const transport = connect(options, environment);
+  const send = async (call: AgentCall): Promise<AgentAnswer> => {
+    const { method = 'GET', path: target, body, signal, isPatient: isBackground = false } = call;
+    const request = { method, target, body, signal, isBackground, headers: {} };
+    const answer = new Answer(
+      await transport
+        .send({ ...request, token: undefined, timeoutMs: undefined, onData: undefined })
+        .catch((error: unknown) => {
+          // Callers name the agent themselves, and look at the system's code.
+          throw isApiError(error, 'UNREACHABLE') ? error.cause : error;
+        }),
+    );
+    const { status, index, position } = answer;
+    const code = answer.header('X-Konsul-Error');
+    return { status, index, hash: position.hash ?? '', text: answer.text(), code };
+  };
+  return { address: transport.address, send };
+}
+
+/** Differs from the client: the token's variable wins over its file, and an authority does not turn TLS on. */
+function connect(
+  { agent, token: given, authorityPem }: AgentOptions,
+  env: Readonly<Record<string, string | undefined>>,
+): HttpTransport {
+  const variable = (name: string): string | undefined =>
+    env[`KONSUL_${name}`] || env[`CONSUL_${name}`] || undefined;
+  const address = agent ?? variable('HTTP_ADDR') ?? '';
+  const usesTls = address.includes('://')
+    ? /^https:/i.test(address)
+    : /^(1|t|true)$/i.test(variable('HTTP_SSL') ?? '');
+  const token = given ?? variable('HTTP_TOKEN');
+  try {
+    return createHttpTransport({
+      ...{ address, env, answerBytesMax: ANSWER_BYTES_MAX },
+      token: token === undefined ? undefined : String(token),
+      tls: usesTls ? { ca: authorityPem || undefined } : undefined,
     });
-  return { address, send };
-}
-
-function urlOf(address: string, usesTls: boolean): URL {
-  const text = address.includes('://') ? address : `${usesTls ? 'https' : 'http'}://${address}`;
-  try {
-    const url = new URL(text);
-    if (/^(https?|unix):$/.test(url.protocol)) return url;
-  } catch {
-    // Fall through to the error below, which names the address.
-  }
-  throw new DiscoveryError(
-    'INVALID_CONFIG',
-    `agent must be like http://127.0.0.1:8500 or unix:///run/konsul.sock; it is "${address}"`,
-  );
-}
-
-/**
- * Reads the file that an environment variable names. Returns undefined if the variable is unset or
- * empty.
- * @throws DiscoveryError INVALID_CONFIG if the file cannot be read.
- */
-function textOf(
-  environment: Readonly<Record<string, string | undefined>>,
-  variable: string,
-): string | undefined {
-  const path = environment[variable];
-  if (path === undefined || path === '') return undefined;
-  try {
-    return readFileSync(path, 'utf8');
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new DiscoveryError('INVALID_CONFIG', `${variable}: ${reason}`, { cause });
+    if (!isApiError(cause)) throw cause;
+    throw new DiscoveryError('INVALID_CONFIG', cause.detail.replace(/^address /, 'agent '), {
+      cause,
+    });
   }
 }

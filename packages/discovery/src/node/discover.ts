@@ -118,9 +118,6 @@ export class DiscoveredService implements Pick<EventSource<DiscoveryEvents>, 'on
     };
     this.#list = new FollowedValue(world, {
       ...asked,
-      // For all datacenters together, the index is a hash of the content, because they have no
-      // common counter of changes.
-      isIndexUnordered: datacenter === '*',
       onValue: (text) => this.#onList(text),
     });
     if (datacenter === undefined)

@@ -23,7 +23,6 @@ export class FailoverList {
     this.#followed = {
       path: asked.path,
       query: { ...asked.query, failover: '' },
-      isIndexUnordered: true,
       onValue: (text = '[]') => {
         const instances = readHealthEntries(text);
         const isNews = instances.length > 0 || this.#instances.length > 0;

@@ -1,5 +1,14 @@
-import { type Cancel, type Clock, type Logger, systemClock } from '@konsul/runtime';
-import { type Rng, randomBetween } from '@konsul/runtime/core';
+import {
+  ApiError,
+  type Attempt,
+  type BlockingParameters,
+  blockingQuery,
+  errorCodeOf,
+  isApiError,
+  type Position,
+} from '@konsul/client';
+import type { Clock, Logger } from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime/core';
 import { DiscoveryError } from '../errors.js';
 import type { AgentApi } from './agent-client.js';
 import { isRefusal } from './refusal.js';
@@ -20,10 +29,7 @@ export interface FollowedPath {
   /** The path after `/v1/`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
-  /**
-   * True if the index is a hash of the content and not a counter. A smaller index then does not
-   * mean that the servers were replaced.
-   */
+  /** @deprecated Has no effect: an index that goes back is followed like any other. */
   readonly isIndexUnordered?: boolean;
   /** The longest pause between two reads that fail. Default 30 s. */
   readonly retryMsMax?: number;
@@ -39,29 +45,24 @@ export interface FollowedPath {
   readonly onRefused?: (reason: string) => void;
 }
 
-const RETRY_MS_MIN = 500;
 const RETRY_MS_MAX = 30_000;
-const FIRST_ANSWER_MS_MAX = 10_000;
-/** The agent answers after this time even if nothing has changed. */
-const WAIT = '50s';
-/**
- * The timeout of a blocking query. It is longer than the agent's own wait, including its jitter.
- */
-const SILENCE_MS_MAX = 70_000;
+
+type Found = { readonly position: Position };
 
 /** Keeps a value of the agent's API current by blocking queries. */
 export class FollowedValue {
   readonly #world: FollowWorld;
   readonly #followed: FollowedPath;
-  #isStopped = false;
-  #reading: AbortController | undefined;
-  #index = 0;
-  #hash = '';
-  #cancelPause: Cancel = () => undefined;
+  readonly #stopping = new AbortController();
+  readonly #attempts: AsyncGenerator<Attempt<Found>, void>;
 
   constructor(world: FollowWorld, followed: FollowedPath) {
     this.#world = world;
     this.#followed = followed;
+    const { clock, rng } = world;
+    const { retryMsMax = RETRY_MS_MAX } = followed;
+    const options = { signal: this.#stopping.signal, clock, rng, retryMsMax };
+    this.#attempts = blockingQuery((blocking, signal) => this.#read(blocking, signal), options);
   }
 
   /**
@@ -70,18 +71,10 @@ export class FollowedValue {
    * @throws DiscoveryError AGENT_UNREACHABLE if there is no first value within 10 s.
    */
   async start(): Promise<void> {
-    try {
-      await this.#readWithin(FIRST_ANSWER_MS_MAX);
-    } catch (cause) {
-      if (cause instanceof DiscoveryError) throw cause;
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const { address } = this.#world.api;
-      const text =
-        cause instanceof SyntaxError
-          ? `the program at ${address} answers, but not as an agent does: ${reason}`
-          : `the agent at ${address} does not answer: ${reason}`;
-      throw new DiscoveryError('AGENT_UNREACHABLE', text, { cause });
-    }
+    const { value: attempt } = await this.#attempts.next();
+    if (attempt === undefined)
+      throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
+    if (attempt.type === 'error') throw this.#startError(attempt.error);
     void this.#follow();
   }
 
@@ -89,101 +82,55 @@ export class FollowedValue {
    * Starts following the value after its first read has failed. The next read comes after a pause.
    */
   followLater(): void {
-    void this.#pause(RETRY_MS_MIN).then(() => this.#follow());
+    void this.#follow();
   }
 
   /** Ends the reads. */
   stop(): void {
-    this.#isStopped = true;
-    this.#reading?.abort();
-    this.#cancelPause();
+    this.#stopping.abort();
   }
 
   async #follow(): Promise<void> {
-    const { rng, logger } = this.#world;
-    const { path, retryMsMax = RETRY_MS_MAX } = this.#followed;
-    let delayMs = RETRY_MS_MIN;
-    while (!this.#isStopped) {
-      try {
-        await this.#readWithin(SILENCE_MS_MAX);
-        delayMs = RETRY_MS_MIN;
-        // Without an index or a hash the query cannot block, so pause to avoid a busy loop.
-        if (!this.#canWait) await this.#pause(delayMs);
-      } catch (error) {
-        if (this.#isStopped) return;
-        const level = delayMs === RETRY_MS_MIN ? 'warn' : 'debug';
-        logger[level]('an answer of the agent may be outdated', { path, error });
-        // Forget the index and the hash: an agent that has restarted may give a different answer
-        // under the same index.
-        this.#index = 0;
-        this.#hash = '';
-        await this.#pause(randomBetween(rng, delayMs / 2, delayMs));
-        delayMs = Math.min(2 * delayMs, retryMsMax);
-      }
+    for await (const attempt of this.#attempts) {
+      if (attempt.type === 'answer') continue;
+      const fields = { path: this.#followed.path, error: attempt.error };
+      const level = attempt.failureCount === 1 ? 'warn' : 'debug';
+      this.#world.logger[level]('an answer of the agent may be outdated', fields);
     }
   }
 
-  /**
-   * Reads with a time limit. It uses its own timer, because in Node 20 a timeout signal inside
-   * `AbortSignal.any` can be garbage-collected.
-   */
-  async #readWithin(limitMs: number): Promise<void> {
-    if (this.#isStopped) throw new DiscoveryError('AGENT_UNREACHABLE', 'the reads were stopped');
-    const reading = new AbortController();
-    this.#reading = reading;
-    const onLate = (): void => reading.abort(new Error(`no answer within ${limitMs / 1000} s`));
-    const cancelLate = systemClock.schedule(systemClock.nowMs() + limitMs, onLate);
-    try {
-      await this.#read(reading.signal);
-    } catch (error) {
-      throw reading.signal.aborted ? reading.signal.reason : error;
-    } finally {
-      cancelLate();
-    }
-  }
-
-  get #canWait(): boolean {
-    return this.#index > 0 || this.#hash !== '';
-  }
-
-  async #read(signal: AbortSignal): Promise<void> {
-    const { path, query, isIndexUnordered = false, onValue, onRefused } = this.#followed;
-    const isPatient = this.#canWait;
-    const parameters = new URLSearchParams(query);
-    if (this.#hash !== '') parameters.set('hash', this.#hash);
-    else if (isPatient) parameters.set('index', String(this.#index));
-    if (isPatient) parameters.set('wait', WAIT);
+  /** Calls `onValue` itself, so that an answer which the listener cannot read counts as a failure. */
+  async #read(blocking: BlockingParameters, signal: AbortSignal): Promise<Found> {
+    const { path, query, onValue, onRefused } = this.#followed;
     const { api } = this.#world;
-    const { status, index, hash, text } = await api.send({
-      path: `/v1/${path}?${parameters}`,
-      isPatient,
-      signal,
-    });
+    const parameters = new URLSearchParams({ ...query, ...blocking } as Record<string, string>);
+    const isPatient = blocking.wait !== undefined;
+    const answer = await api.send({ path: `/v1/${path}?${parameters}`, isPatient, signal });
+    const { status, text } = answer;
     if (status !== 200 && status !== 404) {
-      const answer = `${status}: ${text.trim().slice(0, 200)}`;
-      if (isRefusal({ status, text })) onRefused?.(text.trim());
-      throw new DiscoveryError(
-        'AGENT_UNREACHABLE',
-        `the agent at ${api.address} answers ${answer}`,
-        { status },
-      );
+      if (isRefusal(answer)) onRefused?.(text.trim());
+      const words = `the agent at ${api.address} answers ${status}: ${text.trim().slice(0, 200)}`;
+      const cause = new ApiError(errorCodeOf(answer), text.trim(), { status });
+      throw new DiscoveryError('AGENT_UNREACHABLE', words, { status, cause });
     }
-    if (isPatient && index === this.#index && hash === this.#hash) return;
-    this.#hash = hash;
-    // A lower index means that the agent's servers were replaced. Reset the index, so that the next
-    // read returns the current value at once.
-    this.#index = !isIndexUnordered && index < this.#index ? 0 : index;
-    onValue(status === 404 ? undefined : text);
+    const position = answer.hash === '' ? { index: String(answer.index) } : { hash: answer.hash };
+    const isSame = position.index === blocking.index && position.hash === blocking.hash;
+    if (!isSame && !signal.aborted) onValue(status === 404 ? undefined : text);
+    return { position };
   }
 
-  #pause(durationMs: number): Promise<void> {
-    const { clock } = this.#world;
-    return new Promise((resolve) => {
-      const cancel = clock.schedule(clock.nowMs() + durationMs, resolve);
-      this.#cancelPause = () => {
-        cancel();
-        resolve();
-      };
-    });
+  #startError(cause: unknown): DiscoveryError {
+    if (cause instanceof DiscoveryError) return cause;
+    const reason = isApiError(cause)
+      ? cause.detail
+      : cause instanceof Error
+        ? cause.message
+        : String(cause);
+    const { address } = this.#world.api;
+    const text =
+      cause instanceof SyntaxError
+        ? `the program at ${address} answers, but not as an agent does: ${reason}`
+        : `the agent at ${address} does not answer: ${reason}`;
+    return new DiscoveryError('AGENT_UNREACHABLE', text, { cause });
   }
 }

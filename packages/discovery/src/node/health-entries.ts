@@ -1,21 +1,9 @@
+import type { ServiceEntry } from '@konsul/client';
 import type { Instance } from '../core/instance.js';
-
-interface HealthEntry {
-  readonly Node: { readonly Node: string; readonly Datacenter?: string; readonly Address: string };
-  readonly Service: {
-    readonly ID: string;
-    readonly Service: string;
-    readonly Address?: string;
-    readonly Port?: number;
-    readonly Tags?: readonly string[] | null;
-    readonly Meta?: Readonly<Record<string, string>> | null;
-    readonly Weights?: { readonly Passing?: number } | null;
-  };
-}
 
 /** Reads the answer of the agent's path `/v1/health/service/...`. */
 export function readHealthEntries(text: string): Instance[] {
-  return (JSON.parse(text) as readonly HealthEntry[]).map(({ Node, Service }) => ({
+  return (JSON.parse(text) as readonly ServiceEntry[]).map(({ Node, Service }) => ({
     service: Service.Service,
     id: Service.ID,
     node: Node.Node,

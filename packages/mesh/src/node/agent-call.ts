@@ -1,44 +1,69 @@
-import type { AgentAnswer } from '@konsul/discovery';
+import {
+  Answer,
+  buildRequest,
+  type CallOptions,
+  type ResponseOf,
+  type RouteName,
+} from '@konsul/client';
+import { type FollowedPath, FollowedValue } from '@konsul/discovery';
 import { MeshError } from '../errors.js';
 import type { MeshWorld } from './mesh-world.js';
 
-/** A single request to the agent. */
-interface Call {
-  readonly method?: 'PUT' | 'POST';
-  /** Path and query after `/v1/`. */
-  readonly path: string;
-  readonly body?: object;
-  /** The statuses besides 200 that the caller handles itself. */
-  readonly accepts?: readonly number[];
-}
-
 const CALL_MS_MAX = 10_000;
 
-/** Sends one request to the agent. @throws MeshError NOT_READY if the agent gives no answer, or refuses. */
-export async function callAgent({ api }: MeshWorld, call: Call): Promise<AgentAnswer> {
-  const { method, path, body, accepts } = call;
+/**
+ * Sends one request to the agent. `accepts` lists the statuses besides 200 that the caller handles.
+ *
+ * @throws MeshError NOT_READY if the agent gives no answer, or refuses.
+ */
+export async function callAgent<Name extends RouteName>(
+  { api }: MeshWorld,
+  name: Name,
+  options: CallOptions<Name> & { readonly accepts?: readonly number[] },
+): Promise<Answer<ResponseOf<Name>>> {
+  const { method, target: path, body } = buildRequest(name, options);
   const sending = api.send({
-    ...(method && { method }),
-    path: `/v1/${path}`,
-    ...(body && { body: JSON.stringify(body) }),
-    signal: AbortSignal.timeout(CALL_MS_MAX),
+    ...{ method: method as 'GET' | 'PUT' | 'POST', path },
+    ...(typeof body === 'string' && { body }),
+    signal: AbortSignal.timeout(options.timeoutMs ?? CALL_MS_MAX),
   });
-  const answer = await sending.catch((cause: Error) => {
+  const { status, text, code } = await sending.catch((cause: Error) => {
     const text = `the agent at ${api.address} does not answer: ${cause.message}`;
     throw new MeshError('NOT_READY', text, { cause });
   });
-  const { status, text } = answer;
-  if (status === 200 || accepts?.includes(status)) return answer;
-  throw new MeshError('NOT_READY', `the agent answers ${status}: ${text.trim().slice(0, 200)}`);
+  const answer = new Answer<ResponseOf<Name>>({
+    status,
+    headers: { 'x-konsul-error': code },
+    body: Buffer.from(text),
+  });
+  if (status === 200 || options.accepts?.includes(status) === true) return answer;
+  const words = `the agent answers ${status}: ${text.trim().slice(0, 200)}`;
+  throw new MeshError('NOT_READY', words, { cause: answer.toError() });
+}
+
+/** Keeps the answer to a read current, once it is started. `onValue` gets undefined for a 404. */
+export function followAgent<Name extends RouteName>(
+  world: MeshWorld,
+  name: Name,
+  options: CallOptions<Name> &
+    Pick<FollowedPath, 'onRefused' | 'retryMsMax'> & {
+      readonly onValue: (value: ResponseOf<Name> | undefined) => void;
+    },
+): FollowedValue {
+  const [path = '', query] = buildRequest(name, options).target.slice('/v1/'.length).split('?');
+  return new FollowedValue(world, {
+    ...options,
+    path,
+    query: Object.fromEntries(new URLSearchParams(query)),
+    onValue: (text) => options.onValue(text === undefined ? undefined : JSON.parse(text)),
+  });
 }
 
 /** Reads the datacenter of the agent. The token needs no right for it. */
 export async function ownDatacenterOf(world: MeshWorld): Promise<string> {
-  const { status, text } = await callAgent(world, { path: 'agent/self', accepts: [403] });
-  if (status === 200)
-    return (JSON.parse(text) as { Config: { Datacenter: string } }).Config.Datacenter;
+  const self = await callAgent(world, 'GET /v1/agent/self', { accepts: [403] });
+  if (self.status === 200) return self.json().Config.Datacenter;
   // A service's token lacks `agent:read`, so fall back to the list of datacenters. That list needs
   // a reachable server but no rights, and it begins with the agent's own datacenter.
-  const all = await callAgent(world, { path: 'catalog/datacenters' });
-  return (JSON.parse(all.text) as readonly string[])[0] ?? '';
+  return (await callAgent(world, 'GET /v1/catalog/datacenters', {})).json()[0] ?? '';
 }

@@ -1,4 +1,3 @@
-import type { SplitterEntry } from '../core/index.js';
 import { ConfigEntries } from './config-entries.js';
 import { GatewayDefaults } from './gateway-defaults.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -14,7 +13,7 @@ export class CallingService {
   readonly datacenter: string;
   readonly identity: ServiceIdentity;
   readonly resolvers: ResolverEntries;
-  readonly splitters: ConfigEntries<SplitterEntry>;
+  readonly splitters: ConfigEntries<'service-splitter'>;
   readonly defaults: GatewayDefaults;
 
   constructor(world: MeshWorld, service: string, datacenter: string) {

@@ -1,17 +1,22 @@
-import { FollowedValue } from '@konsul/discovery';
+import type { ConfigEntry } from '@konsul/client';
+import type { FollowedValue } from '@konsul/discovery';
+import { followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
 
+/** The config entries of some kinds. */
+export type EntryOf<Kind> = Extract<ConfigEntry, { readonly Kind: Kind }>;
+
 /** Keeps the config entries of one kind current, with a single blocking query for all services. */
-export class ConfigEntries<Entry> {
+export class ConfigEntries<Kind extends ConfigEntry['Kind']> {
   readonly #followed: FollowedValue;
   readonly #listeners = new Set<() => void>();
-  #entries: ReadonlyMap<string, Entry> = new Map();
+  #entries: ReadonlyMap<string, EntryOf<Kind>> = new Map();
 
-  constructor(world: MeshWorld, kind: string) {
-    this.#followed = new FollowedValue(world, {
-      path: `config/${kind}`,
-      onValue: (text = '[]') => {
-        const entries = JSON.parse(text) as readonly (Entry & { readonly Name: string })[];
+  constructor(world: MeshWorld, kind: Kind) {
+    this.#followed = followAgent(world, 'GET /v1/config/:kind', {
+      params: { kind },
+      onValue: (all = []) => {
+        const entries = all as readonly EntryOf<Kind>[];
         this.#entries = new Map(entries.map((entry) => [entry.Name.toLowerCase(), entry]));
         for (const listener of this.#listeners) listener();
       },
@@ -27,7 +32,7 @@ export class ConfigEntries<Entry> {
   }
 
   /** The entry of a service; undefined if there is none. */
-  get(service: string): Entry | undefined {
+  get(service: string): EntryOf<Kind> | undefined {
     return this.#entries.get(service.toLowerCase());
   }
 

@@ -1,14 +1,7 @@
-import { FollowedValue, isRefusal } from '@konsul/discovery';
-import type { Permission, Verdict } from '../core/index.js';
-import { callAgent } from './agent-call.js';
+import type { FollowedValue } from '@konsul/discovery';
+import type { Verdict } from '../core/index.js';
+import { callAgent, followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
-
-interface Authorization {
-  readonly Authorized: boolean;
-  /** Present if the deciding intention has rules for single HTTP requests. */
-  readonly Permissions?: readonly Permission[];
-  readonly DefaultAllow?: boolean;
-}
 
 /** The agent refuses the service's own token. No caller is allowed then, since a denial would go unheard. */
 export class TokenRefusedError extends Error {
@@ -43,8 +36,7 @@ export class GateKeeper {
       this.#answers = new Map();
       onChange();
     };
-    this.#intentions = new FollowedValue(world, {
-      path: 'connect/intentions/match',
+    this.#intentions = followAgent(world, 'GET /v1/connect/intentions/match', {
       query: { by: 'destination', name: service },
       retryMsMax: RETRY_MS_MAX,
       onValue: () => forget(),
@@ -82,15 +74,17 @@ export class GateKeeper {
   }
 
   async #ask(uri: string): Promise<Verdict> {
-    const { status, text } = await callAgent(this.#world, {
-      ...{ method: 'POST', path: 'agent/connect/authorize', accepts: [400, 403] },
+    const answer = await callAgent(this.#world, 'POST /v1/agent/connect/authorize', {
+      accepts: [400, 403],
       body: { Target: this.#service, ClientCertURI: uri, ClientCertSerial: '' },
     });
-    if (isRefusal({ status, text })) throw new TokenRefusedError(text.trim());
-    if (status === 403) throw new Error(text.trim());
+    if (answer.status === 403) {
+      const { code, detail } = answer.toError();
+      throw code === 'RIGHTS_UNKNOWN' ? new Error(detail) : new TokenRefusedError(detail);
+    }
     // Status 400 means that the certificate belongs to an agent or a gateway, and not to a service.
-    if (status === 400) return false;
-    const { Authorized, Permissions, DefaultAllow } = JSON.parse(text) as Authorization;
+    if (answer.status === 400) return false;
+    const { Authorized, Permissions, DefaultAllow } = answer.json();
     if (Permissions === undefined) return Authorized === true;
     return { permissions: Permissions, isAllowedByDefault: DefaultAllow === true };
   }

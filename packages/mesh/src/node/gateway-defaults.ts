@@ -1,5 +1,8 @@
-import { FollowedValue } from '@konsul/discovery';
+import type { ConfigEntry } from '@konsul/client';
+import type { FollowedValue } from '@konsul/discovery';
 import { type DefaultsEntry, defaultGatewayMode, type GatewayMode } from '../core/index.js';
+import { followAgent } from './agent-call.js';
+import type { EntryOf } from './config-entries.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /**
@@ -16,13 +19,16 @@ export class GatewayDefaults {
 
   constructor(world: MeshWorld, service: string) {
     this.#world = world;
-    const paths = [`service-defaults/${encodeURIComponent(service)}`, 'proxy-defaults/global'];
-    this.#followed = paths.map((path, at) => {
-      const onValue = (text: string | undefined): void => {
-        this.#entries[at] = text === undefined ? undefined : (JSON.parse(text) as DefaultsEntry);
+    const entries = [
+      { kind: 'service-defaults', name: service },
+      { kind: 'proxy-defaults', name: 'global' },
+    ];
+    this.#followed = entries.map((params, at) => {
+      const onValue = (entry: ConfigEntry | undefined): void => {
+        this.#entries[at] = entry as EntryOf<'service-defaults' | 'proxy-defaults'> | undefined;
         for (const listener of this.#listeners) listener();
       };
-      return new FollowedValue(world, { path: `config/${path}`, onValue });
+      return followAgent(world, 'GET /v1/config/:kind/:name', { params, onValue });
     });
   }
 

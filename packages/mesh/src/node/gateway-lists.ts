@@ -1,4 +1,5 @@
-import { type AddressedEntry, placeOf, type WeightedPlace } from './addressed-entry.js';
+import type { Answer, ServiceEntry } from '@konsul/client';
+import { placeOf, type WeightedPlace } from './addressed-entry.js';
 import { callAgent } from './agent-call.js';
 import { limitedLog } from './limited-log.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -51,15 +52,15 @@ export class GatewayLists {
    */
   async get(list: GatewayList): Promise<readonly WeightedPlace[]> {
     const { clock } = this.#world;
-    const path = pathOf(list);
-    const known = this.#known.get(path);
+    const key = keyOf(list);
+    const known = this.#known.get(key);
     if (known === undefined) {
-      const isCrowded = this.#reading.size >= READ_COUNT_MAX && !this.#reading.has(path);
-      return isCrowded && !(await this.#isInCatalog(list)) ? [] : await this.#read(path, list);
+      const isCrowded = this.#reading.size >= READ_COUNT_MAX && !this.#reading.has(key);
+      return isCrowded && !(await this.#isInCatalog(list)) ? [] : await this.#read(key, list);
     }
     const ageMs = clock.nowMs() - known.readAtMs;
     if (ageMs < FRESH_MS) return known.places;
-    const renewed = this.#read(path, list).catch((error: unknown) => {
+    const renewed = this.#read(key, list).catch((error: unknown) => {
       this.#warn({ ...list, error });
       return known.places;
     });
@@ -70,17 +71,17 @@ export class GatewayLists {
     });
   }
 
-  #read(path: string, { type }: GatewayList): Promise<readonly WeightedPlace[]> {
+  #read(key: string, list: GatewayList): Promise<readonly WeightedPlace[]> {
     const read = async (): Promise<readonly WeightedPlace[]> => {
-      const { status, text } = await callAgent(this.#world, { path, accepts: [404] });
-      const entries = (status === 200 ? JSON.parse(text) : []) as readonly AddressedEntry[];
-      const places = entries.map((entry) => placeOf(entry, type === 'gateways'));
-      if (places.length === 0) this.#known.delete(path);
-      else this.#known.set(path, { places, readAtMs: this.#world.clock.nowMs() });
+      const answer = await readList(this.#world, list);
+      const entries = answer.status === 200 ? answer.json() : [];
+      const places = entries.map((entry) => placeOf(entry, list.type === 'gateways'));
+      if (places.length === 0) this.#known.delete(key);
+      else this.#known.set(key, { places, readAtMs: this.#world.clock.nowMs() });
       return places;
     };
-    const reading = this.#reading.get(path) ?? read().finally(() => this.#reading.delete(path));
-    this.#reading.set(path, reading);
+    const reading = this.#reading.get(key) ?? read().finally(() => this.#reading.delete(key));
+    this.#reading.set(key, reading);
     return reading;
   }
 
@@ -89,28 +90,44 @@ export class GatewayLists {
    * second, and shared by all lookups.
    */
   async #isInCatalog({ type, name }: GatewayList): Promise<boolean> {
-    const path = type === 'service' ? 'catalog/services' : 'catalog/datacenters';
     const nowMs = this.#world.clock.nowMs();
-    let known = this.#names.get(path);
+    let known = this.#names.get(type);
     if (known === undefined || nowMs - known.readAtMs >= FRESH_MS) {
-      known = { names: this.#readNames(path), readAtMs: nowMs };
-      this.#names.set(path, known);
+      known = { names: this.#readNames(type), readAtMs: nowMs };
+      this.#names.set(type, known);
     }
     const names = await known.names;
     // The catalogue may contain only the proxy of a service, and not the service itself.
     return ['', '-proxy', '-sidecar-proxy'].some((end) => names.has(name + end));
   }
 
-  async #readNames(path: string): Promise<Set<string>> {
-    const all: object = JSON.parse((await callAgent(this.#world, { path })).text);
-    const names: readonly string[] = Array.isArray(all) ? all : Object.keys(all);
+  async #readNames(type: GatewayList['type']): Promise<Set<string>> {
+    const names =
+      type === 'service'
+        ? Object.keys((await callAgent(this.#world, 'GET /v1/catalog/services', {})).json())
+        : (await callAgent(this.#world, 'GET /v1/catalog/datacenters', {})).json();
     return new Set(names.map((name) => name.toLowerCase()));
   }
 }
 
-function pathOf(list: GatewayList): string {
-  const name = encodeURIComponent(list.name);
-  if (list.type === 'gateways') return `health/service/mesh-gateway?passing=true&dc=${name}`;
-  const filter = list.filter && `&filter=${encodeURIComponent(list.filter)}`;
-  return `health/connect/${name}?passing=true${filter}`;
+function keyOf(list: GatewayList): string {
+  return JSON.stringify([list.type, list.name, list.type === 'service' && (list.filter || '')]);
+}
+
+function readList(world: MeshWorld, list: GatewayList): Promise<Answer<readonly ServiceEntry[]>> {
+  const accepts = [404];
+  if (list.type === 'gateways') {
+    const call = {
+      params: { name: 'mesh-gateway' },
+      query: { passing: true, dc: list.name },
+      accepts,
+    };
+    return callAgent(world, 'GET /v1/health/service/*name', call);
+  }
+  const query = { passing: true, filter: list.filter || undefined };
+  return callAgent(world, 'GET /v1/health/connect/*name', {
+    params: { name: list.name },
+    query,
+    accepts,
+  });
 }

@@ -1,14 +1,8 @@
 import type { Wanted } from '../core/index.js';
-import { type AddressedEntry, placeOf } from './addressed-entry.js';
+import { placeOf } from './addressed-entry.js';
 import { callAgent } from './agent-call.js';
 import type { CallingService } from './calling-service.js';
 import { type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
-
-interface QueryResult {
-  readonly Service: string;
-  readonly Datacenter: string;
-  readonly Nodes: readonly AddressedEntry[] | null;
-}
 
 /** A cached result of this age is refreshed before it is used. */
 const FRESH_MS = 1000;
@@ -58,11 +52,9 @@ export class QueryPlaces implements PlaceSource {
 
   async #run(): Promise<void> {
     const { service: name, datacenters } = this.#wanted;
-    const query = new URLSearchParams({ connect: 'true' });
-    if (datacenters[0] !== undefined) query.set('dc', datacenters[0]);
-    const path = `query/${encodeURIComponent(name)}/execute?${query}`;
-    const { text } = await callAgent(this.#caller.world, { path });
-    const { Service: service, Datacenter: datacenter, Nodes } = JSON.parse(text) as QueryResult;
+    const call = { params: { id: name }, query: { connect: true, dc: datacenters[0] } };
+    const answer = await callAgent(this.#caller.world, 'GET /v1/query/:id/execute', call);
+    const { Service: service, Datacenter: datacenter, Nodes } = answer.json();
     const target = { service, datacenter, subset: '', filter: '' };
     const isFar = datacenter !== this.#caller.datacenter;
     this.problem = new Error(`the query finds no healthy instance of "${service}" with a proxy`);

@@ -1,9 +1,8 @@
-import type { ResolverEntry } from '../core/index.js';
 import { ConfigEntries } from './config-entries.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /** Keeps the `service-resolver` config entries current. */
-export class ResolverEntries extends ConfigEntries<ResolverEntry> {
+export class ResolverEntries extends ConfigEntries<'service-resolver'> {
   constructor(world: MeshWorld) {
     super(world, 'service-resolver');
   }

@@ -68,12 +68,15 @@ export async function serveAs(
       ...(address && { Address: address }),
       Check: { ...Check, DeregisterCriticalServiceAfter: ABANDONED_AFTER },
     };
-    const call = { method: 'PUT', path: 'agent/service/register', body } as const;
-    await stopIfFailed({ stop }, () => callAgent(world, call));
+    await stopIfFailed({ stop }, () =>
+      callAgent(world, 'PUT /v1/agent/service/register', { body }),
+    );
   }
   const leave = async (): Promise<void> => {
-    const path = `agent/service/deregister/${encodeURIComponent(id)}`;
-    if (register) await callAgent(world, { method: 'PUT', path }).catch(() => undefined);
+    if (!register) return;
+    await callAgent(world, 'PUT /v1/agent/service/deregister/*id', { params: { id } }).catch(
+      () => undefined,
+    );
   };
   return {
     port: listening,

@@ -8,15 +8,15 @@ import {
   refusal,
   UNRECOGNIZED_NAME,
 } from '../wire/tls-alert.js';
+import { callAgent } from './agent-call.js';
 import { dial } from './dial.js';
 import type { MeshWorld } from './mesh-world.js';
 
 /**
- * The API path that lists servers. It uses gossip instead of the catalogue, so that a datacenter
- * without a leader can still be reached. The filter selects servers configured with `wan_gateway`;
- * a gateway exposes no other server.
+ * Selects the members that are servers with `wan_gateway`; a gateway exposes no other server. The list
+ * comes from gossip instead of the catalogue, so that a datacenter without a leader can be reached.
  */
-const SERVERS_PATH = `/v1/agent/members?filter=${encodeURIComponent('"wan_gateway" in Tags')}`;
+const SERVERS_FILTER = '"wan_gateway" in Tags';
 /** A cached list of this age is refreshed when it is used. */
 const FRESH_MS = 1000;
 const READ_MS_MAX = 2000;
@@ -29,13 +29,6 @@ const EMPTY_MS_MAX = 30_000;
 const SOURCE_COUNT_MAX = 100;
 const ALIVE = 1;
 const LEFT = 3;
-
-interface Member {
-  readonly Name: string;
-  readonly Addr: string;
-  readonly Status: number;
-  readonly Tags: Readonly<Record<string, string>>;
-}
 
 interface KnownServer extends Place {
   readonly node: string;
@@ -110,10 +103,9 @@ export class ServerDoor {
   }
 
   async #read(): Promise<void> {
-    const signal = AbortSignal.timeout(READ_MS_MAX);
-    const { status, text } = await this.#world.api.send({ path: SERVERS_PATH, signal });
-    if (status !== 200) throw new Error(`the agent answers ${status}: ${text.slice(0, 200)}`);
-    const servers = (JSON.parse(text) as readonly Member[])
+    const call = { query: { filter: SERVERS_FILTER }, timeoutMs: READ_MS_MAX };
+    const members = (await callAgent(this.#world, 'GET /v1/agent/members', call)).json();
+    const servers = (members ?? [])
       .filter(({ Status }) => Status !== LEFT)
       .map(({ Name, Addr, Status, Tags }) => ({
         ...{ host: Addr, port: Number(Tags['port']) },

@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
-import { FollowedValue, weightedPick } from '@konsul/discovery';
+import { type FollowedValue, weightedPick } from '@konsul/discovery';
 import { type MeshTarget, parseServerName, placeText } from '../core/index.js';
 import { type Refusal, refusal, UNKNOWN_CA, UNRECOGNIZED_NAME } from '../wire/tls-alert.js';
 import type { WeightedPlace } from './addressed-entry.js';
+import { followAgent } from './agent-call.js';
 import { dial } from './dial.js';
 import { type GatewayList, GatewayLists } from './gateway-lists.js';
 import type { MeshWorld } from './mesh-world.js';
@@ -39,10 +40,9 @@ export class ServiceDoor {
     this.#datacenter = datacenter;
     this.#lists = new GatewayLists(world);
     this.#resolvers = new ResolverEntries(world);
-    this.#roots = new FollowedValue(world, {
-      path: 'agent/connect/ca/roots',
-      onValue: (text = '{}') => {
-        this.#trustDomain = (JSON.parse(text) as { TrustDomain?: string }).TrustDomain ?? '';
+    this.#roots = followAgent(world, 'GET /v1/agent/connect/ca/roots', {
+      onValue: (roots) => {
+        this.#trustDomain = roots?.TrustDomain ?? '';
       },
     });
   }

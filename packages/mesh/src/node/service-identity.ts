@@ -1,17 +1,9 @@
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
-import { FollowedValue } from '@konsul/discovery';
+import type { CaRootList, LeafCert } from '@konsul/client';
+import type { FollowedValue } from '@konsul/discovery';
 import { MeshError } from '../errors.js';
+import { followAgent } from './agent-call.js';
 import type { MeshWorld } from './mesh-world.js';
-
-interface LeafAnswer {
-  readonly CertPEM: string;
-  readonly PrivateKeyPEM: string;
-}
-
-interface RootsAnswer {
-  readonly TrustDomain: string;
-  readonly Roots: readonly { readonly RootCert: string }[];
-}
 
 /** Certificate, key and trusted authorities in the form that a TLS server takes. */
 export interface TlsMaterial {
@@ -25,19 +17,18 @@ export class ServiceIdentity {
   readonly service: string;
   readonly #followed: readonly FollowedValue[];
   readonly #listeners = new Set<() => void>();
-  #leaf: LeafAnswer | undefined;
-  #roots: RootsAnswer | undefined;
+  #leaf: LeafCert | undefined;
+  #roots: CaRootList | undefined;
   #context: SecureContext | undefined;
 
   constructor(world: MeshWorld, service: string) {
     this.service = service;
-    const leaf = new FollowedValue(world, {
-      path: `agent/connect/ca/leaf/${encodeURIComponent(service)}`,
-      onValue: (text) => this.#onChange(() => (this.#leaf = parse<LeafAnswer>(text))),
+    const leaf = followAgent(world, 'GET /v1/agent/connect/ca/leaf/:service', {
+      params: { service },
+      onValue: (value) => this.#onChange(() => (this.#leaf = value)),
     });
-    const roots = new FollowedValue(world, {
-      path: 'agent/connect/ca/roots',
-      onValue: (text) => this.#onChange(() => (this.#roots = parse<RootsAnswer>(text))),
+    const roots = followAgent(world, 'GET /v1/agent/connect/ca/roots', {
+      onValue: (value) => this.#onChange(() => (this.#roots = value)),
     });
     this.#followed = [leaf, roots];
   }
@@ -87,10 +78,6 @@ export class ServiceIdentity {
     this.#context = createSecureContext({ ...this.material, minVersion: 'TLSv1.2' });
     for (const listener of this.#listeners) listener();
   }
-}
-
-function parse<T>(text: string | undefined): T | undefined {
-  return text === undefined ? undefined : (JSON.parse(text) as T);
 }
 
 /** The URI in the certificate of the other end; empty if there is none. */

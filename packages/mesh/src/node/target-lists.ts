@@ -1,6 +1,8 @@
-import { FollowedValue } from '@konsul/discovery';
+import type { ServiceEntry } from '@konsul/client';
+import type { FollowedValue } from '@konsul/discovery';
 import { type GatewayMode, resolveTargets, type Target, type Wanted } from '../core/index.js';
-import { type AddressedEntry, placeOf } from './addressed-entry.js';
+import { placeOf } from './addressed-entry.js';
+import { followAgent } from './agent-call.js';
 import type { CallingService } from './calling-service.js';
 import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target-place.js';
 
@@ -9,8 +11,9 @@ import { keyOf, type PlaceSource, type TargetPlace, targetPlace } from './target
  * addresses.
  */
 interface Way {
-  readonly path: string;
-  readonly query: Readonly<Record<string, string>>;
+  readonly read: 'GET /v1/health/connect/*name' | 'GET /v1/health/service/*name';
+  readonly name: string;
+  readonly query: { readonly dc?: string; readonly filter?: string };
   /**
    * Whether the listed instances are in another datacenter than the caller, so that their WAN
    * addresses are used.
@@ -185,15 +188,14 @@ export class TargetLists implements PlaceSource {
     return route;
   }
 
-  #listOf({ path, query, isFar }: Way, target: Target): List {
-    const onValue = (text = '[]'): void => {
-      const entries = JSON.parse(text) as readonly AddressedEntry[];
+  #listOf({ read, name, query, isFar }: Way, target: Target): List {
+    const onValue = (entries: readonly ServiceEntry[] = []): void => {
       list.problem = undefined;
       list.places = entries.map((entry) => targetPlace(placeOf(entry, isFar), target));
       if (this.#inUse.some(({ lists }) => lists.includes(list))) this.#tell();
     };
-    const followed = { path, query: { passing: 'true', ...query }, onValue };
-    const list: List = { places: [], followed: new FollowedValue(this.#caller.world, followed) };
+    const call = { params: { name }, query: { passing: true, ...query }, onValue };
+    const list: List = { places: [], followed: followAgent(this.#caller.world, read, call) };
     return list;
   }
 
@@ -214,15 +216,16 @@ export class TargetLists implements PlaceSource {
     const { service, datacenter, filter } = target;
     const isFar = this.#isFar(target);
     const dc = isFar ? { dc: datacenter } : undefined;
-    const direct = {
-      path: `health/connect/${encodeURIComponent(service)}`,
+    const direct: Way = {
+      read: 'GET /v1/health/connect/*name',
+      name: service,
       query: { ...dc, ...(filter && { filter }) },
       isFar,
     };
     if (mode === 'none') return [direct];
-    const path = 'health/service/mesh-gateway';
-    if (mode === 'local') return [{ path, query: {}, isFar: false }];
-    const gateways = { path, query: { ...dc }, isFar };
+    const list = { read: 'GET /v1/health/service/*name', name: 'mesh-gateway' } as const;
+    if (mode === 'local') return [{ ...list, query: {}, isFar: false }];
+    const gateways = { ...list, query: { ...dc }, isFar };
     return mode === 'remote' ? [gateways] : [gateways, direct];
   }
 

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { problemOfAnswer } from '../../../../test-support/openapi-check.mjs';
+import type { HttpMethod } from '../../src/kit/http/route.js';
+import { apiSchemas } from './api-schemas.js';
+import { apiRoutes, callsOf } from './openapi.js';
+import { clusterParameters } from './query-parameters.js';
+import { parametersOf } from './route-probe.js';
+
+/** Parameters that are read for the sake of Consul's clients, and that new programs do not need. */
+const UNTYPED = [...Object.keys(clusterParameters), 'seperator'];
+
+test('every typed call has a handler, and only the removed routes of Consul have no type', () => {
+  const operations = apiRoutes().flatMap((route) =>
+    Object.keys(route.methods).map((method) => ({ route, calls: callsOf(route, method) })),
+  );
+  expect(operations.flatMap(({ calls }) => calls)).toHaveLength(apiSchemas().calls.length);
+  const untyped = operations
+    .filter(({ calls }) => calls.length === 0)
+    .map(({ route }) => route.summary);
+  expect(new Set(untyped)).toEqual(new Set(['Answers that Consul 1.11 removed this endpoint.']));
+});
+
+test('every query parameter that a handler reads is in the types', async () => {
+  const missing: string[] = [];
+  for (const route of apiRoutes()) {
+    for (const [method, handler] of Object.entries(route.methods)) {
+      const typed = callsOf(route, method).flatMap(({ variant, query }) => [
+        variant?.split('=')[0],
+        ...Object.keys(query.properties ?? {}),
+      ]);
+      const read = await parametersOf(handler, route.rights?.[method as HttpMethod]);
+      const names = [...read].filter((name) => ![...UNTYPED, ...typed].includes(name));
+      if (names.length > 0) missing.push(`${method} ${route.path}: ${names}`);
+    }
+  }
+  // These handlers read the parameter only to refuse it.
+  const refused = ['POST', 'PUT', 'DELETE'].map(
+    (method) => `${method} /v1/operator/keyring: local-only`,
+  );
+  expect(missing).toEqual(refused);
+});
+
+test('the check of answers finds a further, a missing and a wrong field', () => {
+  const pair = { LockIndex: 0, Key: 'a', Flags: 0, Value: null, CreateIndex: 1, ModifyIndex: 1 };
+  const problemOf = (changes: object, request = 'GET /v1/kv/a/b'): string | undefined => {
+    const text = JSON.stringify([{ ...pair, ...changes }]);
+    return problemOfAnswer(request, { status: 200, contentType: 'application/json', text });
+  };
+  expect(problemOf({})).toBeUndefined();
+  expect(problemOf({ Colour: 1 })).toContain('Colour');
+  expect(problemOf({ Key: undefined })).toContain("'Key'");
+  expect(problemOf({ Key: 1 })).toContain('/0/Key must be string');
+  expect(problemOf({}, 'GET /v1/nothing')).toContain('no such operation');
+});

@@ -1,0 +1,209 @@
+import { setMaxListeners } from 'node:events';
+import {
+  type Clock,
+  checkOptions,
+  createSystemRng,
+  type Logger,
+  nestedOptions,
+  type OptionRules,
+  option,
+  silentLogger,
+  systemClock,
+} from '@konsul/runtime';
+import type { Rng } from '@konsul/runtime/core';
+import type { ResponseOf } from './api/routes.js';
+import type { Answer } from './calls/answer.js';
+import { ApiClient } from './calls/api-client.js';
+import type { CallOptions, OptionsArgument, UntypedOptions } from './calls/call-options.js';
+import { linkedController } from './calls/timers.js';
+import type { Transport } from './calls/transport.js';
+import { ApiError } from './errors.js';
+import type { ConnectionOptions, TlsOptions } from './node/connection-settings.js';
+import { createHttpTransport } from './node/http-transport.js';
+import { type Context, refuse } from './recipes/context.js';
+import { KeyValue } from './recipes/key-value.js';
+import { type LeaderWork, lead } from './recipes/lead.js';
+import { acquireLock, type Lock, type LockOptions } from './recipes/lock.js';
+import { type RegisterOptions, type Registration, register } from './recipes/registration.js';
+import { type WatchableRouteName, type WatchOptions, watchRoute } from './recipes/watch.js';
+
+export interface ClientOptions extends ConnectionOptions {
+  /** Gets the failures that the client overcomes by itself; `console` fits. Default: none. */
+  readonly logger?: Logger | undefined;
+  /** Replaces the connection to the agent, and so `address`, `token`, `tls` and `env`. */
+  readonly transport?: Transport | undefined;
+  /** Default: the machine's clock. */
+  readonly clock?: Clock | undefined;
+  /** Spreads the times of repeated calls. Default: the machine's randomness. */
+  readonly rng?: Rng | undefined;
+}
+
+const pem = option.rule(
+  'PEM, as a text or a Uint8Array',
+  (value) => typeof value === 'string' || value instanceof Uint8Array,
+);
+const RULES: OptionRules<ClientOptions> = {
+  required: {},
+  optional: {
+    address: option.rule('a text', (value) => typeof value === 'string'),
+    token: option.rule('a text or a function', (value) => /^(string|function)$/.test(typeof value)),
+    tls: nestedOptions<TlsOptions>({
+      required: {},
+      optional: { ca: pem, cert: pem, key: pem, serverName: option.text, isVerified: option.flag },
+    }),
+    env: option.group,
+    logger: option.logger,
+    transport: option.callback,
+    clock: option.clock,
+    rng: option.rng,
+  },
+};
+
+/** The longest delay of a timer in Node. */
+const FOREVER_MS = 0x7fffffff;
+
+/** A client of one agent: typed calls, watches, registrations, locks and leader election. */
+export class Client extends ApiClient implements AsyncDisposable {
+  /** The key-value store. */
+  readonly kv: KeyValue;
+  readonly #context: Context;
+  readonly #disconnect: () => void;
+  /** Aborted first: it ends watches and campaigns. */
+  readonly #closing = new AbortController();
+  /** Aborted last, after the cleanups: it ends all calls. */
+  readonly #closed = new AbortController();
+  readonly #cleanups = new Set<() => Promise<void>>();
+  #finished: Promise<void> | undefined;
+  #hasAnswered = false;
+
+  /** Call {@link createClient} instead. */
+  constructor(options: ClientOptions) {
+    checkOptions(options, RULES, refuse);
+    const {
+      transport,
+      clock = systemClock,
+      rng = createSystemRng(),
+      logger = silentLogger,
+    } = options;
+    const unused =
+      transport &&
+      (['address', 'token', 'tls', 'env'] as const).find((name) => options[name] !== undefined);
+    if (unused) refuse(`${unused} has no effect with transport`);
+    const { send, close } = transport
+      ? { send: transport, close: () => undefined }
+      : createHttpTransport(options);
+    super(async (request) => {
+      const response = await send(request);
+      this.#hasAnswered = true;
+      return response;
+    });
+    this.#disconnect = close;
+    // Each watch and each call in flight listens.
+    setMaxListeners(0, this.#closing.signal, this.#closed.signal);
+    this.#context = {
+      api: this,
+      clock,
+      rng,
+      logger,
+      closing: this.#closing.signal,
+      hasAnswered: () => this.#hasAnswered,
+      onClose: (cleanup) => {
+        this.#cleanups.add(cleanup);
+        return () => void this.#cleanups.delete(cleanup);
+      },
+      // Another clock is a simulated one, which its owner keeps running.
+      keepAlive: clock === systemClock ? keepProcessAlive : (work) => work,
+    };
+    this.kv = new KeyValue(this.#context);
+  }
+
+  /**
+   * Yields the answer to a read, and again whenever it has changed; undefined while the agent
+   * answers 404. The watch outlasts restarts and restores. It ends with `signal` or `close`.
+   *
+   * @throws ApiError if the first read fails, or the token is refused.
+   */
+  watch<Name extends WatchableRouteName>(
+    name: Name,
+    ...[options]: OptionsArgument<CallOptions<Name> & WatchOptions>
+  ): AsyncGenerator<ResponseOf<Name> | undefined, void> {
+    return watchRoute(this.#context, name, options ?? {});
+  }
+
+  /**
+   * Registers an instance of a service with the agent, and sends its heartbeats. If the agent loses
+   * the instance, as in a restart, the next heartbeat registers it again.
+   */
+  register(options: RegisterOptions): Promise<Registration> {
+    return this.#context.keepAlive(register(this.#context, options));
+  }
+
+  /**
+   * Waits until this process is the only holder of a key. Outages meanwhile only prolong the wait.
+   *
+   * @throws the reason of `options.signal`, or ApiError if the token is refused or the key is no lock.
+   */
+  lock(key: string, options: LockOptions = {}): Promise<Lock> {
+    return this.#context.keepAlive(acquireLock(this.#context, key, options));
+  }
+
+  /**
+   * Runs `work` while this process is the leader among all that name the key. If the leadership is
+   * lost, the term's signal is aborted; when the work has ended, the process stands again.
+   *
+   * @returns the result of work that ends by itself, or undefined after `options.signal` or `close`.
+   * @throws an error of the work, or as {@link lock}.
+   */
+  lead<Result>(
+    key: string,
+    work: LeaderWork<Result>,
+    options: LockOptions = {},
+  ): Promise<Result | undefined> {
+    return this.#context.keepAlive(lead(this.#context, key, work, options));
+  }
+
+  /** Ends watches and campaigns, gives up locks and deregisters services. Other calls then fail with `CLOSED`. */
+  close(): Promise<void> {
+    this.#finished ??= this.#context.keepAlive(this.#close());
+    return this.#finished;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  protected override async send<Body>(
+    name: string,
+    options: UntypedOptions,
+  ): Promise<Answer<Body>> {
+    const call = linkedController(options.signal, this.#closed.signal);
+    try {
+      return await super.send<Body>(name, { ...options, signal: call.signal });
+    } finally {
+      call.abort(null);
+    }
+  }
+
+  async #close(): Promise<void> {
+    const reason = new ApiError('CLOSED', 'the client was closed');
+    this.#closing.abort(reason);
+    await Promise.all([...this.#cleanups].map((cleanup) => cleanup()));
+    this.#closed.abort(reason);
+    this.#disconnect();
+  }
+}
+
+function keepProcessAlive<Result>(work: Promise<Result>): Promise<Result> {
+  const timer = setInterval(() => undefined, FOREVER_MS);
+  return work.finally(() => clearInterval(timer));
+}
+
+/**
+ * Creates a client of the agent that the options or the variables `KONSUL_HTTP_*` and
+ * `CONSUL_HTTP_*` name. It connects with its first call.
+ *
+ * @throws ApiError `INVALID_ARGUMENT` for an option, an address or a file that cannot be used.
+ */
+export function createClient(options: ClientOptions = {}): Client {
+  return new Client(options);
+}

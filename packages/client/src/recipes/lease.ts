@@ -1,0 +1,120 @@
+import type { Cancel } from '@konsul/runtime';
+import { sleepUntil } from '../calls/timers.js';
+import { RETRY_MS_MIN } from '../core/query-pace.js';
+import { ApiError } from '../errors.js';
+import type { Context } from './context.js';
+
+/** The servers cut a longer lock delay to this. */
+const LOCK_DELAY_MS_MAX = 60_000;
+/** The rest of the time allows for clocks that run at different speeds, and for a late timer. */
+const LEASE_SHARE = 0.9;
+const RENEWALS_PER_LEASE = 5;
+/** A call to a server that hangs must leave time for more calls. */
+const CALLS_PER_LEASE = 3;
+
+/**
+ * A session, and the time for which no other session can get its locks.
+ *
+ * A session can end at any moment, for example with its node's check. But it cannot have ended
+ * before a successful renewal was sent, and its locks stay blocked for the lock delay after its
+ * end. So the lease runs from the sending of the last successful renewal, for less than that delay.
+ */
+export class Lease {
+  readonly sessionId: string;
+  readonly #context: Context;
+  readonly #leaseMs: number;
+  readonly #ending = new AbortController();
+  /** Never later than the earliest time at which another session can get a lock of this one. */
+  #endsAtMs = Number.NEGATIVE_INFINITY;
+  #cancelEnd: Cancel = () => undefined;
+
+  private constructor(context: Context, sessionId: string, leaseMs: number) {
+    this.#context = context;
+    this.sessionId = sessionId;
+    this.#leaseMs = leaseMs;
+  }
+
+  /** Creates a session, and renews it until the lease is lost or `end` is called. */
+  static async create(
+    context: Context,
+    {
+      name,
+      ttlMs,
+      signal,
+    }: { readonly name: string; readonly ttlMs: number; readonly signal: AbortSignal },
+  ): Promise<Lease> {
+    const delayMs = Math.min(ttlMs, LOCK_DELAY_MS_MAX);
+    const leaseMs = delayMs * LEASE_SHARE;
+    const sentAtMs = context.clock.nowMs();
+    const { ID } = await context.api.call('PUT /v1/session/create', {
+      body: { Name: name, TTL: `${ttlMs}ms`, LockDelay: `${delayMs}ms`, Behavior: 'release' },
+      timeoutMs: Math.ceil(leaseMs),
+      isBackground: true,
+      signal,
+    });
+    const lease = new Lease(context, ID, leaseMs);
+    lease.#extend(sentAtMs);
+    void lease.#keepRenewing(sentAtMs);
+    return lease;
+  }
+
+  /** Aborted when the lease is lost or ended. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  /** The options for a call that acts on the session or its locks. */
+  get limits(): { readonly timeoutMs: number; readonly isBackground: true } {
+    return { timeoutMs: Math.ceil(this.#leaseMs / CALLS_PER_LEASE), isBackground: true };
+  }
+
+  /** Whether the lease still runs. Unlike the signal, this is right after a pause of the process, too. */
+  check(): boolean {
+    if (this.#context.clock.nowMs() >= this.#endsAtMs)
+      this.end('its session was not renewed in time');
+    return !this.signal.aborted;
+  }
+
+  /** Stops the renewals, and aborts the signal with `LOCK_LOST`. */
+  end(reason: string): void {
+    this.#cancelEnd();
+    this.#ending.abort(new ApiError('LOCK_LOST', `the lock is no longer held: ${reason}`));
+  }
+
+  /** Renews the session, or ends the lease if the session is gone. @returns whether it was renewed. */
+  async renew(): Promise<boolean> {
+    const { api, clock, logger } = this.#context;
+    const { signal, sessionId: id } = this;
+    const sentAtMs = clock.nowMs();
+    try {
+      const sessions = await api.find('PUT /v1/session/renew/*id', {
+        params: { id },
+        signal,
+        ...this.limits,
+      });
+      if (!sessions?.length) this.end('its session has ended');
+    } catch (error) {
+      if (!signal.aborted) logger.debug('a session was not renewed', { id, error });
+      return false;
+    }
+    if (this.check()) this.#extend(sentAtMs);
+    return !signal.aborted;
+  }
+
+  async #keepRenewing(createdAtMs: number): Promise<void> {
+    const { clock } = this.#context;
+    const periodMs = this.#leaseMs / RENEWALS_PER_LEASE;
+    for (let nextAtMs = createdAtMs + periodMs; ; ) {
+      await sleepUntil(clock, nextAtMs, this.signal);
+      if (!this.check()) return;
+      nextAtMs =
+        clock.nowMs() + ((await this.renew()) ? periodMs : Math.min(periodMs, RETRY_MS_MIN));
+    }
+  }
+
+  #extend(sentAtMs: number): void {
+    this.#endsAtMs = Math.max(this.#endsAtMs, sentAtMs + this.#leaseMs);
+    this.#cancelEnd();
+    this.#cancelEnd = this.#context.clock.schedule(this.#endsAtMs, () => this.check());
+  }
+}

@@ -1,0 +1,272 @@
+import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import type { KvPair } from '../api/kv.js';
+import { linkedController, sleepUntil } from '../calls/timers.js';
+import { RETRY_MS_MIN } from '../core/query-pace.js';
+import { isApiError } from '../errors.js';
+import {
+  type Context,
+  type DurationOption,
+  durationRule,
+  millisecondsOf,
+  refuse,
+  signalRule,
+} from './context.js';
+import { keyOf } from './key-value.js';
+import { Lease } from './lease.js';
+import { RetryPolicy } from './retry.js';
+import { readAttempts } from './watch.js';
+
+export interface LockOptions {
+  /**
+   * The lock survives an outage of the agent or the servers of about two thirds of this time. After
+   * the holder's process has died, the next holder follows within three times this time. Default
+   * `10s`, the servers' default for `session_ttl_min`.
+   */
+  readonly ttl?: DurationOption | undefined;
+  /** The value of the key while the lock is held, such as the holder's address. Default empty. */
+  readonly value?: string | Uint8Array | undefined;
+  /** Ends the wait for the lock. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The right to act as the only holder of a lock. */
+export interface Term {
+  /** Aborted before another process can get the lock, unless this process is paused. */
+  readonly signal: AbortSignal;
+  /**
+   * Higher than that of every earlier holder of the key in this datacenter. Send it with each write,
+   * and let the receiver refuse a token below the highest that it has seen: that stops a paused holder.
+   */
+  readonly fencingToken: number;
+  /** The session that holds the key, for a transaction's `check-session`. */
+  readonly sessionId: string;
+}
+
+/** A lock that this process has acquired. It does not keep the process running. */
+export interface Lock extends Term, AsyncDisposable {
+  /**
+   * Aborts the signal, and lets the next holder in at once. Call it only when the work has ended.
+   *
+   * @returns false if the servers could not be told. The lock then ends with its session.
+   */
+  release(): Promise<boolean>;
+}
+
+/** The `Flags` by which Consul's clients and `konsul lock` mark a key as a lock. */
+const LOCK_FLAGS = 0x2ddccbc058a50c18n;
+
+/** A key counts as one that cannot be locked after so many refusals by servers that work. */
+const REFUSAL_COUNT_MAX = 5;
+
+const RULES: OptionRules<LockOptions> = {
+  required: {},
+  optional: {
+    ttl: durationRule,
+    value: option.rule(
+      'a text or a Uint8Array',
+      (value) => typeof value === 'string' || value instanceof Uint8Array,
+    ),
+    signal: signalRule,
+  },
+};
+
+/** Acquires one key, as often as it is asked to. */
+export class Contender {
+  readonly #context: Context;
+  readonly #key: string;
+  readonly #options: LockOptions;
+  readonly #policy: RetryPolicy;
+
+  /** @throws ApiError `INVALID_ARGUMENT`. */
+  constructor(context: Context, key: string, options: LockOptions) {
+    checkOptions(options, RULES, refuse);
+    this.#context = context;
+    this.#key = keyOf(key);
+    this.#options = options;
+    this.#policy = new RetryPolicy(context);
+  }
+
+  /** Waits for the lock, with a new session whenever one is lost. @throws a final error, or the signal's reason. */
+  async acquire(signal: AbortSignal): Promise<HeldLock> {
+    const request = {
+      name: `Lock on ${this.#key}`,
+      ttlMs: millisecondsOf(this.#options.ttl ?? '10s'),
+      signal,
+    };
+    for (;;) {
+      const lease = await this.#policy.repeat(signal, () => Lease.create(this.#context, request));
+      const waiting = linkedController(signal, lease.signal);
+      try {
+        const index = await this.#waitForKey(lease, waiting.signal);
+        if (lease.check() && !signal.aborted)
+          return new HeldLock(this.#context, this.#key, lease, index);
+      } catch (error) {
+        if (!waiting.signal.aborted) {
+          await giveUp(this.#context, lease, this.#key);
+          throw error;
+        }
+      } finally {
+        waiting.abort();
+      }
+      // A request may have taken the lock, but no work has begun under it.
+      await giveUp(this.#context, lease, this.#key);
+    }
+  }
+
+  /** @returns the key's index while this session holds it. Earlier holders have seen lower ones. */
+  async #waitForKey(lease: Lease, signal: AbortSignal): Promise<number> {
+    const { api, clock, logger } = this.#context;
+    const { value: body } = this.#options;
+    for (let refusalCount = 0; ; ) {
+      const pair = await this.#waitUntilFree(lease, signal);
+      if (pair?.Session === lease.sessionId) return pair.ModifyIndex;
+      const query = { acquire: lease.sessionId, flags: LOCK_FLAGS };
+      const call = { params: { key: this.#key }, query, body, signal, ...lease.limits };
+      try {
+        // The next read shows the outcome, also if the answer is lost.
+        if (await api.call('PUT /v1/kv/*key', call)) continue;
+        refusalCount = 0;
+      } catch (error) {
+        if (signal.aborted || isApiError(error, 'TOO_LARGE')) throw error;
+        this.#policy.onFailure(error);
+        logger.debug('a lock was not acquired', { key: this.#key, error });
+        // These codes also stand for a session that has just ended, and for some outages of Consul.
+        const isRefusal = isApiError(error, 'INVALID') || isApiError(error, 'INTERNAL');
+        refusalCount = isRefusal && (await lease.renew()) ? refusalCount + 1 : 0;
+        if (refusalCount === REFUSAL_COUNT_MAX) throw error;
+      }
+      // No blocking query wakes at the end of a lock delay.
+      await sleepUntil(clock, clock.nowMs() + RETRY_MS_MIN, signal);
+    }
+  }
+
+  /** @returns the key as soon as no other session holds it. */
+  async #waitUntilFree(lease: Lease, signal: AbortSignal): Promise<KvPair | undefined> {
+    for await (const attempt of readKey(this.#context, this.#key, signal)) {
+      if (attempt.type === 'error') {
+        this.#policy.onFailure(attempt.error);
+        continue;
+      }
+      const [pair] = attempt.answer.status === 404 ? [] : attempt.answer.json();
+      if (pair !== undefined && pair.Flags !== LOCK_FLAGS) {
+        refuse(`the key "${this.#key}" exists and is no lock; delete it, or take another key`);
+      }
+      if (!pair?.Session || pair.Session === lease.sessionId) return pair;
+    }
+    throw signal.reason;
+  }
+}
+
+/** A lock whose key is watched until the lease ends. */
+export class HeldLock implements Lock {
+  readonly fencingToken: number;
+  readonly sessionId: string;
+  readonly signal: AbortSignal;
+  readonly #context: Context;
+  readonly #key: string;
+  readonly #lease: Lease;
+  #ending: Promise<boolean> | undefined;
+  #onEnded: () => void = () => undefined;
+  /** Resolves when `release` or `abandon` has finished. */
+  readonly ended: Promise<void> = new Promise((resolve) => {
+    this.#onEnded = resolve;
+  });
+
+  constructor(context: Context, key: string, lease: Lease, fencingToken: number) {
+    this.fencingToken = fencingToken;
+    this.sessionId = lease.sessionId;
+    this.signal = lease.signal;
+    this.#context = context;
+    this.#key = key;
+    this.#lease = lease;
+    this.#watch().catch(() => lease.end('the answer about its key cannot be read'));
+  }
+
+  release(): Promise<boolean> {
+    this.#ending ??= giveUp(this.#context, this.#lease, this.#key).finally(this.#onEnded);
+    return this.#ending;
+  }
+
+  /** Ends the session without a release, so that the lock delay protects work that may still run. */
+  abandon(): Promise<boolean> {
+    this.#ending ??= giveUp(this.#context, this.#lease, undefined).finally(this.#onEnded);
+    return this.#ending;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.release();
+  }
+
+  /** Notices an operator who deletes the key. Failed reads change nothing: the lease limits the term. */
+  async #watch(): Promise<void> {
+    for await (const attempt of readKey(this.#context, this.#key, this.signal)) {
+      if (attempt.type === 'error') continue;
+      const [pair] = attempt.answer.status === 404 ? [] : attempt.answer.json();
+      if (pair?.Session !== this.sessionId) this.#lease.end('its key was deleted or released');
+    }
+  }
+}
+
+/** Reads are consistent, because a server that is behind may not know the holder. */
+function readKey(
+  context: Context,
+  key: string,
+  signal: AbortSignal,
+): ReturnType<typeof readAttempts<'GET /v1/kv/*key'>> {
+  return readAttempts(context, 'GET /v1/kv/*key', {
+    params: { key },
+    query: { consistent: true },
+    signal,
+  });
+}
+
+/** Ends a lease and its session. The key is released first, if one is given, which avoids the lock delay. */
+function giveUp(context: Context, lease: Lease, key: string | undefined): Promise<boolean> {
+  const { api, logger } = context;
+  const { sessionId: id, limits } = lease;
+  const send = async (): Promise<boolean> => {
+    try {
+      if (key !== undefined) {
+        const query = { release: id, flags: LOCK_FLAGS };
+        await api
+          .call('PUT /v1/kv/*key', { params: { key }, query, ...limits })
+          .catch((error: unknown) => {
+            // A token that may not write the key has never locked it, but its session must end.
+            if (!isApiError(error) || error.status !== 403) throw error;
+          });
+      }
+      await api.call('PUT /v1/session/destroy/*id', { params: { id }, ...limits });
+      return true;
+    } catch (error) {
+      logger.warn('a session was not ended, and will expire', { id, error });
+      return false;
+    }
+  };
+  lease.end('it was released');
+  return context.keepAlive(send());
+}
+
+/** Waits for a lock. */
+export async function acquireLock(
+  context: Context,
+  key: string,
+  options: LockOptions,
+): Promise<Lock> {
+  const contender = new Contender(context, key, options);
+  const waiting = linkedController(options.signal, context.closing);
+  const acquiring = contender.acquire(waiting.signal).finally(() => waiting.abort());
+  const forget = context.onClose(() =>
+    acquiring.then(
+      async (lock) => void (await lock.abandon()),
+      () => undefined,
+    ),
+  );
+  try {
+    const lock = await acquiring;
+    void lock.ended.then(forget);
+    return lock;
+  } catch (error) {
+    forget();
+    throw error;
+  }
+}

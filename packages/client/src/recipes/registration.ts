@@ -1,0 +1,265 @@
+import { once } from 'node:events';
+import type { AddressInfo, Server } from 'node:net';
+import { checkOptions, type OptionRules, option } from '@konsul/runtime';
+import type { AgentServiceRegistration } from '../api/index.js';
+import { linkedController, sleepUntil } from '../calls/timers.js';
+import { isApiError } from '../errors.js';
+import {
+  CALL_MS_MAX,
+  type Context,
+  type DurationOption,
+  durationRule,
+  millisecondsOf,
+  refuse,
+  signalRule,
+} from './context.js';
+import { RetryPolicy } from './retry.js';
+
+export interface RegisterOptions {
+  /** The name of the service. */
+  readonly name: string;
+  /** Unique on this agent. Default: name and port, such as `orders-8080`. */
+  readonly id?: string | undefined;
+  /** A server on which `listen` was called. It gives the port, and the address if it is bound to one. */
+  readonly server?: Server | undefined;
+  /** Default: that of `server`, else none. */
+  readonly port?: number | undefined;
+  /** Default: that of `server`, else that of the agent's node. */
+  readonly address?: string | undefined;
+  readonly tags?: readonly string[] | undefined;
+  readonly meta?: Readonly<Record<string, string>> | undefined;
+  /** The instance turns critical if no heartbeat arrives for this long. Default `10s`. */
+  readonly ttl?: DurationOption | undefined;
+  /** The agent removes an instance that is critical for this long. Default `1m`, its lower limit. */
+  readonly deregisterAfter?: DurationOption | undefined;
+  /** Asked before each heartbeat. The instance is critical while this gives false, throws or hangs. */
+  readonly health?: (() => boolean | Promise<boolean>) | undefined;
+  /** Further fields of the registration, such as `Weights`, `Connect` or more `Checks`. */
+  readonly definition?: Partial<AgentServiceRegistration> | undefined;
+  /** Aborts the first registration. It has no effect afterwards. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** An instance of a service, which this process keeps registered. It does not keep the process running. */
+export interface Registration extends AsyncDisposable {
+  readonly id: string;
+  /** Why the last heartbeat has failed; undefined if it has arrived. */
+  readonly error: Error | undefined;
+  /**
+   * Ends the heartbeats, and removes the instance.
+   *
+   * @returns false if the agent could not be told. The instance then turns critical after its `ttl`.
+   */
+  deregister(): Promise<boolean>;
+}
+
+const RULES: OptionRules<RegisterOptions> = {
+  required: { name: option.text },
+  optional: {
+    id: option.text,
+    server: option.methods<Server>('address', 'once'),
+    port: option.integer(1, 65_535),
+    address: option.text,
+    tags: option.texts,
+    meta: option.dictionary,
+    ttl: durationRule,
+    deregisterAfter: durationRule,
+    health: option.callback,
+    definition: option.dictionary,
+    signal: signalRule,
+  },
+};
+
+/** Two heartbeats may be lost before the instance turns critical. */
+const BEATS_PER_TTL = 3;
+/** A long TTL must not delay the return after a restart of the agent. */
+const BEAT_MS_MAX = 10_000;
+
+type Health = { readonly Status: 'passing' | 'critical'; readonly Output: string };
+
+/** Registers an instance with the agent, and keeps it registered. */
+export async function register(context: Context, options: RegisterOptions): Promise<Registration> {
+  checkOptions(options, RULES, refuse);
+  const starting = linkedController(options.signal, context.closing);
+  try {
+    const bound = options.server && (await boundAddress(context, options.server, starting.signal));
+    const isAnyAddress = bound === undefined || ['::', '0.0.0.0'].includes(bound.address);
+    const { port = bound?.port, address = isAnyAddress ? undefined : bound.address } = options;
+    const heartbeat = new Heartbeat(context, { ...options, port, address });
+    await heartbeat.start(starting.signal);
+    return heartbeat;
+  } finally {
+    starting.abort();
+  }
+}
+
+async function boundAddress(
+  { clock }: Context,
+  server: Server,
+  signal: AbortSignal,
+): Promise<AddressInfo> {
+  if (server.address() === null) {
+    const waiting = linkedController(signal);
+    const late = sleepUntil(clock, clock.nowMs() + CALL_MS_MAX, waiting.signal);
+    await Promise.race([once(server, 'listening', { signal: waiting.signal }), late]).finally(() =>
+      waiting.abort(),
+    );
+    signal.throwIfAborted();
+  }
+  const bound = server.address();
+  if (bound === null) refuse('server does not listen; call its listen first');
+  return typeof bound === 'string'
+    ? refuse(`server must listen on a port; it listens on ${bound}`)
+    : bound;
+}
+
+class Heartbeat implements Registration {
+  readonly id: string;
+  error: Error | undefined;
+  readonly #context: Context;
+  readonly #options: RegisterOptions;
+  readonly #ttlMs: number;
+  readonly #ending = new AbortController();
+  /** Ends after the last request that could register the instance. Never rejects. */
+  #beating: Promise<unknown> = Promise.resolve();
+  #deregistered: Promise<boolean> | undefined;
+  #forget: () => void = () => undefined;
+
+  constructor(context: Context, options: RegisterOptions) {
+    const { name, port, ttl = '10s' } = options;
+    this.id = options.id ?? (port === undefined ? name : `${name}-${port}`);
+    this.#context = context;
+    this.#options = options;
+    this.#ttlMs = millisecondsOf(ttl);
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const policy = new RetryPolicy(this.#context);
+    const first = policy.repeat(signal, async () => this.#register(await this.#health(signal)));
+    this.#beating = first.then(
+      () => this.#beat(),
+      () => undefined,
+    );
+    // The client may close while the first request is on its way.
+    this.#forget = this.#context.onClose(async () => void (await this.deregister()));
+    await first.catch((error: unknown) => {
+      this.#forget();
+      throw error;
+    });
+  }
+
+  deregister(): Promise<boolean> {
+    this.#deregistered ??= this.#context.keepAlive(this.#deregister());
+    return this.#deregistered;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.deregister();
+  }
+
+  async #deregister(): Promise<boolean> {
+    const { api, logger } = this.#context;
+    this.#ending.abort();
+    await this.#beating;
+    try {
+      await api.find('PUT /v1/agent/service/deregister/*id', {
+        params: { id: this.id },
+        ...this.#limits,
+      });
+      return true;
+    } catch (error) {
+      logger.warn('a service was not deregistered', { id: this.id, error });
+      return false;
+    } finally {
+      this.#forget();
+    }
+  }
+
+  async #beat(): Promise<void> {
+    const { clock, logger } = this.#context;
+    const { signal } = this.#ending;
+    for (let startedAtMs = clock.nowMs(); ; ) {
+      await sleepUntil(clock, startedAtMs + this.#beatMs, signal);
+      startedAtMs = clock.nowMs();
+      const health = signal.aborted ? undefined : await this.#health(signal);
+      if (health === undefined || signal.aborted) return;
+      try {
+        await this.#report(health);
+        this.error = undefined;
+      } catch (error) {
+        logger[this.error === undefined ? 'warn' : 'debug']('a heartbeat has failed', {
+          id: this.id,
+          error,
+        });
+        this.error = error as Error;
+      }
+    }
+  }
+
+  async #report(health: Health): Promise<void> {
+    const call = { params: { id: this.#checkId }, body: health, ...this.#limits };
+    try {
+      await this.#context.api.call('PUT /v1/agent/check/update/*id', call);
+    } catch (error) {
+      // An agent that has lost the check answers 404, and older releases of Consul 500.
+      if (!isApiError(error) || (error.status !== 404 && error.status !== 500)) throw error;
+      await this.#register(health);
+      this.#context.logger.info('a service was registered again', { id: this.id });
+    }
+  }
+
+  async #register({ Status }: Health): Promise<void> {
+    const { name, port, address, tags, meta, definition, deregisterAfter = '1m' } = this.#options;
+    const heartbeat = {
+      CheckID: this.#checkId,
+      Name: 'Heartbeat',
+      TTL: `${this.#ttlMs}ms`,
+      DeregisterCriticalServiceAfter: `${millisecondsOf(deregisterAfter)}ms`,
+      Status,
+    };
+    await this.#context.api.call('PUT /v1/agent/service/register', {
+      query: { 'replace-existing-checks': true },
+      body: {
+        ...definition,
+        ID: this.id,
+        Name: name,
+        Port: port ?? definition?.Port,
+        Address: address ?? definition?.Address,
+        Tags: tags ?? definition?.Tags,
+        Meta: meta ?? definition?.Meta,
+        Checks: [heartbeat, ...(definition?.Checks ?? [])],
+      },
+      ...this.#limits,
+    });
+  }
+
+  async #health(signal: AbortSignal): Promise<Health> {
+    const { clock } = this.#context;
+    const { health = () => true } = this.#options;
+    const ask = async (): Promise<Health> =>
+      (await health()) === false
+        ? { Status: 'critical', Output: 'The service reports that it is not healthy.' }
+        : { Status: 'passing', Output: '' };
+    const asking = linkedController(signal);
+    const limit = sleepUntil(clock, clock.nowMs() + this.#beatMs, asking.signal);
+    try {
+      return await Promise.race([ask(), limit.then(() => Promise.reject('no answer in time'))]);
+    } catch (error) {
+      return { Status: 'critical', Output: `The health function has failed: ${String(error)}` };
+    } finally {
+      asking.abort();
+    }
+  }
+
+  get #checkId(): string {
+    return `service:${this.id}:heartbeat`;
+  }
+
+  get #beatMs(): number {
+    return Math.min(this.#ttlMs / BEATS_PER_TTL, BEAT_MS_MAX);
+  }
+
+  get #limits(): { readonly timeoutMs: number; readonly isBackground: true } {
+    return { timeoutMs: CALL_MS_MAX, isBackground: true };
+  }
+}

@@ -1,0 +1,61 @@
+import { sleepUntil } from '../calls/timers.js';
+import { retryDelayMs } from '../core/query-pace.js';
+import { type ApiErrorCode, isApiError, isRefusal } from '../errors.js';
+import type { Context } from './context.js';
+
+/** Longer than an election, or than the start of an agent. */
+const START_MS_MAX = 15_000;
+const RETRY_MS_MAX = 2000;
+const NEVER_REPEATED: readonly ApiErrorCode[] = ['INVALID_ARGUMENT', 'INVALID_VALUE', 'CLOSED'];
+const WRONG_REQUEST: readonly ApiErrorCode[] = ['INVALID', 'TOO_LARGE', 'UNEXPECTED_RESPONSE'];
+
+/**
+ * Decides whether a recipe gives up after a failure. Before its first success a failure may be a
+ * mistake in the program, which must show soon. Afterwards it is an outage, which ends some time.
+ */
+export class RetryPolicy {
+  readonly #context: Context;
+  /** Undefined after the first success. */
+  #startEndsAtMs: number | undefined;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.#startEndsAtMs = context.clock.nowMs() + START_MS_MAX;
+  }
+
+  onSuccess(): void {
+    this.#startEndsAtMs = undefined;
+  }
+
+  /** @throws the error, unless the call should be repeated. */
+  onFailure(error: unknown): void {
+    if (!isApiError(error) || NEVER_REPEATED.includes(error.code)) throw error;
+    if (isRefusal(error)) throw error;
+    if (this.#startEndsAtMs === undefined) return;
+    if (WRONG_REQUEST.includes(error.code)) throw error;
+    if (error.code === 'UNREACHABLE' && !this.#context.hasAnswered()) throw error;
+    if (this.#context.clock.nowMs() >= this.#startEndsAtMs) throw error;
+  }
+
+  /** Repeats a call until it succeeds. @throws a final error, or the reason of the signal. */
+  async repeat<Result>(signal: AbortSignal, call: () => Promise<Result>): Promise<Result> {
+    const { clock, rng, logger } = this.#context;
+    for (let failureCount = 1; ; failureCount += 1) {
+      signal.throwIfAborted();
+      try {
+        const result = await call();
+        this.onSuccess();
+        return result;
+      } catch (error) {
+        signal.throwIfAborted();
+        this.onFailure(error);
+        logger[failureCount === 1 ? 'warn' : 'debug']('a call to the agent is repeated', { error });
+      }
+      await sleepUntil(
+        clock,
+        clock.nowMs() + retryDelayMs(rng, failureCount, RETRY_MS_MAX),
+        signal,
+      );
+    }
+  }
+}
