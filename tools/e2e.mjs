@@ -6,7 +6,7 @@ const root = new URL('..', import.meta.url);
 const VITEST = 'node_modules/vitest/vitest.mjs';
 
 /**
- * Each test's name, its minutes on two cores, and its subject. The test is the program
+ * Each test's name, roughly its minutes on two cores, and its subject. The test is the program
  * `interop/e2e/NAME.mjs`, unless the line ends with another program and its arguments.
  *
  * @type {readonly [string, number, string, string[]?][]}
@@ -19,7 +19,7 @@ const TESTS = [
     [VITEST, 'run', '--config', 'tools/suite/processes.config.ts'],
   ],
   ['production', 4, 'every route, command and runbook in a secured federation with much data'],
-  ['authorities', 1, 'certificates of every kind of authority'],
+  ['authorities', 2, 'certificates of every kind of authority'],
   ['cut-off', 2, 'a datacenter that is cut off from the primary, restarts and catches up'],
   ['demo', 2, '`konsul demo` with each network model'],
   ['election', 6, 'three copies of a service elect a leader, while all are killed and paused'],
