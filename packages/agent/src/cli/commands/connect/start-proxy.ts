@@ -2,6 +2,7 @@ import { isDiscoveryError } from '@konsul/discovery';
 import { type MeshWorld, SidecarProxy } from '@konsul/mesh';
 import type { ProxyPlan } from '@konsul/mesh/core';
 import { randomBetween } from '@konsul/runtime';
+import { apiErrorOf } from '../../attempt.js';
 import type { CliHost, CommandContext } from '../../command.js';
 
 /**
@@ -9,13 +10,6 @@ import type { CliHost, CommandContext } from '../../command.js';
  * proxies do not retry at the same time.
  */
 const RETRY_MS_MAX = 2000;
-
-/**
- * The agent's error text if the mesh is turned off. It comes with status 500, as in Consul, but a
- * retry cannot help: the agent's configuration must change.
- */
-const MESH_IS_OFF = 'Connect must be enabled';
-const UNKNOWN_RIGHTS = 'no server says what the token may do';
 
 /**
  * Waits until the agent can look up the rights of the token, for which it may need a server. Until
@@ -105,10 +99,11 @@ async function repeatWhileTemporary<T>(
 function isTemporary(error: unknown): error is Error {
   if (areRightsUnknown(error)) return true;
   if (!isDiscoveryError(error, 'AGENT_UNREACHABLE')) return false;
-  const { status = 500, message } = error;
-  return (status >= 500 || status === 429) && !message.includes(MESH_IS_OFF);
+  const { status = 500 } = error;
+  // A mesh that is turned off has status 500, as in Consul, but only a new configuration helps.
+  return (status >= 500 || status === 429) && apiErrorOf(error)?.code !== 'DISABLED';
 }
 
 function areRightsUnknown(error: unknown): boolean {
-  return error instanceof Error && error.message.includes(UNKNOWN_RIGHTS);
+  return apiErrorOf(error)?.code === 'RIGHTS_UNKNOWN';
 }
